@@ -64,10 +64,12 @@ final class DeletionWatch {
             });
   }
 
+  /** Closes the watch first: a caller that goes on holds no watch any more. */
   private void complete(boolean isDeleted) {
-    deleted.tryComplete(isDeleted);
-    if (watch != null) {
-      watch.close();
+    if (watch == null) {
+      deleted.tryComplete(isDeleted);
+    } else {
+      watch.close().onComplete(closed -> deleted.tryComplete(isDeleted));
     }
   }
 }

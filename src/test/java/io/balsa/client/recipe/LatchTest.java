@@ -65,6 +65,22 @@ class LatchTest {
   }
 
   @Test
+  void theWatchIsClosedBeforeTheWaitEnds() throws Exception {
+    await(client.latch("order").trySet(1));
+    FaultyLink link = member.faultyLink();
+    BalsaClient other = member.client(link);
+    Future<Integer> watchesAtTheEnd = other.latch("order").await().map(open -> link.openWatches());
+    while (link.openWatches() != 1) {
+      await(member.vertx.timer(1));
+    }
+
+    await(client.latch("order").countDown());
+
+    assertThat(await(watchesAtTheEnd)).isZero();
+    await(other.close());
+  }
+
+  @Test
   void letsThroughWhoWaitedThoughItIsClosedAgainAtOnce() throws Exception {
     Latch latch = client.latch("again");
     await(latch.trySet(1));
