@@ -163,6 +163,22 @@ class PeerSnapshotTest {
   }
 
   @Test
+  void stopsReadingWhenTheReceiverRefuses(Vertx vertx) {
+    TestPeer one = TestPeer.start(vertx, 1);
+    TestPeer two = TestPeer.start(vertx, 2);
+    one.knows(two);
+    two.diskFails("no space left on device");
+
+    Message install = install(one, 100, content(64 * 1024 * 1024));
+    one.readOnAfter(vertx.timer(500)); // A slow disk: the refusal comes before the stream is full.
+
+    one.send(install);
+
+    eventually("reported", () -> one.count(FAILED) == 1);
+    assertThat(one.bytesRead()).isLessThan(24 * 1024 * 1024);
+  }
+
+  @Test
   void givesUpWhenNoPartGetsThrough(Vertx vertx) {
     TestPeer one = TestPeer.start(vertx, TestPeer.stallAfter(200, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, 2);

@@ -55,6 +55,7 @@ final class TestPeer {
   private final List<MessageConsumer<?>> consumers = new ArrayList<>();
   private final List<DiskInput> held = new CopyOnWriteArrayList<>();
   private final AtomicLong bytesRead = new AtomicLong();
+  private volatile Future<?> laterReads = Future.succeededFuture();
   private volatile long holdFrom = Long.MAX_VALUE;
   private volatile boolean diskAnswers = true;
   private volatile String diskFailure;
@@ -317,6 +318,11 @@ final class TestPeer {
     holdFrom = offset;
   }
 
+  /** All parts but the first are read only after this. */
+  void readOnAfter(Future<?> moment) {
+    laterReads = moment;
+  }
+
   int writesHeld() {
     return held.size();
   }
@@ -370,7 +376,11 @@ final class TestPeer {
     if (!diskAnswers) {
       return;
     }
-    if (input instanceof DiskInput.ReadSnapshot read) {
+    if (input instanceof DiskInput.ReadSnapshot read
+        && read.offset() > 0
+        && !laterReads.isComplete()) {
+      laterReads.onComplete(done -> disk(input));
+    } else if (input instanceof DiskInput.ReadSnapshot read) {
       Addresses.send(vertx, read.replyTo(), read(read));
     } else if (input instanceof DiskInput.WriteSnapshot write && write.offset() >= holdFrom) {
       held.add(write);

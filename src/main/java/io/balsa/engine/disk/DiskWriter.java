@@ -112,6 +112,10 @@ public final class DiskWriter implements AutoCloseable {
     }
     try {
       store.makeRoom();
+    } catch (IOException e) { // The next report tries again.
+      LOG.debug("spare log segment not deleted reason={}", e.getMessage());
+    }
+    try {
       use = store.diskUse();
     } catch (IOException e) { // The value of a second ago is good enough, and the next try comes.
       LOG.debug("size of log and snapshots not found reason={}", e.getMessage());

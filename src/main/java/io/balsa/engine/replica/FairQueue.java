@@ -39,6 +39,11 @@ final class FairQueue<T> {
     return turn == null && few.isEmpty() && others.isEmpty();
   }
 
+  /** How many items are open. */
+  int open() {
+    return open;
+  }
+
   /** How many items of the client are open. */
   int openOf(Client client) {
     Line<T> line = lines.get(client);

@@ -128,7 +128,7 @@ final class Proposals {
   private final ArrayDeque<Pending> held = new ArrayDeque<>();
   private final List<Bytes> own = new ArrayList<>();
   private Map<Long, Trace> traces = Map.of(); // Of what was sent last, by number.
-  private int size;
+
   private long bytes;
   private long nextNumber;
 
@@ -147,7 +147,7 @@ final class Proposals {
   }
 
   int size() {
-    return size;
+    return waiting.open();
   }
 
   long bytes() {
@@ -165,7 +165,7 @@ final class Proposals {
   }
 
   void add(Pending pending) {
-    size++;
+
     bytes += pending.bytes();
     waiting.add(pending.caller.client(), pending);
   }
@@ -331,7 +331,7 @@ final class Proposals {
   }
 
   private Pending finished(Pending pending) {
-    size--;
+
     bytes -= pending.bytes();
     waiting.close(pending.caller.client());
     return pending;

@@ -133,7 +133,7 @@ final class SnapshotSender implements OutboundStream.Listener {
   }
 
   private void readNext() {
-    if (over || !accepted || reading || lastRead || stream.isFull()) {
+    if (!stream.isOpen() || !accepted || reading || lastRead || stream.isFull()) {
       return;
     }
     reading = true;
@@ -142,7 +142,7 @@ final class SnapshotSender implements OutboundStream.Listener {
 
   private void read(SnapshotIo answer) {
     reading = false;
-    if (over) {
+    if (!stream.isOpen()) {
       return;
     }
     if (!(answer instanceof SnapshotIo.Part part)) {
