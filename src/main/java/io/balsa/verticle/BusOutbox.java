@@ -18,6 +18,11 @@ import io.vertx.core.Vertx;
 final class BusOutbox implements Outbox {
   private final Vertx vertx;
   private final Addresses addresses;
+  // Those of every batch, so that they are not put together and hashed each time.
+  private final String raft;
+  private final String disk;
+  private final String peer;
+  private final String replica;
   private final Runnable removed;
   private final Promise<Void> firstLeader = Promise.promise();
   private boolean hasLeader; // Used by the replica alone.
@@ -25,6 +30,10 @@ final class BusOutbox implements Outbox {
   BusOutbox(Vertx vertx, Addresses addresses, Runnable removed) {
     this.vertx = vertx;
     this.addresses = addresses;
+    this.raft = addresses.raft();
+    this.disk = addresses.disk();
+    this.peer = addresses.peer();
+    this.replica = addresses.replica();
     this.removed = removed;
   }
 
@@ -40,12 +49,12 @@ final class BusOutbox implements Outbox {
 
   @Override
   public void toRaft(RaftInput input) {
-    Addresses.send(vertx, addresses.raft(), input);
+    Addresses.send(vertx, raft, input);
   }
 
   @Override
   public void toDisk(DiskInput input) {
-    Addresses.send(vertx, addresses.disk(), input);
+    Addresses.send(vertx, disk, input);
   }
 
   @Override
@@ -55,12 +64,12 @@ final class BusOutbox implements Outbox {
 
   @Override
   public void toPeers(PeerInput input) {
-    Addresses.send(vertx, addresses.peer(), input);
+    Addresses.send(vertx, peer, input);
   }
 
   @Override
   public void toReplica(ReplicaInput input) {
-    Addresses.send(vertx, addresses.replica(), input);
+    Addresses.send(vertx, replica, input);
   }
 
   @Override

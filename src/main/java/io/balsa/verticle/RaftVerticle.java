@@ -28,7 +28,7 @@ final class RaftVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    turns = new Turns(context, raft::flush, failed);
+    turns = new Turns(context, raft::flush, failed, System::nanoTime);
     vertx
         .eventBus()
         .<RaftInput>localConsumer(
@@ -39,8 +39,7 @@ final class RaftVerticle extends VerticleBase {
   }
 
   // Not periodic: after a pause of the process, the missed ticks would arrive at once and before
-  // the
-  // messages of the leader. This member would then start an election against a healthy leader.
+  // the messages of the leader. This member would then start an election against a healthy leader.
   private void tickLater() {
     vertx.setTimer(
         tickMillis,
@@ -54,7 +53,7 @@ final class RaftVerticle extends VerticleBase {
   @Override
   public Future<?> stop() {
     Promise<Void> handedOver = Promise.promise();
-    turns.take(() -> raft.handle(new RaftInput.TransferLeader(Message.NOBODY)));
+    turns.takeNow(() -> raft.handle(new RaftInput.TransferLeader(Message.NOBODY)));
     vertx.runOnContext(none -> awaitHandOver(handedOver));
     return handedOver.future().onComplete(done -> turns.end());
   }

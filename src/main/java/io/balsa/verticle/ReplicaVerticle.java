@@ -25,7 +25,7 @@ final class ReplicaVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    turns = new Turns(context, this::flush, failed);
+    turns = new Turns(context, this::flush, failed, System::nanoTime);
     vertx
         .eventBus()
         .<ReplicaInput>localConsumer(addresses.replica(), message -> take(message.body()));

@@ -2,23 +2,39 @@ package io.balsa.verticle;
 
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
+import io.vertx.core.internal.ContextInternal;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Runs an engine object on its event loop. Inputs are handled as they arrive, and one flush follows
  * for all inputs of one turn of the loop. A failure of the object ends the member: it then gets no
  * more inputs.
+ *
+ * <p>An event loop reads its sockets only when it has no task left, or after a second. So long work
+ * in short steps would still hold up peers and clients. After each slice of work the object
+ * therefore pauses until the sockets were read, and its inputs wait in their order.
  */
 final class Turns {
-  private final Context context;
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  private final ContextInternal context;
   private final Runnable flush;
   private final Handler<Throwable> failed;
-  private boolean scheduled;
+  private final LongSupplier nanoClock;
+  private final Queue<Runnable> waiting = new ArrayDeque<>(); // Inputs of one pause.
+  private long workedNanos; // Since the last pause.
+  private boolean paused;
+  private boolean scheduled; // A flush is due.
   private boolean over;
 
-  Turns(Context context, Runnable flush, Handler<Throwable> failed) {
-    this.context = context;
+  Turns(Context context, Runnable flush, Handler<Throwable> failed, LongSupplier nanoClock) {
+    this.context = (ContextInternal) context;
     this.flush = flush;
     this.failed = failed;
+    this.nanoClock = nanoClock;
   }
 
   /** Runs an input of the object; a flush follows. */
@@ -26,27 +42,68 @@ final class Turns {
     if (over) {
       return;
     }
-    guard(input);
+    if (paused) {
+      waiting.add(input);
+    } else {
+      guard(input);
+    }
     again();
+  }
+
+  /** The same for an input whose effect the caller needs at once, even in a pause. */
+  void takeNow(Runnable input) {
+    take(input);
+    takeWaiting();
   }
 
   /** Asks for a flush in a later turn. */
   void again() {
     if (!scheduled && !over) {
       scheduled = true;
-      context.runOnContext(
-          none -> {
-            scheduled = false;
-            if (!over) {
-              guard(flush);
-            }
-          });
+      if (!paused) {
+        context.runOnContext(none -> flush());
+      }
+    }
+  }
+
+  private void flush() {
+    scheduled = false;
+    paused = true; // What the flush asks for is scheduled below.
+    guard(flush);
+    if (workedNanos >= SLICE_NANOS) {
+      // Unlike a task, a timer runs only after the loop has looked at its sockets.
+      context
+          .nettyEventLoop()
+          .schedule(() -> context.dispatch(none -> resume()), 0, TimeUnit.NANOSECONDS);
+    } else {
+      goOn();
+    }
+  }
+
+  private void resume() {
+    workedNanos = 0;
+    goOn();
+  }
+
+  private void goOn() {
+    paused = false;
+    takeWaiting();
+    if (scheduled) {
+      scheduled = false;
+      again();
+    }
+  }
+
+  private void takeWaiting() {
+    while (!waiting.isEmpty()) {
+      guard(waiting.remove());
     }
   }
 
   /** Flushes the inputs so far, and ignores all later ones. */
   void end() {
-    if (scheduled && !over) {
+    takeWaiting();
+    if (scheduled) {
       guard(flush);
     }
     over = true;
@@ -58,8 +115,13 @@ final class Turns {
   }
 
   private void guard(Runnable step) {
+    if (over) {
+      return;
+    }
+    long startNanos = nanoClock.getAsLong();
     try {
       step.run();
+      workedNanos += nanoClock.getAsLong() - startNanos;
     } catch (RuntimeException | Error e) {
       over = true;
       failed.handle(e);
