@@ -27,6 +27,7 @@ final class MemberLog extends MemoryStorage {
   private Snapshot snapshot;
   private ConfState configuration;
   private boolean snapshotNeeded;
+  private boolean snapshotAwaited; // It was taken for a member, and not given out yet.
   private boolean snapshotDamaged;
   private long bytesSinceSnapshot;
   private long heldBytes; // Of all entries in memory.
@@ -116,13 +117,13 @@ final class MemberLog extends MemoryStorage {
       return;
     }
     long lacking = firstLacking(node.isLeader() ? node.status().progress().values() : List.of());
-    for (Entry entry : entries(last + 1, node.applied() + 1, Long.MAX_VALUE)) {
+    while (last < node.applied()) { // One at a time: for a member that lags, nearly all stay.
       boolean isWanted = lastIndex() - last <= keepEntries && heldBytes <= keepBytes;
-      if (isWanted || (entry.index() >= lacking && heldBytes <= LAGGING_SHARES * keepBytes)) {
+      if (isWanted || (last + 1 >= lacking && heldBytes <= LAGGING_SHARES * keepBytes)) {
         break;
       }
-      heldBytes -= entry.encodedBytes();
-      last = entry.index();
+      last++;
+      heldBytes -= entries(last, last + 1, Long.MAX_VALUE).get(0).encodedBytes();
     }
     compact(last);
   }
@@ -132,7 +133,11 @@ final class MemberLog extends MemoryStorage {
     if (snapshotNeeded) {
       return firstIndex(); // The lagging member continues behind the snapshot, which is taken soon.
     }
-    long first = Long.MAX_VALUE;
+    // The core asks again with its next message to the member. Without these entries the snapshot
+    // would be too old by then, and so would each later one while writes go on.
+    long behindSnapshot = snapshot.last().index() + 1;
+    long first =
+        snapshotAwaited && behindSnapshot >= firstIndex() ? behindSnapshot : Long.MAX_VALUE;
     for (Progress peer : peers) {
       long next =
           switch (peer.state()) {
@@ -147,6 +152,7 @@ final class MemberLog extends MemoryStorage {
 
   private void tookSnapshot(Snapshot newest) {
     snapshot = newest;
+    snapshotAwaited = snapshotNeeded;
     snapshotNeeded = false;
     snapshotDamaged = false;
     bytesSinceSnapshot = 0;
@@ -205,6 +211,7 @@ final class MemberLog extends MemoryStorage {
       snapshotNeeded = true;
       return Optional.empty();
     }
+    snapshotAwaited = false;
     return Optional.of(snapshot);
   }
 }

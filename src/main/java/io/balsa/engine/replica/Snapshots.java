@@ -158,7 +158,7 @@ final class Snapshots {
     } else if (answer instanceof SnapshotIo.Written written && written.durable()) {
       taken(written.nextOffset());
     } else if (answer instanceof SnapshotIo.Written written) {
-      if (content.isPaused()) {
+      if (content.isPaused() && !state.view.snapshotNeeded()) { // Else a member waits for it.
         pausedAt = written.nextOffset();
       } else {
         write(written.nextOffset());

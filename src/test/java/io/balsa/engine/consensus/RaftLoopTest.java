@@ -25,6 +25,7 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.Recovered;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -670,5 +671,47 @@ class RaftLoopTest {
     ticks(1);
 
     assertThat(out.removed).isTrue();
+  }
+
+  /** Commits so many entries with member 2 alone. */
+  private void commit(int count, long lastIndex) {
+    give(new RaftInput.Propose(2, Collections.nCopies(count, proposal(1))));
+    store();
+    fromPeer(new Message.AppendResponse(2, 1, 2, lastIndex, false, EntryId.ZERO));
+  }
+
+  private void apply() {
+    for (ReplicaInput.Committed committed : out.take(out.replica, ReplicaInput.Committed.class)) {
+      give(new RaftInput.Applied(committed.batch(), List.of()));
+    }
+  }
+
+  @Test
+  void aSnapshotThatWasTakenForAMemberIsSentThoughWritesGoOn() {
+
+    winPreVote();
+    store();
+    fromPeer(new Message.VoteResponse(2, 1, 2, false, false));
+    store();
+    // Member 3 has nothing, and the log in memory begins behind the only snapshot.
+    give(new RaftInput.SnapshotDamaged(new EntryId(1, 1)));
+    fromPeer(new Message.AppendResponse(3, 1, 2, 1, true, EntryId.ZERO));
+    commit(300, 302);
+    apply();
+    give(new RaftInput.SnapshotTaken(snapshotAt(2)));
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
+    assertThat(out.take(out.sent, Message.InstallSnapshot.class)).isEmpty();
+
+    commit(300, 602); // While the snapshot is written.
+    give(new RaftInput.SnapshotTaken(snapshotAt(302)));
+    apply();
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
+
+    assertThat(out.take(out.sent, Message.InstallSnapshot.class))
+        .containsExactly(new Message.InstallSnapshot(1, 3, 2, snapshotAt(302)));
+  }
+
+  private static Snapshot snapshotAt(long index) {
+    return new Snapshot(new EntryId(2, index), ConfState.ofVoters(List.of(1L, 2L, 3L)));
   }
 }
