@@ -21,6 +21,7 @@ public final class EtcdApi {
 
   private final EventLoopState loop;
   private final GrpcMetrics metrics;
+  private final ShortAnswers answers;
   private final LongCalls calls;
   private final Map<String, UnaryMethod> unary = new HashMap<>();
   private final Map<String, StreamMethod> streaming = new HashMap<>();
@@ -31,6 +32,7 @@ public final class EtcdApi {
   public EtcdApi(EventLoopState loop) {
     this.loop = loop;
     this.metrics = new GrpcMetrics(loop.options().registry());
+    this.answers = new ShortAnswers(loop.vertx());
     this.calls = new LongCalls(loop);
     new KvService(loop).register(unary);
     new AuthService(loop).register(unary);
@@ -74,7 +76,7 @@ public final class EtcdApi {
     UnaryMethod method = unary.get(request.path());
     StreamMethod stream = method == null ? streaming.get(request.path()) : null;
     if (method != null) {
-      new GrpcCall(loop, metrics.begin(request), request, method).begin();
+      new GrpcCall(loop, answers, metrics.begin(request), request, method).begin();
     } else if (stream != null) {
       metrics.open(request);
       new GrpcStream(loop, calls, request).begin(stream);

@@ -19,24 +19,27 @@ import java.nio.charset.StandardCharsets;
  */
 final class GrpcCall extends UnaryCall {
   static final int PREFIX_BYTES = 5; // Of a message: whether it is compressed, and its length.
-  private static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized("application/grpc");
-  private static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
+  static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized("application/grpc");
+  static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
   private static final CharSequence MESSAGE = HttpHeaders.createOptimized("grpc-message");
   private static final CharSequence TIMEOUT = HttpHeaders.createOptimized("grpc-timeout");
   private static final long NO_TIMEOUT = Long.MAX_VALUE;
-  private static final CharSequence OK = HttpHeaders.createOptimized("0");
+  static final CharSequence OK = HttpHeaders.createOptimized("0");
   static final int LONG_ANSWER_BYTES = 16 << 10;
 
+  private final ShortAnswers answers;
   private final GrpcMetrics.Method metrics;
   private final long startNanos = System.nanoTime();
   private boolean isGzip; // The client compresses its messages.
 
   GrpcCall(
       EventLoopState loop,
+      ShortAnswers answers,
       GrpcMetrics.Method metrics,
       HttpServerRequest request,
       UnaryMethod method) {
     super(loop, request, method);
+    this.answers = answers;
     this.metrics = metrics;
   }
 
@@ -124,6 +127,16 @@ final class GrpcCall extends UnaryCall {
 
   @Override
   void write(ProtoWriter message) {
+    if (isGzip || !answers.offer(this, request, message)) {
+      writeFramed(message);
+    }
+  }
+
+  /** Ends the response with one message, through Vert.x. */
+  void writeFramed(ProtoWriter message) {
+    if (!canAnswer()) {
+      return;
+    }
     Buffer frame = Buffer.buffer(PREFIX_BYTES + message.size());
     if (isGzip) {
       GrpcEncoding.putHeader(request);
@@ -185,7 +198,8 @@ final class GrpcCall extends UnaryCall {
     }
   }
 
-  private void answered(GrpcCode code, long sentBytes) {
+  /** Counts the call in the metrics. */
+  void answered(GrpcCode code, long sentBytes) {
     metrics.answered(code, startNanos, request.bytesRead(), sentBytes);
   }
 
