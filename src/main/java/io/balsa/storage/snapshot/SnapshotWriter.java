@@ -17,6 +17,9 @@ import java.util.zip.CRC32C;
  * writing and leaves nothing under the snapshot's name; it is not final for the store.
  */
 public final class SnapshotWriter {
+  // One force of a whole snapshot would hold up the syncs of every log on the disk for that long.
+  private static final int UNFORCED_BLOCKS_MAX = (4 << 20) / SnapshotFormat.BLOCK_BYTES;
+
   private final FileSystem files;
   private final Path temporary;
   private final Path target;
@@ -162,6 +165,9 @@ public final class SnapshotWriter {
     file.write(block.flip(), SnapshotFormat.blockPosition(descriptionBytes, blocksWritten));
     block.clear();
     blocksWritten++;
+    if (blocksWritten % UNFORCED_BLOCKS_MAX == 0) {
+      file.force(false);
+    }
   }
 
   private StorageException failed(String what, IOException e) {

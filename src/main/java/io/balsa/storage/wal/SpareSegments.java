@@ -24,8 +24,6 @@ final class SpareSegments {
   static final String NEW = "spare.tmp";
   static final String RELEASED_SUFFIX = ".spare";
 
-  // One is needed next; two more make up for releases that come late.
-  private static final int KEPT_MAX = 3;
   private static final int STEP_BYTES = 1 << 20;
   // Linux caches a file in units as large as the writes that first filled them, and counts a whole
   // unit as written for each append that touches it: with writes of 1 MiB, an append of 30 KB
@@ -36,6 +34,7 @@ final class SpareSegments {
   private final FileSystem files;
   private final Path directory;
   private final long segmentBytes;
+  private final int keptMax;
   private final SpaceReserve reserve;
   private final ByteBuffer zeros = ByteBuffer.allocateDirect(WRITE_BYTES);
   // All of the length of a segment; the next one first.
@@ -44,10 +43,12 @@ final class SpareSegments {
   private StoreFile file;
   private long filledBytes;
 
-  SpareSegments(FileSystem files, Path directory, long segmentBytes, SpaceReserve reserve) {
+  SpareSegments(
+      FileSystem files, Path directory, long segmentBytes, int keptMax, SpaceReserve reserve) {
     this.files = files;
     this.directory = directory;
     this.segmentBytes = segmentBytes;
+    this.keptMax = keptMax;
     this.reserve = reserve;
   }
 
@@ -66,7 +67,7 @@ final class SpareSegments {
   }
 
   private boolean isWanted(Path segment) throws IOException {
-    if (ready.size() + (file == null ? 0 : 1) >= KEPT_MAX) {
+    if (ready.size() + (file == null ? 0 : 1) >= keptMax) {
       return false;
     }
     try (StoreFile content = files.openForRead(segment)) {

@@ -87,7 +87,8 @@ public final class Wal implements AutoCloseable {
     this.options = options;
     this.nanoClock = nanoClock;
     this.reserve = new SpaceReserve(files, directory, options.reserveBytes());
-    this.spares = new SpareSegments(files, directory, options.segmentBytes(), reserve);
+    this.spares =
+        new SpareSegments(files, directory, options.segmentBytes(), options.sparesMax(), reserve);
   }
 
   /**

@@ -9,18 +9,26 @@ import java.util.function.LongSupplier;
  *
  * @param segmentBytes the length of a segment, 4 KiB to 1 GiB, a multiple of 8
  * @param reserveBytes free space that the log leaves alone, 0 or more
+ * @param sparesMax how many released segments are kept to be written over, 1 or more
  * @param salts a random number for each new segment, which nobody who writes values can foresee:
  *     see {@link io.balsa.storage.wal}
  */
-public record WalOptions(long segmentBytes, long reserveBytes, LongSupplier salts) {
+public record WalOptions(long segmentBytes, long reserveBytes, int sparesMax, LongSupplier salts) {
   // Not from the generators that ids are drawn from: clients see those, and could compute the next.
   private static final LongSupplier SECURE = new SecureRandom()::nextLong;
 
-  /** Segments of 64 MiB, and 64 MiB in reserve. */
-  public static final WalOptions DEFAULT = new WalOptions(64L << 20, 64L << 20);
+  /**
+   * Segments of 16 MiB, and 64 MiB in reserve. A new member fills one segment with zeros before it
+   * serves, and each start reads the last one to its end. The spares hold the log between two
+   * snapshots of a large store.
+   */
+  public static final WalOptions DEFAULT = new WalOptions(16L << 20, 64L << 20, 12, SECURE);
+
+  // One is needed next; two more make up for releases that come late.
+  private static final int FEW_SPARES = 3;
 
   private static final long SEGMENT_BYTES_MIN = 1 << 20;
-  private static final long SEGMENTS_PER_STORE = 32;
+  private static final long SEGMENTS_PER_STORE = 128;
 
   public WalOptions {
     Checks.argument(
@@ -28,6 +36,12 @@ public record WalOptions(long segmentBytes, long reserveBytes, LongSupplier salt
         "wal: segmentBytes must be a multiple of 8 from 4096 to 1073741824: %d",
         segmentBytes);
     Checks.argument(reserveBytes >= 0, "wal: reserveBytes must not be negative: %d", reserveBytes);
+    Checks.argument(sparesMax >= 1, "wal: sparesMax must be 1 or more: %d", sparesMax);
+  }
+
+  /** With few spares. */
+  public WalOptions(long segmentBytes, long reserveBytes, LongSupplier salts) {
+    this(segmentBytes, reserveBytes, FEW_SPARES, salts);
   }
 
   /** With salts that are safe; a simulation, which has to repeat itself, hands in its own. */
@@ -37,12 +51,13 @@ public record WalOptions(long segmentBytes, long reserveBytes, LongSupplier salt
 
   /**
    * The default for a store that may hold so much: shorter segments where that is less than 2 GiB.
-   * The first one is written full of zeros before a new member serves.
    */
   public static WalOptions forStoreOf(long bytes) {
     long share = bytes / SEGMENTS_PER_STORE & -Frame.ALIGNMENT_BYTES;
     return new WalOptions(
         Math.max(SEGMENT_BYTES_MIN, Math.min(share, DEFAULT.segmentBytes())),
-        DEFAULT.reserveBytes());
+        DEFAULT.reserveBytes(),
+        DEFAULT.sparesMax(),
+        SECURE);
   }
 }

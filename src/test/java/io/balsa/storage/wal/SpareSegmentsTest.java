@@ -18,7 +18,7 @@ class SpareSegmentsTest {
     SimulatedFileSystem files = new SimulatedFileSystem(new SplittableRandom(1));
     files.createDirectories(DIRECTORY);
     SpaceReserve reserve = new SpaceReserve(files, DIRECTORY, RESERVE_BYTES);
-    SpareSegments spares = new SpareSegments(files, DIRECTORY, SEGMENT_BYTES, reserve);
+    SpareSegments spares = new SpareSegments(files, DIRECTORY, SEGMENT_BYTES, 3, reserve);
     assertThat(spares.prepare()).isTrue();
 
     files.capacity(SEGMENT_BYTES + 6_000);
