@@ -521,6 +521,8 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile,-serial</arg>
             <arg>-Werror</arg>
+            <!-- Else the JVM generates classes for each + of strings when it first runs. -->
+            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
         <executions>

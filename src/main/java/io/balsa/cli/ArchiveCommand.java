@@ -31,6 +31,8 @@ import picocli.CommandLine.Spec;
       "It fits this jar and this JVM: write it again when one of them has changed."
     })
 final class ArchiveCommand implements Callable<Integer> {
+  private static final String JAVA =
+      Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final String LOOPBACK = "127.0.0.1";
   private static final String SERVING = " serving ";
   private static final long STOP_SECONDS_MAX = 60;
@@ -47,7 +49,9 @@ final class ArchiveCommand implements Callable<Integer> {
     Path directory = Files.createTempDirectory("balsa-archive");
     try {
       Files.deleteIfExists(part);
-      run(jar, part, directory);
+      Path classes = directory.resolve("classes");
+      listClasses(jar, classes, directory);
+      dump(jar, classes, part);
       try (FileChannel file = FileChannel.open(part)) {
         file.force(true); // A JVM crashes if half of its archive is missing.
       }
@@ -63,13 +67,38 @@ final class ArchiveCommand implements Callable<Integer> {
     return BalsaCommand.OK;
   }
 
-  private void run(Path jar, Path archive, Path directory)
+  /** A whole archive, which loads faster than one on top of the JDK's and takes old class files. */
+  private static void dump(Path jar, Path classes, Path archive)
+      throws IOException, CommandException, InterruptedException {
+    Process dump =
+        new ProcessBuilder(
+                JAVA,
+                "-Xshare:dump",
+                "-XX:SharedClassListFile=" + classes,
+                "-XX:SharedArchiveFile=" + archive,
+                "-cp",
+                jar.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try {
+      if (dump.waitFor() != 0 || !Files.exists(archive)) {
+        throw new CommandException("this JVM has written no class archive");
+      }
+    } finally {
+      dump.destroyForcibly();
+    }
+  }
+
+  private static void listClasses(Path jar, Path classes, Path directory)
       throws IOException, CommandException, InterruptedException {
     String clients = "http://" + LOOPBACK + ":" + freePort();
     ProcessBuilder builder =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:ArchiveClassesAtExit=" + archive,
+                JAVA,
+                "-Xshare:off",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:DumpLoadedClassList=" + classes,
                 "-Xlog:disable",
                 "-jar",
                 jar.toString(),
@@ -109,12 +138,12 @@ final class ArchiveCommand implements Callable<Integer> {
                   false));
       member.toHandle().destroy(); // Process.destroy would close the log too.
       while (log.readLine() != null) {
-        // Until the member has written the archive and ended.
+        // Until the member has ended.
       }
       if (loaded != BalsaCommand.OK
           || !member.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)
-          || !Files.exists(archive)) {
-        throw new CommandException("this JVM has written no class archive");
+          || !Files.exists(classes)) {
+        throw new CommandException("this JVM has not listed the classes of a member");
       }
     } finally {
       member.destroyForcibly();

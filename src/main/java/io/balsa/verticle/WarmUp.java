@@ -57,10 +57,12 @@ public final class WarmUp {
   private static final long LIMIT_MILLIS = 30_000; // For machines with little CPU time.
   private static final String HOST = "127.0.0.1";
   private static final int MEMBERS = 2;
-  private static final long TICK_MILLIS = 10;
-  private static final int ELECTION_TICKS = 5;
+  private static final long TICK_MILLIS = 100; // Each tick is dear while it is interpreted.
+  private static final int ELECTION_TICKS = 50;
   private static final int MESSAGE_BYTES_MAX = 1 << 20;
 
+  // A message of gRPC whose first field is a key.
+  private static final byte[] KEY_MESSAGE = {0, 0, 0, 0, 3, 0x0a, 1, 'b'};
   private static final String WRITE = request("PUT", "/v1/kv/a", "1");
   private static final String READ = request("GET", "/v1/kv/a", "");
   private static final List<String> REQUESTS =
@@ -79,6 +81,8 @@ public final class WarmUp {
           request("POST", "/v1/leases", "{\"ttlSeconds\":60}"),
           request("GET", "/v1/leases", ""),
           request("DELETE", "/v1/kv/a", ""),
+          request("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}"),
+          request("POST", "/v3/kv/range", "{\"key\":\"YQ==\"}"),
           request("GET", "/v1/members", ""),
           request("GET", "/v1/status", ""),
           request("GET", "/metrics", ""),
@@ -253,6 +257,8 @@ public final class WarmUp {
                     none ->
                         ask(client, HttpMethod.PUT, port, "2")
                             .compose(put -> ask(client, HttpMethod.GET, port, ""))
+                            .compose(got -> call(client, port, "Put"))
+                            .compose(put -> call(client, port, "Range"))
                             // Also keeps the client reachable: a collected client is closed.
                             .eventually(client::close)
                             .onComplete(done))));
@@ -263,6 +269,17 @@ public final class WarmUp {
     return client
         .request(method, port, HOST, "/v1/kv/b")
         .compose(request -> request.send(Buffer.buffer(body)))
+        .compose(HttpClientResponse::body);
+  }
+
+  private static Future<Buffer> call(HttpClientAgent client, int port, String method) {
+    return client
+        .request(HttpMethod.POST, port, HOST, "/etcdserverpb.KV/" + method)
+        .compose(
+            request ->
+                request
+                    .putHeader("content-type", "application/grpc")
+                    .send(Buffer.buffer(KEY_MESSAGE)))
         .compose(HttpClientResponse::body);
   }
 

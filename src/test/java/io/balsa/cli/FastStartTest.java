@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,7 +19,8 @@ class FastStartTest {
 
   private static List<String> faster(
       int processors, Map<String, String> environment, String... command) {
-    return FastStart.faster(List.of(command), environment, ARCHIVE, processors).orElse(null);
+    JvmOptions options = new JvmOptions(Optional.of(ARCHIVE), processors, 512 << 20);
+    return FastStart.faster(List.of(command), environment, options).orElse(null);
   }
 
   @Test
@@ -47,11 +49,16 @@ class FastStartTest {
   }
 
   @Test
-  void onFewProcessorsTheSecondCompilerComesLaterUnlessTheOperatorChose() {
-    String less = "-XX:Tier4InvocationThreshold=50000";
+  void onFewProcessorsTheSecondCompilerInlinesLessUnlessTheOperatorChose() {
+    String less = "-XX:FreqInlineSize=50";
     assertThat(faster(2, Map.of(), "java", "-jar", "balsa.jar", "server")).contains(less);
     assertThat(faster(4, Map.of(), "java", "-jar", "balsa.jar", "server")).doesNotContain(less);
-    for (String own : List.of("-XX:TieredStopAtLevel=1", "-XX:CompileThreshold=500", "-Xint")) {
+    for (String own :
+        List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:CompileThreshold=500",
+            "-XX:MaxInlineLevel=9",
+            "-Xint")) {
       assertThat(faster(2, Map.of(), "java", own, "-jar", "balsa.jar", "server"))
           .isNotNull()
           .doesNotContain(less);
@@ -76,5 +83,52 @@ class FastStartTest {
   @Test
   void aMemberStartedByItsMainClassStaysAsItIs() {
     assertThat(faster(Map.of(), "java", "-cp", "balsa.jar", "io.balsa.Main", "server")).isNull();
+  }
+
+  @Test
+  void onFewProcessorsTheYoungGenerationIsBoundedUnlessTheOperatorChose() {
+    String bound = "-XX:MaxNewSize=96m";
+    assertThat(
+            faster(
+                2,
+                Map.of(),
+                "java",
+                "-Xlog:gc",
+                "-XX:G1HeapRegionSize=16m",
+                "-jar",
+                "balsa.jar",
+                "server"))
+        .contains(bound);
+    assertThat(faster(4, Map.of(), "java", "-jar", "balsa.jar", "server")).doesNotContain(bound);
+    assertThat(new JvmOptions(Optional.empty(), 2, 128 << 20).missing(List.of(), false))
+        .doesNotContain(bound);
+    for (String own :
+        List.of("-XX:+UseZGC", "-Xmn200m", "-XX:NewRatio=3", "-XX:MaxGCPauseMillis=9")) {
+      assertThat(faster(2, Map.of("JAVA_TOOL_OPTIONS", own), "java", "-jar", "balsa.jar", "server"))
+          .doesNotContain(bound);
+    }
+  }
+
+  @Test
+  void aCommandThatNamesItsArchiveGetsTheOtherOptions() {
+    assertThat(
+            faster(
+                2,
+                Map.of(),
+                "java",
+                "-XX:SharedArchiveFile=own.jsa",
+                "-jar",
+                "balsa.jar",
+                "server"))
+        .contains("-XX:FreqInlineSize=50", "-XX:MaxNewSize=96m")
+        .doesNotContain("-XX:SharedArchiveFile=/opt/balsa.jsa");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"server", "dev"})
+  void theProgramIsReplacedOnlyOnce(String command) {
+    List<String> replaced = faster(2, Map.of(), "java", "-jar", "balsa.jar", command);
+
+    assertThat(faster(2, Map.of(), replaced.toArray(String[]::new))).isNull();
   }
 }
