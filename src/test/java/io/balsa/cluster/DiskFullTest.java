@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DiskFullTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** Room for a few segments of the log, of 64 MiB each. */
+  /** Room for a few segments of the log, and the reserve. */
   private static final int DISK_MEGABYTES = 400;
 
   /** More than the log can take without more space. */

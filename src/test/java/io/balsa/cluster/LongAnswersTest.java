@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -56,10 +57,11 @@ class LongAnswersTest {
     }
     Vertx vertx = Vertx.vertx();
     HttpClient client =
-        vertx.createHttpClient(
-            new HttpClientOptions()
-                .setProtocolVersion(HttpVersion.HTTP_2)
-                .setHttp2ClearTextUpgrade(false));
+        held(
+            vertx.createHttpClient(
+                new HttpClientOptions()
+                    .setProtocolVersion(HttpVersion.HTTP_2)
+                    .setHttp2ClearTextUpgrade(false)));
     long begun = System.nanoTime();
     List<Future<Received>> answers = new ArrayList<>();
     for (int i = 0; i < READERS; i++) {

@@ -1,5 +1,6 @@
 package io.balsa.verticle;
 
+import static io.balsa.Held.held;
 import static io.balsa.verticle.TestPeer.await;
 import static io.balsa.verticle.TestPeer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -198,8 +199,9 @@ class CertificateRenewalTest {
 
   /** Each request on a connection of its own. */
   private static HttpClient client() {
-    return VERTX.createHttpClient(
-        options().setKeepAlive(false), new PoolOptions().setHttp1MaxSize(4));
+    return held(
+        VERTX.createHttpClient(
+            options().setKeepAlive(false), new PoolOptions().setHttp1MaxSize(4)));
   }
 
   private static HttpClientOptions options() {

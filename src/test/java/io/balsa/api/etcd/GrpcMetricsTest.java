@@ -12,6 +12,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.common.GrpcStatus;
@@ -28,6 +29,8 @@ class GrpcMetricsTest {
       "grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\",grpc_type=\"bidi_stream\"";
 
   @RegisterExtension private final EtcdEndpoint etcd = new EtcdEndpoint();
+  // In a field: Vert.x closes a client that the collector finds, even during a request.
+  private final HttpClient http = etcd.vertx.createHttpClient();
 
   private static PutRequest put(String key, int bytes) {
     return PutRequest.newBuilder()
@@ -46,9 +49,7 @@ class GrpcMetricsTest {
   private String metrics() {
     try {
       return await(
-          etcd.vertx
-              .createHttpClient()
-              .request(HttpMethod.GET, etcd.port, "127.0.0.1", "/metrics")
+          http.request(HttpMethod.GET, etcd.port, "127.0.0.1", "/metrics")
               .compose(request -> request.send())
               .compose(response -> response.body())
               .map(Object::toString));

@@ -1,5 +1,6 @@
 package io.balsa.api.http;
 
+import static io.balsa.Held.held;
 import static io.balsa.api.http.ApiServer.await;
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -356,10 +357,11 @@ class TransportTest {
   }
 
   private HttpClientAgent http2() {
-    return ApiServer.VERTX.createHttpClient(
-        new HttpClientOptions()
-            .setProtocolVersion(HttpVersion.HTTP_2)
-            .setHttp2ClearTextUpgrade(false));
+    return held(
+        ApiServer.VERTX.createHttpClient(
+            new HttpClientOptions()
+                .setProtocolVersion(HttpVersion.HTTP_2)
+                .setHttp2ClearTextUpgrade(false)));
   }
 
   private HttpClientResponse send(
