@@ -147,7 +147,17 @@ public final class Bytes implements Comparable<Bytes> {
 
   /** Compares the bytes from {@code index} on with a part of {@code other}, as all are compared. */
   public int compareFrom(int index, byte[] other, int from, int to) {
-    return Arrays.compareUnsigned(array, offset + index, offset + length, other, from, to);
+    int at = offset + index;
+    int common = Math.min(length - index, to - from);
+    if (common > Long.BYTES) { // Fewer are compared before the JDK has checked its arguments.
+      return Arrays.compareUnsigned(array, at, offset + length, other, from, to);
+    }
+    for (int i = 0; i < common; i++) {
+      if (array[at + i] != other[from + i]) {
+        return (array[at + i] & 0xff) - (other[from + i] & 0xff);
+      }
+    }
+    return length - index - (to - from);
   }
 
   /** The text where the bytes are well-formed UTF-8, otherwise empty. */

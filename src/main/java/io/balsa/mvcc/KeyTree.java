@@ -170,10 +170,12 @@ final class KeyTree {
 
   /** The newest version of {@code key}, or null; {@link #place} and {@link #remove} act there. */
   Version locate(Bytes key) {
-    if (!isInLeaf(key)) { // Often it is: keys that are used together are alike.
+    if (isInLeaf(key)) { // Often it is: keys that are used together are alike, or in order.
+      slot = leaf.find(key, slot < 0 ? ~slot : slot);
+    } else {
       findLeaf(key);
+      slot = leaf.find(key);
     }
-    slot = leaf.find(key);
     return slot < 0 ? null : leaf.version(slot, key);
   }
 

@@ -19,6 +19,7 @@ final class Leaf extends KeyTree.Node {
   private static final int SLOTS_MAX = 128;
   private static final int KEY_BYTES_MAX = 16 * 1024; // Beyond that, four keys are enough.
   private static final int SLOTS_OF_LARGE_KEYS = 4;
+  private static final int NO_GUESS = -2; // Neither it nor the next is a slot.
 
   // The columns.
   private static final int REST_START = 0; // Where the rest of the key is in the array.
@@ -61,6 +62,11 @@ final class Leaf extends KeyTree.Node {
 
   /** The slot of {@code key}, or the complement of the slot where it belongs. */
   int find(Bytes key) {
+    return find(key, NO_GUESS);
+  }
+
+  /** The same, faster if the key is at the slot {@code guess} or belongs right behind it. */
+  int find(Bytes key, int guess) {
     int same = key.commonLength(data, 0, prefixLength);
     if (same < prefixLength) {
       return ~(same < key.length() && key.at(same) > (data[same] & 0xff) ? size : 0);
@@ -69,6 +75,9 @@ final class Leaf extends KeyTree.Node {
     int high = size - 1;
     while (low <= high) {
       int middle = (low + high) >>> 1;
+      if (low <= guess + 1 && guess <= high) {
+        middle = Math.max(low, guess);
+      }
       int row = row(middle);
       int start = (int) get(row, REST_START);
       int order = key.compareFrom(same, data, start, start + (int) get(row, REST_LENGTH));
@@ -283,14 +292,24 @@ final class Leaf extends KeyTree.Node {
     LONGS.set(data, at, others | value);
   }
 
+  /**
+   * Writes a number over the bytes behind it too. Columns must be written in their order, and the
+   * bytes behind the row put back. Reading what was just written in part stalls the processor.
+   */
+  private void overwrite(int row, int column, long value) {
+    LONGS.set(data, row + lane(offsets, column), value);
+  }
+
   private void write(int row, Version version) {
-    put(row, MOD_REVISION, version.modRevision);
-    put(row, AGE, age(version));
-    put(row, VERSION, version.version);
-    put(row, CHANGE, version.change);
-    put(row, PLACE, version.place);
-    put(row, LENGTH, version.length + 1L);
-    put(row, LEASE, version.lease);
+    long behind = (long) LONGS.get(data, row + rowBytes);
+    overwrite(row, MOD_REVISION, version.modRevision);
+    overwrite(row, AGE, age(version));
+    overwrite(row, VERSION, version.version);
+    overwrite(row, CHANGE, version.change);
+    overwrite(row, PLACE, version.place);
+    overwrite(row, LENGTH, version.length + 1L);
+    overwrite(row, LEASE, version.lease);
+    LONGS.set(data, row + rowBytes, behind);
   }
 
   private static long age(Version version) {
@@ -396,14 +415,16 @@ final class Leaf extends KeyTree.Node {
       int start = (int) source.get(sourceRow, REST_START) + left;
       int length = (int) source.get(sourceRow, REST_LENGTH) - left;
       int row = row(size++);
-      put(row, REST_START, keysEnd);
-      put(row, REST_LENGTH, added + length);
+      long behind = (long) LONGS.get(data, row + rowBytes);
+      overwrite(row, REST_START, keysEnd);
+      overwrite(row, REST_LENGTH, added + length);
       System.arraycopy(source.data, prefixLength, data, keysEnd, added);
       System.arraycopy(source.data, start, data, keysEnd + added, length);
       keysEnd += added + length;
       for (int column = MOD_REVISION; column < COLUMNS; column++) {
-        put(row, column, source.get(sourceRow, column));
+        overwrite(row, column, source.get(sourceRow, column));
       }
+      LONGS.set(data, row + rowBytes, behind);
     }
   }
 

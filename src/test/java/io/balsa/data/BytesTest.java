@@ -29,4 +29,20 @@ class BytesTest {
 
     assertThat(copy).isEqualTo(Bytes.wrap(new byte[] {1, 2}));
   }
+
+  @Test
+  void comparesPartsOfAnyLengthUnsigned() {
+    for (int length = 1; length <= 12; length++) {
+      byte[] low = new byte[length + 2];
+      byte[] high = new byte[length + 1];
+      low[0] = -1; // Before the part.
+      low[length + 1] = 0x7f;
+      high[length] = (byte) 0x80;
+
+      assertThat(Bytes.wrap(low).compareFrom(2, high, 1, length + 1)).isNegative();
+      assertThat(Bytes.wrap(high).compareFrom(1, low, 2, length + 2)).isPositive();
+      assertThat(Bytes.wrap(low).compareFrom(2, low, 2, length + 2)).isZero();
+      assertThat(Bytes.wrap(low).compareFrom(2, low, 2, length + 1)).isPositive();
+    }
+  }
 }

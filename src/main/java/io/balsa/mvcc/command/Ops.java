@@ -191,7 +191,7 @@ public final class Ops {
         }
       }
       for (Op op : ops) {
-        if (op instanceof Put put && (isWritten(put.key()) || !puts.add(put.key()))) {
+        if (op instanceof Put put && (isDeleted(put.key()) || !puts.add(put.key()))) {
           return put.key();
         }
       }
@@ -219,15 +219,20 @@ public final class Ops {
 
     private Bytes conflict(Writes list) {
       for (Bytes key : list.puts) {
-        if (isWritten(key)) {
+        if (puts.contains(key) || isDeleted(key)) {
           return key;
         }
       }
       return strict ? list.deletedOf(puts) : null; // Etcd overlooks a deletion behind the put.
     }
 
-    private boolean isWritten(Bytes key) {
-      return puts.contains(key) || deletes.stream().anyMatch(range -> range.contains(key));
+    private boolean isDeleted(Bytes key) {
+      for (KeyRange range : deletes) {
+        if (range.contains(key)) {
+          return true;
+        }
+      }
+      return false;
     }
 
     private Bytes deletedOf(TreeSet<Bytes> keys) {
