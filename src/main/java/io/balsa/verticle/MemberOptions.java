@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 record MemberOptions(MemberConfig config, Identity identity) {
   // Log entries kept behind a snapshot for members that lag a little.
   private static final long CATCH_UP_ENTRIES_MAX = 5_000;
+  private static final long CATCH_UP_BYTES_MAX = 4 << 20; // Each young collection copies them.
   // G1 allocates larger objects separately, which is slow.
   private static final int APPEND_BYTES_MAX = 128 << 10;
   private static final int MESSAGE_BYTES_MIN = 1 << 20; // Members of all versions accept this.
@@ -38,7 +39,8 @@ record MemberOptions(MemberConfig config, Identity identity) {
         Math.toIntExact(Math.max(1, 1000 / timing.heartbeatMillis())),
         APPEND_BYTES_MAX,
         Math.min(CATCH_UP_ENTRIES_MAX, config.limits().snapshotCount()),
-        logBytes() / 2,
+        CATCH_UP_BYTES_MAX,
+        2 * logBytes(),
         config.preVote());
   }
 

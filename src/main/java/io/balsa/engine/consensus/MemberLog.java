@@ -19,11 +19,10 @@ import java.util.Optional;
  * configuration contains every member. A member that joined later would have to refuse it.
  */
 final class MemberLog extends MemoryStorage {
-  // A multiple of the usual bytes is kept for members that lag.
-  private static final int LAGGING_SHARES = 4;
 
   private final long keepEntries;
   private final long keepBytes;
+  private final long laggingBytes;
   private Snapshot snapshot;
   private ConfState configuration;
   private boolean snapshotNeeded;
@@ -32,15 +31,11 @@ final class MemberLog extends MemoryStorage {
   private long bytesSinceSnapshot;
   private long heldBytes; // Of all entries in memory.
 
-  /**
-   * Continues what the disk holds.
-   *
-   * @param keepEntries how many entries stay in memory for members that lag a little
-   * @param keepBytes how many bytes those may take
-   */
-  MemberLog(Recovered recovered, long keepEntries, long keepBytes) {
-    this.keepEntries = keepEntries;
-    this.keepBytes = keepBytes;
+  /** Continues what the disk holds. */
+  MemberLog(Recovered recovered, RaftLoopOptions options) {
+    keepEntries = options.catchUpEntries();
+    keepBytes = options.catchUpBytes();
+    laggingBytes = options.laggingBytes();
     snapshot = recovered.snapshot();
     configuration = snapshot.confState();
     if (!snapshot.isEmpty()) {
@@ -119,7 +114,7 @@ final class MemberLog extends MemoryStorage {
     long lacking = firstLacking(node.isLeader() ? node.status().progress().values() : List.of());
     while (last < node.applied()) { // One at a time: for a member that lags, nearly all stay.
       boolean isWanted = lastIndex() - last <= keepEntries && heldBytes <= keepBytes;
-      if (isWanted || (last + 1 >= lacking && heldBytes <= LAGGING_SHARES * keepBytes)) {
+      if (isWanted || (last + 1 >= lacking && heldBytes <= laggingBytes)) {
         break;
       }
       last++;

@@ -86,7 +86,7 @@ public final class RaftLoop {
     this.options = options;
     this.out = out;
     this.logger = logger;
-    this.log = new MemberLog(recovered, options.catchUpEntries(), options.catchUpBytes());
+    this.log = new MemberLog(recovered, options);
     this.storage = new StorageQueue(options.memberId());
     this.activity = new Activity(options.memberId(), options.electionTicks());
     this.handover = new Handover(options.memberId(), options.electionTicks(), activity::isActive);

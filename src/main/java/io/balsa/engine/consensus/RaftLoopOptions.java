@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
  * @param catchUpEntries how many entries stay in the log behind a snapshot, so that a member that
  *     lags a little needs no snapshot
  * @param catchUpBytes how many bytes they may have together
+ * @param laggingBytes how many bytes of entries a leader keeps for members that lack them
  * @param preVote whether members ask whether they would win before they raise their term
  */
 public record RaftLoopOptions(
@@ -25,6 +26,7 @@ public record RaftLoopOptions(
     int messageBytesMax,
     long catchUpEntries,
     long catchUpBytes,
+    long laggingBytes,
     boolean preVote) {
   private static final long INFLIGHT_BYTES_MAX = 64L << 20;
   private static final int INFLIGHT_MESSAGES_MAX = 512;
@@ -36,6 +38,26 @@ public record RaftLoopOptions(
     Checks.argument(ticksPerSecond >= 1, "ticksPerSecond must be 1 or more: %d", ticksPerSecond);
     Checks.argument(messageBytesMax > 0, "messageBytesMax must be positive: %d", messageBytesMax);
     Checks.argument(catchUpEntries >= 0, "catchUpEntries is negative: %d", catchUpEntries);
+  }
+
+  /** With four times the usual bytes for members that lag. */
+  public RaftLoopOptions(
+      long memberId,
+      int electionTicks,
+      int ticksPerSecond,
+      int messageBytesMax,
+      long catchUpEntries,
+      long catchUpBytes,
+      boolean preVote) {
+    this(
+        memberId,
+        electionTicks,
+        ticksPerSecond,
+        messageBytesMax,
+        catchUpEntries,
+        catchUpBytes,
+        4 * catchUpBytes,
+        preVote);
   }
 
   RaftConfig.Builder core(LogStorage log, RandomGenerator random) {

@@ -20,7 +20,8 @@ import java.util.List;
  * steps, because a member that starts or was cut off has a long log to apply.
  */
 final class Applier {
-  private static final long STEP_BYTES_MAX = 256 << 10; // What is more may be a large transaction.
+  // Some hundred puts, also in transactions: a JVM that has just started needs 30 ms for them.
+  private static final long STEP_BYTES_MAX = 64 << 10;
 
   private final long self;
   private final int stepEntriesMax;
