@@ -35,6 +35,7 @@ import org.slf4j.Logger;
 /** The streams between this member and all others. */
 public final class PeerTransport {
   private static final long STATUS_MILLIS = 1_000;
+  private static final long NO_TIMER = -1;
   private static final int GUESTS_MAX = 16;
   // How long a follower may learn later that entries are committed, if nothing else is to be sent.
   // The next append usually comes sooner and takes the news along, which halves the frames.
@@ -61,7 +62,7 @@ public final class PeerTransport {
 
   private volatile Optional<PeerOptions.Tls> tls; // As renewed last.
   private boolean flushing; // A flush is scheduled, after the waiting inputs.
-  private boolean flushingLater; // One is scheduled for messages that can wait.
+  private long newsTimer = NO_TIMER; // Flushes messages that can wait.
   // When a member last forwarded requests of its clients: it answers them once it has the news.
   private final Map<Long, Long> forwardedNanos = new HashMap<>();
   private boolean toldRemoved; // Whether the raft loop knows that this member was removed.
@@ -215,14 +216,8 @@ public final class PeerTransport {
     if (!canWait && !flushing) {
       flushing = true;
       vertx.runOnContext(none -> flush());
-    } else if (canWait && !flushing && !flushingLater) {
-      flushingLater = true;
-      vertx.setTimer(
-          COMMIT_NEWS_MILLIS,
-          timer -> {
-            flushingLater = false;
-            flush();
-          });
+    } else if (canWait && !flushing && newsTimer == NO_TIMER) {
+      newsTimer = vertx.setTimer(COMMIT_NEWS_MILLIS, timer -> flush());
     }
   }
 
@@ -238,6 +233,10 @@ public final class PeerTransport {
   /** Flushes once for all waiting inputs: a frame and a system call for each would be expensive. */
   private void flush() {
     flushing = false;
+    if (newsTimer != NO_TIMER) { // It would send the next news early, in a frame of their own.
+      vertx.cancelTimer(newsTimer);
+      newsTimer = NO_TIMER;
+    }
     for (MessageLink link : links.values()) {
       link.flush();
     }
