@@ -143,7 +143,7 @@ public final class ApiVerticle extends VerticleBase {
    * Sends all answers of one turn of the event loop with one system call. Vert.x flushes each head
    * and each end of an answer, and a batch of applied entries causes hundreds.
    */
-  static void flushTogether(HttpConnection connection) {
+  public static void flushTogether(HttpConnection connection) {
     ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
     context
         .pipeline()

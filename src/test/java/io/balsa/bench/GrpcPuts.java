@@ -18,12 +18,14 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
+import io.balsa.verticle.ApiVerticle;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
@@ -33,6 +35,8 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.metrics.MetricsOptions;
+import io.vertx.core.spi.metrics.VertxMetrics;
 import io.vertx.grpc.common.GrpcMessageDecoder;
 import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.ServiceMethod;
@@ -45,9 +49,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a put over gRPC costs the event loop that serves it: through Balsa's own path, and through
- * the gRPC server of Vert.x with the generated messages. Both ask the same stand-in for a replica,
- * which answers at once. The rounds alternate.
+ * What a put over gRPC costs the event loop that serves it: through Balsa's own path, through the
+ * same with each answer written by Vert.x, and through the gRPC server of Vert.x with the generated
+ * messages. All ask the same stand-in for a replica, which answers at once. The rounds alternate.
  *
  * <pre>
  * java -cp target/test-classes:$(cat target/classpath) io.balsa.bench.GrpcPuts 10 5
@@ -91,19 +95,33 @@ public final class GrpcPuts {
     PassThroughCodec.register(vertx);
     GrpcPuts puts = new GrpcPuts(vertx);
     puts.answer();
-    Server own = puts.serve(GrpcPuts.ownPath(vertx));
-    Server general = puts.serve(GrpcPuts.generalPath(vertx));
-    puts.load(own, seconds);
-    puts.load(general, seconds); // For the compiler.
-    double[] ownMicros = new double[rounds];
-    double[] generalMicros = new double[rounds];
-    for (int i = 0; i < rounds; i++) {
-      ownMicros[i] = puts.load(own, seconds);
-      generalMicros[i] = puts.load(general, seconds);
+    // With metrics of Vert.x, which count nothing here, answers are not written together.
+    Vertx observed =
+        Vertx.builder()
+            .with(new VertxOptions().setMetricsOptions(new MetricsOptions().setEnabled(true)))
+            .withMetrics(options -> new VertxMetrics() {})
+            .build();
+    PassThroughCodec.register(observed);
+    GrpcPuts observedPuts = new GrpcPuts(observed);
+    observedPuts.answer();
+    List<String> names = List.of("own path", "answers through Vert.x", "gRPC server of Vert.x");
+    List<Server> servers =
+        List.of(
+            puts.serve(ownPath(vertx)),
+            observedPuts.serve(ownPath(observed)),
+            puts.serve(generalPath(vertx)));
+    servers.forEach(server -> puts.load(server, seconds)); // For the compiler.
+    double[][] micros = new double[servers.size()][rounds];
+    for (int round = 0; round < rounds; round++) {
+      for (int i = 0; i < servers.size(); i++) {
+        micros[i][round] = puts.load(servers.get(i), seconds);
+      }
     }
-    report("own path", ownMicros);
-    report("gRPC server of Vert.x", generalMicros);
+    for (int i = 0; i < servers.size(); i++) {
+      report(names.get(i), micros[i]);
+    }
     await(vertx.close());
+    await(observed.close());
   }
 
   private static void report(String path, double[] micros) {
@@ -195,6 +213,7 @@ public final class GrpcPuts {
                     none ->
                         vertx
                             .createHttpServer()
+                            .connectionHandler(ApiVerticle::flushTogether)
                             .requestHandler(path.open())
                             .listen(0, "127.0.0.1")
                             .map(
