@@ -116,31 +116,12 @@ final class ArchiveCommand implements Callable<Integer> {
         new BufferedReader(
             new InputStreamReader(member.getInputStream(), StandardCharsets.UTF_8))) {
       awaitServing(log);
-      int loaded =
-          BalsaCommand.run(
-              new String[] {
-                "bench",
-                "mixed",
-                "--endpoints",
-                clients,
-                "--warm-up",
-                "0",
-                "--seconds",
-                "1",
-                "--json"
-              },
-              Map.of(),
-              new Streams(
-                  InputStream.nullInputStream(),
-                  OutputStream.nullOutputStream(),
-                  System.err,
-                  false,
-                  false));
+      boolean isLoaded = load("mixed", clients) && load("watch", clients);
       member.toHandle().destroy(); // Process.destroy would close the log too.
       while (log.readLine() != null) {
         // Until the member has ended.
       }
-      if (loaded != BalsaCommand.OK
+      if (!isLoaded
           || !member.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)
           || !Files.exists(classes)) {
         throw new CommandException("this JVM has not listed the classes of a member");
@@ -148,6 +129,20 @@ final class ArchiveCommand implements Callable<Integer> {
     } finally {
       member.destroyForcibly();
     }
+  }
+
+  private static boolean load(String workload, String clients) {
+    String[] bench = {
+      "bench", workload, "--endpoints", clients, "--warm-up", "0", "--seconds", "1", "--json"
+    };
+    Streams errorsOnly =
+        new Streams(
+            InputStream.nullInputStream(),
+            OutputStream.nullOutputStream(),
+            System.err,
+            false,
+            false);
+    return BalsaCommand.run(bench, Map.of(), errorsOnly) == BalsaCommand.OK;
   }
 
   private static void awaitServing(BufferedReader log) throws IOException, CommandException {

@@ -19,10 +19,10 @@ record JvmOptions(Optional<Path> archive, int processors, long heapBytes) {
 
   // Faster in the first seconds, and half as fast under a long load.
   private static final String FIRST_COMPILER = "-XX:TieredStopAtLevel=1";
-  // On few processors the second compiler competes with the requests. With less inlining it needs a
-  // third of the time.
+  // On few processors the second compiler competes with the requests. With less inlining it is done
+  // sooner. Half of these limits make the first ten seconds faster yet, but cost a tenth for good.
   private static final List<String> LESS_INLINING =
-      List.of("-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6");
+      List.of("-XX:FreqInlineSize=100", "-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9");
   // What survives one collection is mostly state, and need not be copied again and again. Several
   // threads of the collector would wait for the one that gets no processor.
   private static final List<String> SHORT_PAUSES =

@@ -61,8 +61,9 @@ public final class WarmUp {
   private static final int ELECTION_TICKS = 50;
   private static final int MESSAGE_BYTES_MAX = 1 << 20;
 
-  // A message of gRPC whose first field is a key.
+  // Messages of gRPC: one whose first field is a key, and a transaction with such a put.
   private static final byte[] KEY_MESSAGE = {0, 0, 0, 0, 3, 0x0a, 1, 'b'};
+  private static final byte[] TXN_MESSAGE = {0, 0, 0, 0, 7, 0x12, 5, 0x12, 3, 0x0a, 1, 'b'};
   private static final String WRITE = request("PUT", "/v1/kv/a", "1");
   private static final String READ = request("GET", "/v1/kv/a", "");
   private static final List<String> REQUESTS =
@@ -257,8 +258,9 @@ public final class WarmUp {
                     none ->
                         ask(client, HttpMethod.PUT, port, "2")
                             .compose(put -> ask(client, HttpMethod.GET, port, ""))
-                            .compose(got -> call(client, port, "Put"))
-                            .compose(put -> call(client, port, "Range"))
+                            .compose(got -> call(client, port, "Put", KEY_MESSAGE))
+                            .compose(put -> call(client, port, "Range", KEY_MESSAGE))
+                            .compose(got -> call(client, port, "Txn", TXN_MESSAGE))
                             // Also keeps the client reachable: a collected client is closed.
                             .eventually(client::close)
                             .onComplete(done))));
@@ -272,14 +274,13 @@ public final class WarmUp {
         .compose(HttpClientResponse::body);
   }
 
-  private static Future<Buffer> call(HttpClientAgent client, int port, String method) {
+  private static Future<Buffer> call(
+      HttpClientAgent client, int port, String method, byte[] message) {
     return client
         .request(HttpMethod.POST, port, HOST, "/etcdserverpb.KV/" + method)
         .compose(
             request ->
-                request
-                    .putHeader("content-type", "application/grpc")
-                    .send(Buffer.buffer(KEY_MESSAGE)))
+                request.putHeader("content-type", "application/grpc").send(Buffer.buffer(message)))
         .compose(HttpClientResponse::body);
   }
 

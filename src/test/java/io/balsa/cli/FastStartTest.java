@@ -50,7 +50,7 @@ class FastStartTest {
 
   @Test
   void onFewProcessorsTheSecondCompilerInlinesLessUnlessTheOperatorChose() {
-    String less = "-XX:FreqInlineSize=50";
+    String less = "-XX:FreqInlineSize=100";
     assertThat(faster(2, Map.of(), "java", "-jar", "balsa.jar", "server")).contains(less);
     assertThat(faster(4, Map.of(), "java", "-jar", "balsa.jar", "server")).doesNotContain(less);
     for (String own :
@@ -120,7 +120,7 @@ class FastStartTest {
                 "-jar",
                 "balsa.jar",
                 "server"))
-        .contains("-XX:FreqInlineSize=50", "-XX:MaxNewSize=96m")
+        .contains("-XX:FreqInlineSize=100", "-XX:MaxNewSize=96m")
         .doesNotContain("-XX:SharedArchiveFile=/opt/balsa.jsa");
   }
 
