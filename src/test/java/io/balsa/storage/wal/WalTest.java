@@ -351,4 +351,21 @@ class WalTest {
       wal.append(List.of(append(entries(1, next, next))));
     }
   }
+
+  @Test
+  void aLogOfLongerSegmentsGoesOnInShorterOnes() throws Exception {
+    WalOptions longer = new WalOptions(1 << 20, 0);
+    WalOptions shorter = new WalOptions(4096, 0);
+    files = WalHarness.disk(longer);
+    WalHarness.open(files, longer).wal().append(List.of(append(entries(1, 1, 5_000))));
+    files.restart(0);
+
+    wal = WalHarness.open(files, shorter).wal();
+    assertThat(wal.roomBytes()).isZero();
+    wal.append(List.of(append(entries(1, 5_001, 5_002))));
+    files.restart(0);
+
+    assertThat(WalHarness.open(files, shorter).recovery().entries())
+        .isEqualTo(entries(1, 1, 5_002));
+  }
 }
