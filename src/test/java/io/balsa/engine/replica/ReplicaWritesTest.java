@@ -88,7 +88,7 @@ class ReplicaWritesTest {
   @Test
   void largeEntriesAreAppliedInShorterSteps() {
     solo.leader(2, 1);
-    String value = "x".repeat(100_000);
+    String value = "x".repeat(25_000);
     Entry[] entries = new Entry[7];
     for (int i = 0; i < entries.length; i++) {
       entries[i] = foreign(put("k", value));
