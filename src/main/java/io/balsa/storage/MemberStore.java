@@ -14,6 +14,7 @@ import io.balsa.storage.snapshot.SnapshotReader;
 import io.balsa.storage.snapshot.SnapshotStore;
 import io.balsa.storage.snapshot.SnapshotWriter;
 import io.balsa.storage.values.ValueFiles;
+import io.balsa.storage.wal.EntryConsumer;
 import io.balsa.storage.wal.LogOwner;
 import io.balsa.storage.wal.Wal;
 import io.balsa.storage.wal.WalOptions;
@@ -225,7 +226,8 @@ public final class MemberStore implements AutoCloseable {
   private static Recovered recovered(WalRecovery log, Snapshot snapshot, Recovered.Report report) {
     long index = snapshot.last().index();
     List<Entry> entries = log.entries();
-    int skip = (int) Math.min(entries.size(), Math.max(0, index - log.firstIndex() + 1));
+    long first = log.last().index() - entries.size() + 1;
+    int skip = (int) Math.min(entries.size(), Math.max(0, index - first + 1));
     HardState found = log.hardState();
     // What is in a snapshot was committed, whether or not the log came to say so.
     HardState hardState =
@@ -256,6 +258,12 @@ public final class MemberStore implements AutoCloseable {
   /** What was found when the store was opened. */
   public Recovered recovered() {
     return recovered;
+  }
+
+  /** Reads the committed entries between the snapshot and the entries of {@link #recovered}. */
+  public void readCommitted(EntryConsumer consumer) throws StorageException {
+    wal.readCommitted(
+        recovered.snapshot().last().index() + 1, recovered.indexBeforeEntries(), consumer);
   }
 
   /**

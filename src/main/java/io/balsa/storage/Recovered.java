@@ -12,13 +12,19 @@ import java.util.Optional;
  *
  * @param snapshot the state to begin with, {@link Snapshot#EMPTY} for none; its content is {@link
  *     MemberStore#readSnapshot}
- * @param entries the log after it, without a hole
+ * @param entries the end of the log after it, without a hole; of a long log, {@link
+ *     MemberStore#readCommitted} has the rest
  * @param report what had to be put right
  */
 public record Recovered(
     HardState hardState, Snapshot snapshot, List<Entry> entries, Report report) {
   public Recovered {
     entries = List.copyOf(entries);
+  }
+
+  /** The index that {@link #entries} follow. It is committed. */
+  public long indexBeforeEntries() {
+    return entries.isEmpty() ? snapshot.last().index() : entries.get(0).index() - 1;
   }
 
   /**

@@ -302,11 +302,12 @@ public final class Member {
                   : Recovery.of(store, values))
               .withLeaseTimes(store, MachineClock.name(), System.nanoTime());
       LOG.info(
-          "recovered member={} name={} cluster={} snapshotIndex={} entries={}",
+          "recovered member={} name={} cluster={} snapshotIndex={} appliedIndex={} entries={}",
           Long.toHexString(identity.memberId()),
           identity.name(),
           Long.toHexString(identity.clusterId()),
           recovery.recovered().snapshot().last().index(),
+          recovery.replayed().state().last().index(),
           recovery.recovered().entries().size());
       return new Data(store, recovery, discovered);
     } catch (StorageException | RuntimeException e) {

@@ -79,7 +79,7 @@ record MemberOptions(MemberConfig config, Identity identity) {
         .withSlowRequestMillis(config.timing().slowRequestMillis());
   }
 
-  /** The log since the last snapshot is also in memory, and must leave room in a small heap. */
+  /** A leader keeps twice as much in memory for members that lag, also in a small heap. */
   private static long logBytes() {
     long share = Runtime.getRuntime().maxMemory() / 8;
     return Math.max(LOG_BYTES_MIN, Math.min(share, LOG_BYTES_MAX));

@@ -133,6 +133,7 @@ final class MemberVerticles {
                         new RaftLoop(
                             raft,
                             recovery.recovered(),
+                            recovery.replayed(),
                             random.split(),
                             out,
                             loggers.apply(RaftLoop.class)),

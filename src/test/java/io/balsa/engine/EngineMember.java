@@ -97,6 +97,7 @@ final class EngineMember implements Outbox {
                 cluster.catchUpBytes,
                 true),
             recovery.recovered(),
+            recovery.replayed(),
             random,
             this);
     replica =

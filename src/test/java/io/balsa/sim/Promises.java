@@ -78,7 +78,7 @@ final class Promises {
   private static boolean holds(Recovered found, Stored of) {
     EntryId entry = of.last;
     EntryId last = last(found);
-    if (entry.index() <= found.snapshot().last().index() || last.term() > entry.term()) {
+    if (entry.index() <= found.indexBeforeEntries() || last.term() > entry.term()) {
       return true;
     }
     long at = Math.min(last.index(), entry.index());

@@ -64,6 +64,7 @@ final class SimMember implements Outbox {
   private static final int ROT_TRIES_MAX = 50;
   private static final long SEGMENT_BYTES = 32 << 10;
   private static final long RESERVE_BYTES = 64 << 10;
+  private static final int SPARES = 3;
 
   /** The parts of a member that take turns. */
   enum Part {
@@ -224,7 +225,8 @@ final class SimMember implements Outbox {
         MemberStore.open(
             DataDir.open(seen, DIRECTORY),
             new Identity(Simulation.CLUSTER, id, self.name()),
-            new WalOptions(SEGMENT_BYTES, RESERVE_BYTES, salts::nextLong),
+            new WalOptions(
+                SEGMENT_BYTES, RESERVE_BYTES, SPARES, world.options.tailBytes(), salts::nextLong),
             clock::nanos);
     Recovery recovery =
         (Recovery.isBlank(store) && !founders.isEmpty()
@@ -235,6 +237,9 @@ final class SimMember implements Outbox {
             .withLeaseTimes(store, clock.name(), clock.nanos());
     if (segments.stream().anyMatch(recovery.values().segments()::containsKey)) {
       world.coverage.count(Rare.STARTED_FROM_PLACES);
+    }
+    if (recovery.replayed().logBytes() > 0) {
+      world.coverage.count(Rare.REPLAYED_AT_START);
     }
     Recovered recovered = recovery.recovered();
     world.promises.recovered(this, recovered);
@@ -261,6 +266,7 @@ final class SimMember implements Outbox {
                 100 * world.options.catchUpEntries(), // Who lags needs a snapshot soon.
                 true),
             recovered,
+            recovery.replayed(),
             engineRandom,
             this,
             NOPLogger.NOP_LOGGER);

@@ -40,6 +40,11 @@ record SimOptions(
         valueSegmentBytes);
   }
 
+  /** What a start leaves to the replica of a long log: from one entry to a hundred. */
+  long tailBytes() {
+    return 300 * catchUpEntries;
+  }
+
   /** In half of the clusters what leases still have is recorded. */
   long leaseCheckpointMillis() {
     return catchUpEntries % 2 == 0 ? 1_000 : 300_000;

@@ -1,5 +1,6 @@
 package io.balsa.engine.consensus;
 
+import io.balsa.engine.Replayed;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.log.MemoryStorage;
 import io.balsa.raft.message.ConfState;
@@ -32,14 +33,15 @@ final class MemberLog extends MemoryStorage {
   private long heldBytes; // Of all entries in memory.
 
   /** Continues what the disk holds. */
-  MemberLog(Recovered recovered, RaftLoopOptions options) {
+  MemberLog(Recovered recovered, Replayed replayed, RaftLoopOptions options) {
     keepEntries = options.catchUpEntries();
     keepBytes = options.catchUpBytes();
     laggingBytes = options.laggingBytes();
     snapshot = recovered.snapshot();
-    configuration = snapshot.confState();
-    if (!snapshot.isEmpty()) {
-      applySnapshot(snapshot);
+    configuration = replayed.state().confState();
+    bytesSinceSnapshot = replayed.logBytes();
+    if (!replayed.state().isEmpty()) {
+      applySnapshot(replayed.state());
     }
     setHardState(recovered.hardState());
     append(recovered.entries());

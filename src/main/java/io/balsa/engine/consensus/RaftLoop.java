@@ -6,6 +6,7 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
+import io.balsa.engine.Replayed;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Reply;
 import io.balsa.raft.ConfChangeRefusal;
@@ -72,21 +73,26 @@ public final class RaftLoop {
    * @param random draws the election timeouts
    */
   public RaftLoop(
-      RaftLoopOptions options, Recovered recovered, RandomGenerator random, Outbox out) {
-    this(options, recovered, random, out, LOG);
+      RaftLoopOptions options,
+      Recovered recovered,
+      Replayed replayed,
+      RandomGenerator random,
+      Outbox out) {
+    this(options, recovered, replayed, random, out, LOG);
   }
 
   /** The same with another logger, for members whose events do not concern operators. */
   public RaftLoop(
       RaftLoopOptions options,
       Recovered recovered,
+      Replayed replayed,
       RandomGenerator random,
       Outbox out,
       Logger logger) {
     this.options = options;
     this.out = out;
     this.logger = logger;
-    this.log = new MemberLog(recovered, options);
+    this.log = new MemberLog(recovered, replayed, options);
     this.storage = new StorageQueue(options.memberId());
     this.activity = new Activity(options.memberId(), options.electionTicks());
     this.handover = new Handover(options.memberId(), options.electionTicks(), activity::isActive);
@@ -94,7 +100,7 @@ public final class RaftLoop {
         new RawNode(
             options
                 .core(log, random)
-                .applied(recovered.snapshot().last().index())
+                .applied(replayed.state().last().index())
                 .observer(new Observer())
                 .build());
     this.succession = new Succession(options.memberId(), options.electionTicks(), node.term());

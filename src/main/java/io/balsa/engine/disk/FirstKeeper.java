@@ -42,11 +42,30 @@ public final class FirstKeeper {
    * Throws if values could not be written. Call it often, because unwritten values stay in memory.
    */
   public void check() throws StorageException {
-    if (failure != null) {
-      throw failure;
-    }
+    throwFailure();
     if (values.isBehind()) {
       throw new DiskFullException("storage: no room for the values of the snapshot");
+    }
+  }
+
+  /** Brings in the values that were missing. */
+  public void fetch() throws StorageException {
+    values.fetch();
+    throwFailure();
+    if (values.isFetching()) {
+      throw new DiskFullException("storage: values cannot be read: too many files are open");
+    }
+  }
+
+  /** Releases what was fetched. Unlike {@link #check}, it does not throw for a full disk. */
+  public void settle() throws StorageException {
+    values.settled();
+    throwFailure();
+  }
+
+  private void throwFailure() throws StorageException {
+    if (failure != null) {
+      throw failure;
     }
   }
 }

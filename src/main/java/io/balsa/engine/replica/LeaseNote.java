@@ -113,11 +113,9 @@ final class LeaseNote {
   }
 
   private static boolean holds(Recovered log, EntryId entry) {
-    long behindSnapshot = entry.index() - log.snapshot().last().index();
+    long at = entry.index() - log.indexBeforeEntries() - 1;
     List<Entry> entries = log.entries();
-    return behindSnapshot <= 0
-        || (behindSnapshot <= entries.size()
-            && entries.get((int) behindSnapshot - 1).id().equals(entry));
+    return at < 0 || (at < entries.size() && entries.get((int) at).id().equals(entry));
   }
 
   /** When leases were renewed, as far as this member knows. */

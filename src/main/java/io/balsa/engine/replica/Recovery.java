@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.Replayed;
 import io.balsa.engine.disk.FirstKeeper;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.disk.ValueOptions;
@@ -28,17 +29,22 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * What a member starts from: the state of its newest snapshot, and the log behind it.
+ * What a member starts from: a state, and the log behind it.
  *
  * <p>A cluster begins with a snapshot too: every founder writes the same one, at index 1 of term 1,
  * with the founders as voters and no keys. So a start is always a snapshot and a log.
  *
- * @param state as of the snapshot; the log is applied as it is found to be committed
+ * @param state as of the snapshot and of the log up to the recovered entries, which are applied as
+ *     they are found to be committed
  * @param leases how long ago those of the log were renewed
  * @param values those of the state
  */
 public record Recovery(
-    Recovered recovered, StateMachine state, LeaseNote leases, StoredValues values) {
+    Recovered recovered,
+    Replayed replayed,
+    StateMachine state,
+    LeaseNote leases,
+    StoredValues values) {
   private static final EntryId GENESIS = new EntryId(1, 1);
   private static final int PART_BYTES = 1 << 20;
   private static final int NUMBER_BITS = 20;
@@ -48,7 +54,7 @@ public record Recovery(
    * Reads the state from an open store. Waits for the disk.
    *
    * @param options how its values are kept
-   * @throws StorageException if the snapshot cannot be read
+   * @throws StorageException if the snapshot or the log cannot be read
    */
   public static Recovery of(MemberStore store, ValueOptions options) throws StorageException {
     return of(store, new FirstKeeper(store.values(), options));
@@ -56,11 +62,10 @@ public record Recovery(
 
   /** The same with values that are kept there. */
   static Recovery of(MemberStore store, FirstKeeper keeper) throws StorageException {
-    Recovered recovered = store.recovered();
-    Snapshot snapshot = recovered.snapshot();
+    Snapshot snapshot = store.recovered().snapshot();
     if (snapshot.isEmpty()) {
       StateMachine blank = StateMachine.genesis(Snapshot.EMPTY, List.of(), keeper.values());
-      return new Recovery(recovered, blank, LeaseNote.none(), keeper.values());
+      return replay(store, blank, keeper);
     }
     StateMachine.Loader loader = new StateMachine.Loader(snapshot, keeper.values());
     try {
@@ -75,7 +80,7 @@ public record Recovery(
       StateMachine state = loader.finish();
       mustBeThere(loader.segments(), keeper.values().retiredSegments());
       keeper.values().adopt(loader.segments());
-      return new Recovery(recovered, state, LeaseNote.none(), keeper.values());
+      return replay(store, state, keeper);
     } catch (OtherVersionException e) {
       throw new StorageException(
           "storage: snapshot at index %d: %s".formatted(snapshot.last().index(), e.getMessage()));
@@ -86,6 +91,14 @@ public record Recovery(
           "snapshot",
           0);
     }
+  }
+
+  private static Recovery replay(MemberStore store, StateMachine state, FirstKeeper keeper)
+      throws StorageException {
+    Replayer replayer = new Replayer(state, keeper);
+    store.readCommitted(replayer::apply);
+    return new Recovery(
+        store.recovered(), replayer.replayed(), state, LeaseNote.none(), keeper.values());
   }
 
   private static void mustBeThere(SortedMap<Long, Long> named, SortedMap<Long, Long> found)
@@ -110,7 +123,7 @@ public record Recovery(
    *     times may be compared
    */
   public Recovery withLeaseTimes(MemberStore store, String clock, long nowNanos) {
-    return new Recovery(recovered, state, LeaseNote.open(store, clock, nowNanos), values);
+    return new Recovery(recovered, replayed, state, LeaseNote.open(store, clock, nowNanos), values);
   }
 
   /**
@@ -205,6 +218,7 @@ public record Recovery(
     HardState hardState = new HardState(GENESIS.term(), Message.NOBODY, GENESIS.index());
     return new Recovery(
         new Recovered(hardState, genesis, List.of(), report),
+        new Replayed(genesis, 0),
         StateMachine.genesis(genesis, sorted, keys, users),
         LeaseNote.none(),
         values);

@@ -3,7 +3,6 @@ package io.balsa.engine.replica;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.disk.FirstKeeper;
-import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreLoader;
@@ -12,7 +11,6 @@ import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.Recovered;
-import io.balsa.storage.file.DiskFullException;
 import io.balsa.storage.file.StorageException;
 import java.util.List;
 import java.util.Optional;
@@ -66,16 +64,9 @@ public final class Survivor {
   private void apply(Progress progress) throws StorageException {
     long total = recovered.entries().stream().mapToLong(Entry::encodedBytes).sum();
     long done = 0;
-    StoredValues values = keeper.values();
+    Replayer replayer = new Replayer(state, keeper);
     for (Entry entry : recovered.entries()) {
-      while (state.apply(entry) == null) {
-        values.fetch();
-        keeper.check();
-        if (values.isFetching()) {
-          throw new DiskFullException("storage: values cannot be read: too many files are open");
-        }
-      }
-      values.settled();
+      replayer.apply(entry);
       keeper.check();
       if (entry.type() != EntryType.NORMAL && entry.index() <= committedIndex()) {
         voters = votersNow();

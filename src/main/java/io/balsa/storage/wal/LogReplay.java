@@ -1,35 +1,46 @@
 package io.balsa.storage.wal;
 
-import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.HardState;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** What the records of a log add up to, and the rules that they must keep. */
+/**
+ * What the records of a log add up to, and the rules that they must keep. A log may be larger than
+ * the heap, so only its tail is kept: the newest entries, and all that are not committed.
+ */
 final class LogReplay {
+  private static final int ENTRY_OBJECTS_BYTES = 64;
+
   private final EntryId prunable;
-  private final boolean keepsData;
+  private final long tailBytesMax;
+  private final Consumer<Entry> leftOut;
   private boolean started;
   private HardState hardState = HardState.EMPTY;
   private EntryId last = EntryId.ZERO;
   private EntryId installed = EntryId.ZERO;
   private final List<EntryId> marks = new ArrayList<>();
-  // Invariant: entries.get(i).index() == firstIndex + i, and firstIndex + entries.size() - 1 is
-  // last.index().
-  private final List<Entry> entries = new ArrayList<>();
+  // Invariant: without a hole up to the last entry; empty only if firstIndex is behind that.
+  private final Deque<Entry> tail = new ArrayDeque<>();
+  private long tailBytes;
+  private long lastLeftOut;
   private long firstIndex = 1;
 
   /**
    * @param prunable a snapshot known to be good: entries up to it may be forgotten once its mark is
    *     met
-   * @param keepsData false where the entries' data is of no interest: they are kept without
+   * @param tailBytesMax the heap for entries, unless more are not committed
+   * @param leftOut takes the entries that leave the tail because it is full
    */
-  LogReplay(EntryId prunable, boolean keepsData) {
+  LogReplay(EntryId prunable, long tailBytesMax, Consumer<Entry> leftOut) {
     this.prunable = prunable;
-    this.keepsData = keepsData;
+    this.tailBytesMax = tailBytesMax;
+    this.leftOut = leftOut;
   }
 
   HardState hardState() {
@@ -50,9 +61,9 @@ final class LogReplay {
     return List.copyOf(marks);
   }
 
-  /** All entries from {@link #firstIndex} on. */
-  List<Entry> entries() {
-    return entries;
+  /** The newest entries. Those between {@link #firstIndex} and them are committed. */
+  List<Entry> tail() {
+    return List.copyOf(tail);
   }
 
   /** The first index from which on the log is without a hole; last + 1 when it is empty. */
@@ -88,7 +99,8 @@ final class LogReplay {
     if (batch.installed().index() > 0) {
       installed = batch.installed();
       last = installed;
-      entries.clear();
+      tail.clear();
+      tailBytes = 0;
       firstIndex = last.index() + 1;
       mark(installed);
     }
@@ -102,6 +114,18 @@ final class LogReplay {
       throw new MalformedException(
           "commit index %d beyond the last entry %d".formatted(hardState.commit(), last.index()));
     }
+    while (tailBytes > tailBytesMax
+        && tail.size() > 1
+        && tail.getFirst().index() <= hardState.commit()) {
+      Entry oldest = tail.removeFirst();
+      tailBytes -= heapBytes(oldest);
+      lastLeftOut = oldest.index();
+      leftOut.accept(oldest);
+    }
+  }
+
+  private static long heapBytes(Entry entry) {
+    return ENTRY_OBJECTS_BYTES + entry.encodedBytes();
   }
 
   private void append(Entry entry) throws MalformedException {
@@ -110,13 +134,15 @@ final class LogReplay {
       throw new MalformedException(
           "entry %d does not follow entry %d".formatted(index, last.index()));
     }
-    if (index < firstIndex) {
-      entries.clear();
-      firstIndex = index;
-    } else if (index <= last.index()) {
-      entries.subList((int) (index - firstIndex), entries.size()).clear();
+    if (index <= lastLeftOut) {
+      throw new MalformedException("entry %d replaces a committed one".formatted(index));
     }
-    entries.add(keepsData ? entry : new Entry(entry.term(), index, entry.type(), Bytes.EMPTY));
+    firstIndex = Math.min(firstIndex, index);
+    while (!tail.isEmpty() && tail.getLast().index() >= index) {
+      tailBytes -= heapBytes(tail.removeLast());
+    }
+    tail.add(entry);
+    tailBytes += heapBytes(entry);
     last = entry.id();
   }
 
@@ -128,10 +154,9 @@ final class LogReplay {
   }
 
   private void dropThrough(long index) {
-    if (index >= firstIndex) {
-      int count = (int) Math.min(entries.size(), index - firstIndex + 1);
-      entries.subList(0, count).clear();
-      firstIndex += count;
+    firstIndex = Math.max(firstIndex, Math.min(index, last.index()) + 1);
+    while (!tail.isEmpty() && tail.getFirst().index() < firstIndex) {
+      tailBytes -= heapBytes(tail.removeFirst());
     }
   }
 

@@ -30,7 +30,7 @@ public record LogReport(
   /** Reads the log in {@code directory}. A writer at work may make it look torn or damaged. */
   public static LogReport read(FileSystem files, Path directory)
       throws IOException, StorageException {
-    LogReplay replay = new LogReplay(EntryId.ZERO, false);
+    LogReplay replay = new LogReplay(EntryId.ZERO, WalOptions.DEFAULT.tailBytes(), entry -> {});
     WalReader.Contents contents = WalReader.read(files, directory, 0, replay);
     return new LogReport(
         contents.segments(),

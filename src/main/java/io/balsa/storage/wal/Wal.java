@@ -126,7 +126,7 @@ public final class Wal implements AutoCloseable {
       LongSupplier nanoClock)
       throws StorageException {
     try {
-      WalReader.Contents contents = readNeeded(files, directory, prunable);
+      WalReader.Contents contents = readNeeded(files, directory, prunable, options.tailBytes());
       if (!contents.owner().get().equals(owner)) {
         throw new StorageException(
             "wal: log of another member in %s: expected %s, found %s"
@@ -145,7 +145,7 @@ public final class Wal implements AutoCloseable {
           new WalRecovery(
               replay.hardState(),
               replay.firstIndex(),
-              replay.entries(),
+              replay.tail(),
               replay.last(),
               replay.marks(),
               contents.tornTail(),
@@ -161,12 +161,13 @@ public final class Wal implements AutoCloseable {
    *
    * @return with the damage that does no harm
    */
-  private static WalReader.Contents readNeeded(FileSystem files, Path directory, EntryId snapshot)
+  private static WalReader.Contents readNeeded(
+      FileSystem files, Path directory, EntryId snapshot, long tailBytes)
       throws IOException, StorageException {
     Optional<DamagedException> spared = Optional.empty();
     long from = 0;
     while (true) {
-      LogReplay replay = new LogReplay(snapshot, true);
+      LogReplay replay = new LogReplay(snapshot, tailBytes, entry -> {});
       WalReader.Contents contents = WalReader.read(files, directory, from, replay);
       if (contents.damage().isEmpty()) {
         if (spared.isPresent() && !standsFor(snapshot, replay)) {
@@ -448,6 +449,19 @@ public final class Wal implements AutoCloseable {
    */
   public void makeRoomForOthers() throws IOException {
     spares.makeRoomForOthers();
+  }
+
+  /** Reads entries that {@link WalRecovery} has left out, before any segment is released. */
+  public void readCommitted(long firstIndex, long lastIndex, EntryConsumer consumer)
+      throws StorageException {
+    long from =
+        sealed.stream()
+            .filter(older -> older.highestIndex() >= firstIndex)
+            .mapToLong(Sealed::sequence)
+            .findFirst()
+            .orElse(segment.sequence());
+    new CommittedEntries(firstIndex, lastIndex, consumer)
+        .read(files, directory, from, segment.sequence());
   }
 
   /** Room left in the segment being written, in bytes. */

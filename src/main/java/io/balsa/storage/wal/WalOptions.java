@@ -10,19 +10,23 @@ import java.util.function.LongSupplier;
  * @param segmentBytes the length of a segment, 4 KiB to 1 GiB, a multiple of 8
  * @param reserveBytes free space that the log leaves alone, 0 or more
  * @param sparesMax how many released segments are kept to be written over, 1 or more
+ * @param tailBytes the heap for the newest entries when the log is opened
  * @param salts a random number for each new segment, which nobody who writes values can foresee:
  *     see {@link io.balsa.storage.wal}
  */
-public record WalOptions(long segmentBytes, long reserveBytes, int sparesMax, LongSupplier salts) {
+public record WalOptions(
+    long segmentBytes, long reserveBytes, int sparesMax, long tailBytes, LongSupplier salts) {
   // Not from the generators that ids are drawn from: clients see those, and could compute the next.
   private static final LongSupplier SECURE = new SecureRandom()::nextLong;
+  private static final long TAIL_BYTES = 4 << 20; // For members that lag a little.
 
   /**
    * Segments of 16 MiB, and 64 MiB in reserve. A new member fills one segment with zeros before it
    * serves, and each start reads the last one to its end. The spares hold the log between two
    * snapshots of a large store.
    */
-  public static final WalOptions DEFAULT = new WalOptions(16L << 20, 64L << 20, 12, SECURE);
+  public static final WalOptions DEFAULT =
+      new WalOptions(16L << 20, 64L << 20, 12, TAIL_BYTES, SECURE);
 
   // One is needed next; two more make up for releases that come late.
   private static final int FEW_SPARES = 3;
@@ -41,7 +45,7 @@ public record WalOptions(long segmentBytes, long reserveBytes, int sparesMax, Lo
 
   /** With few spares. */
   public WalOptions(long segmentBytes, long reserveBytes, LongSupplier salts) {
-    this(segmentBytes, reserveBytes, FEW_SPARES, salts);
+    this(segmentBytes, reserveBytes, FEW_SPARES, TAIL_BYTES, salts);
   }
 
   /** With salts that are safe; a simulation, which has to repeat itself, hands in its own. */
@@ -58,6 +62,7 @@ public record WalOptions(long segmentBytes, long reserveBytes, int sparesMax, Lo
         Math.max(SEGMENT_BYTES_MIN, Math.min(share, DEFAULT.segmentBytes())),
         DEFAULT.reserveBytes(),
         DEFAULT.sparesMax(),
+        TAIL_BYTES,
         SECURE);
   }
 }

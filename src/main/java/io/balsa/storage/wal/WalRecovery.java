@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param firstIndex the entries from here on are without a hole; one more than the last entry when
  *     there are none
- * @param entries ascending from {@code firstIndex} or later
+ * @param entries the newest, ascending; those between {@code firstIndex} and them are committed
  * @param last the last entry, or what the last snapshot that replaced the log stands for
  * @param marks the newest snapshots that have a mark, ascending
  * @param tornTail what was cut off

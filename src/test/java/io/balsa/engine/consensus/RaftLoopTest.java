@@ -10,6 +10,7 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
+import io.balsa.engine.Replayed;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
@@ -50,6 +51,7 @@ class RaftLoopTest {
         new RaftLoop(
             new RaftLoopOptions(member, ELECTION_TICKS, 10, 1 << 20, 100, 1 << 20, true),
             recovered,
+            new Replayed(recovered.snapshot(), 0),
             new Random(7),
             out);
     loop.flush();

@@ -109,6 +109,7 @@ class ReplicaWritesTest {
     Recovery recovery =
         new Recovery(
             null,
+            null,
             state,
             LeaseNote.none(),
             new StoredValues(new TreeMap<>(), ValueOptions.of(0), input -> {}));

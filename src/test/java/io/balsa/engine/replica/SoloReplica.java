@@ -11,6 +11,7 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
+import io.balsa.engine.Replayed;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
@@ -110,7 +111,8 @@ final class SoloReplica implements Outbox {
     replica =
         new Replica(
             options,
-            new Recovery(recovered, state, LeaseNote.none(), kept),
+            new Recovery(
+                recovered, new Replayed(recovered.snapshot(), 0), state, LeaseNote.none(), kept),
             firstNumber,
             new Random(5),
             this,

@@ -1,0 +1,31 @@
+package io.balsa.engine.replica;
+
+import io.balsa.engine.Replayed;
+import io.balsa.engine.disk.FirstKeeper;
+import io.balsa.raft.message.Entry;
+import io.balsa.storage.file.StorageException;
+
+/** Applies entries for which no client waits, on a thread that may wait for the disk. */
+final class Replayer {
+  private final StateMachine state;
+  private final FirstKeeper keeper;
+  private long bytes;
+
+  Replayer(StateMachine state, FirstKeeper keeper) {
+    this.state = state;
+    this.keeper = keeper;
+  }
+
+  /** Applies the next entry. Values for which the disk has no room stay in memory. */
+  void apply(Entry entry) throws StorageException {
+    while (state.apply(entry) == null) {
+      keeper.fetch();
+    }
+    keeper.settle();
+    bytes += entry.encodedBytes();
+  }
+
+  Replayed replayed() {
+    return new Replayed(state.snapshotName(), bytes);
+  }
+}
