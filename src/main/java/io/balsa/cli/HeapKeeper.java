@@ -1,9 +1,9 @@
 package io.balsa.cli;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.ThreadMXBean;
 import com.sun.management.VMOption;
 import io.vertx.core.Vertx;
-import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.util.function.LongSupplier;
@@ -11,19 +11,22 @@ import java.util.function.LongSupplier;
 /**
  * Returns heap to the operating system when a busy time is over. The G1 collector resizes its heap
  * only at the end of a concurrent cycle, and an idle process has none. So G1 gets flags for an idle
- * process for half a minute: collect every second, and keep little heap free. Under load they would
- * cost throughput, and with a large heap they would cost processor time for nothing.
+ * process until the heap shrinks no more: collect every second, and keep little heap free. Under
+ * load they would cost throughput, and with a large heap they would cost processor time for
+ * nothing.
  *
  * <p>Flags that the operator has set stay as they are.
  */
 final class HeapKeeper {
   private static final long LOOK_MILLIS = 1_000;
-  private static final int IDLE_LOOKS = 5; // Without a collection.
-  private static final int SHRINK_LOOKS = 30;
-  private static final int BUSY_COLLECTIONS = 5; // Since the heap was shrunk last.
-  // Or as much heap more than then: a slow load that began while the heap was shrunk.
+  // Allocated between two looks: a few hundred requests. Collections would not tell, because
+  // thousands of requests a second cause hardly more of them than the flags do.
+  private static final long IDLE_BYTES_MAX = 2 << 20;
+  private static final int IDLE_LOOKS = 5;
+  private static final int SHRINK_LOOKS = 10; // Since the heap was at its smallest.
+  private static final long BUSY_BYTES = 256 << 20; // Allocated while not idle.
+  // Or as much heap more than when it was shrunk last: a slow load.
   private static final long GROWN_BYTES = 64 << 20;
-  private static final int COLLECTIONS_PER_LOOK = 2; // At most, while the heap is shrunk at idle.
 
   /** The flags of the collector. */
   interface Flags {
@@ -32,17 +35,17 @@ final class HeapKeeper {
     void restore();
   }
 
-  private final LongSupplier collectionCount;
+  private final LongSupplier allocatedBytes;
   private final LongSupplier heapBytes;
   private final Flags flags;
-  private long lastCollections;
-  private long shrunkCollections; // When the heap was shrunk last.
+  private long lastAllocated;
+  private long busyBytes; // Since the heap was shrunk last.
   private long shrunkBytes = Long.MAX_VALUE; // Of the heap then.
   private int idleLooks;
   private int shrinkLooks; // Left until the flags are restored; 0 if they are.
 
-  HeapKeeper(LongSupplier collectionCount, LongSupplier heapBytes, Flags flags) {
-    this.collectionCount = collectionCount;
+  HeapKeeper(LongSupplier allocatedBytes, LongSupplier heapBytes, Flags flags) {
+    this.allocatedBytes = allocatedBytes;
     this.heapBytes = heapBytes;
     this.flags = flags;
   }
@@ -55,7 +58,8 @@ final class HeapKeeper {
       if (jvm != null && Boolean.parseBoolean(jvm.getVMOption("UseG1GC").getValue())) {
         G1Flags flags = new G1Flags(jvm);
         if (G1Flags.isDefault(flags.interval)) {
-          HeapKeeper keeper = new HeapKeeper(HeapKeeper::collections, HeapKeeper::heap, flags);
+          HeapKeeper keeper =
+              new HeapKeeper(HeapKeeper::allocated, Runtime.getRuntime()::totalMemory, flags);
           vertx.setPeriodic(LOOK_MILLIS, timer -> keeper.look());
         }
       }
@@ -64,37 +68,47 @@ final class HeapKeeper {
     }
   }
 
-  private static long collections() {
-    return ManagementFactory.getGarbageCollectorMXBeans().stream()
-        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
-        .sum();
-  }
-
-  private static long heap() {
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getCommitted();
+  /** By the threads that are alive. */
+  private static long allocated() {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long sum = 0;
+    for (long bytes : threads.getThreadAllocatedBytes(threads.getAllThreadIds())) {
+      sum += bytes;
+    }
+    return sum;
   }
 
   /** Must be called every second. */
   void look() {
-    long collections = collectionCount.getAsLong();
-    long recent = collections - lastCollections;
-    lastCollections = collections;
-    idleLooks = recent == 0 ? idleLooks + 1 : 0;
+    long allocated = allocatedBytes.getAsLong();
+    long recent = allocated - lastAllocated;
+    lastAllocated = allocated;
+    boolean isIdle = recent <= IDLE_BYTES_MAX;
+    idleLooks = isIdle ? idleLooks + 1 : 0;
+    busyBytes += isIdle ? 0 : recent;
+    long heap = heapBytes.getAsLong();
     if (shrinkLooks > 0) {
-      boolean isBusy = recent > COLLECTIONS_PER_LOOK;
-      shrinkLooks = isBusy ? 0 : shrinkLooks - 1;
-      if (shrinkLooks == 0) {
-        flags.restore();
-        if (!isBusy) { // Else it is tried again at the next idle time.
-          shrunkCollections = collections;
-          shrunkBytes = heapBytes.getAsLong();
-        }
-      }
+      goOnShrinking(isIdle, heap);
     } else if (idleLooks >= IDLE_LOOKS
-        && (collections - shrunkCollections >= BUSY_COLLECTIONS
-            || heapBytes.getAsLong() - shrunkBytes >= GROWN_BYTES)) {
+        && (busyBytes >= BUSY_BYTES || heap - shrunkBytes >= GROWN_BYTES)) {
       shrinkLooks = SHRINK_LOOKS;
+      shrunkBytes = heap;
+      busyBytes = 0;
       flags.setIdle();
+    }
+  }
+
+  private void goOnShrinking(boolean isIdle, long heap) {
+    if (!isIdle) {
+      shrinkLooks = 0;
+    } else if (heap < shrunkBytes) {
+      shrunkBytes = heap;
+      shrinkLooks = SHRINK_LOOKS;
+    } else {
+      shrinkLooks--;
+    }
+    if (shrinkLooks == 0) {
+      flags.restore();
     }
   }
 

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class HeapKeeperTest {
-  private long collections;
+  private long allocatedBytes;
   private long heapBytes;
   private int shrinks;
   private boolean isIdle;
   private final HeapKeeper keeper =
-      new HeapKeeper(() -> collections, () -> heapBytes, new FakeFlags());
+      new HeapKeeper(() -> allocatedBytes, () -> heapBytes, new FakeFlags());
 
   private final class FakeFlags implements HeapKeeper.Flags {
     @Override
@@ -25,48 +25,51 @@ class HeapKeeperTest {
     }
   }
 
-  private void seconds(int seconds, int collectionsPerSecond) {
+  private void seconds(int seconds, long mibPerSecond) {
     for (int i = 0; i < seconds; i++) {
-      collections += collectionsPerSecond;
+      allocatedBytes += mibPerSecond << 20;
       keeper.look();
     }
   }
 
   @Test
-  void heapIsShrunkForHalfAMinuteAfterABusyTime() {
-    seconds(4, 5);
-    seconds(4, 0);
+  void heapIsShrunkAfterABusyTimeForAsLongAsThatWorks() {
+    heapBytes = 100 << 20;
+    seconds(4, 100);
+    seconds(4, 1);
     assertThat(isIdle).isFalse();
-    seconds(1, 0);
+    seconds(1 + 9, 1);
     assertThat(isIdle).isTrue();
-    seconds(29, 1);
+    heapBytes -= 1 << 20;
+    seconds(10, 1);
     assertThat(isIdle).isTrue();
     seconds(1, 1);
     assertThat(isIdle).isFalse();
 
-    seconds(100, 0);
+    seconds(1_000, 1);
     assertThat(shrinks).as("once for each busy time").isEqualTo(1);
-    seconds(4, 5);
+    seconds(4, 100);
     seconds(5, 0);
     assertThat(shrinks).isEqualTo(2);
   }
 
   @Test
-  void loadEndsTheShrinkingWhichIsRepeatedAfterIt() {
-    seconds(4, 5);
+  void aLightLoadEndsTheShrinkingWhichIsRepeatedAfterIt() {
+    seconds(4, 100);
     seconds(5, 0);
-    seconds(1, 3);
+    seconds(1, 5);
     assertThat(isIdle).isFalse();
 
+    seconds(100, 5);
+    assertThat(shrinks).isEqualTo(1);
     seconds(5, 0);
     assertThat(shrinks).isEqualTo(2);
   }
 
   @Test
-  void aHeapThatAFewCollectionsHaveMadeLargerIsShrunkToo() {
-    seconds(4, 5);
-    seconds(5 + 30, 0);
-    seconds(1, 4);
+  void aHeapThatHasGrownSlowlyIsShrunkToo() {
+    seconds(4, 100);
+    seconds(5 + 10, 0);
     heapBytes += 63 << 20;
     seconds(5, 0);
     assertThat(shrinks).isEqualTo(1);
@@ -77,18 +80,9 @@ class HeapKeeperTest {
   }
 
   @Test
-  void fewCollectionsAreNoBusyTime() {
-    seconds(1, 4);
+  void aShortLoadIsNoBusyTime() {
+    seconds(1, 100);
     seconds(100, 0);
-    assertThat(shrinks).isZero();
-  }
-
-  @Test
-  void aMemberThatCollectsEveryFewSecondsIsNotIdle() {
-    for (int i = 0; i < 100; i++) {
-      seconds(1, 1);
-      seconds(3, 0);
-    }
     assertThat(shrinks).isZero();
   }
 }
