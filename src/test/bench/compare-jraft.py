@@ -17,6 +17,7 @@ import shutil
 import statistics
 import subprocess
 import tempfile
+import time
 
 from machine import cpu_seconds, free_ports
 
@@ -46,13 +47,15 @@ class Group:
 
     def run(self, in_flight, seconds):
         """Entries per second, and microseconds of CPU for each."""
-        for _ in range(1000):
+        deadline = time.monotonic() + 60
+        while time.monotonic() < deadline:
             for process in self.processes:
                 before = cpu_seconds(self.processes)
                 answer = self.ask(process, "%d %d" % (in_flight, seconds))
                 if answer[0] == "applied":
                     count = int(answer[1])
                     return count / seconds, (cpu_seconds(self.processes) - before) * 1e6 / max(1, count)
+            time.sleep(0.1)
         raise SystemExit("no process leads")
 
     def stop(self):
