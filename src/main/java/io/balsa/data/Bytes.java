@@ -145,6 +145,11 @@ public final class Bytes implements Comparable<Bytes> {
     return different < 0 ? length : different;
   }
 
+  /** The same with all of {@code other}. */
+  public int commonLength(Bytes other) {
+    return commonLength(other.array, other.offset, other.offset + other.length);
+  }
+
   /** Compares the bytes from {@code index} on with a part of {@code other}, as all are compared. */
   public int compareFrom(int index, byte[] other, int from, int to) {
     int at = offset + index;

@@ -50,25 +50,23 @@ final class KeyTree {
   }
 
   private static final class Branch extends Node {
-    private static final int HEAP_BYTES = 2 * (16 + 4 * SLOTS_MAX) + 48;
+    private static final int HEAP_BYTES = 2 * (16 + 4 * SLOTS_MAX) + 8 * SLOTS_MAX + 96;
 
     final Node[] children = new Node[SLOTS_MAX];
     // Invariant: all keys below children[i] are lowest[i] or above, and below lowest[i + 1];
     // lowest[0] is not looked at.
     final Bytes[] lowest = new Bytes[SLOTS_MAX];
 
+    private KeyHeads heads; // Null after a change of the lowest keys.
+
     int childFor(Bytes key) {
-      int low = 1;
-      int high = size - 1;
-      while (low <= high) {
-        int middle = (low + high) >>> 1;
-        if (lowest[middle].compareTo(key) <= 0) {
-          low = middle + 1;
-        } else {
-          high = middle - 1;
-        }
+      if (size == 1) {
+        return 0;
       }
-      return low - 1;
+      if (heads == null) {
+        heads = new KeyHeads(lowest, 1, size);
+      }
+      return heads.countUpTo(key);
     }
 
     void insert(int slot, Bytes key, Node child) {
@@ -77,12 +75,14 @@ final class KeyTree {
       children[slot] = child;
       lowest[slot] = key;
       size++;
+      heads = null;
     }
 
     void remove(int slot) {
       System.arraycopy(children, slot + 1, children, slot, size - slot - 1);
       System.arraycopy(lowest, slot + 1, lowest, slot, size - slot - 1);
       size--;
+      heads = null;
       children[size] = null;
       lowest[size] = null;
     }
@@ -116,6 +116,7 @@ final class KeyTree {
       Arrays.fill(children, at, size, null);
       Arrays.fill(lowest, at, size, null);
       size = at;
+      heads = null;
       sum();
       right.sum();
       return right;
@@ -128,6 +129,7 @@ final class KeyTree {
       System.arraycopy(right.lowest, 0, lowest, size, right.size);
       lowest[size] = key;
       size += right.size;
+      heads = null;
       sum();
     }
 
@@ -153,11 +155,6 @@ final class KeyTree {
   private Leaf leaf;
   private int slot;
 
-  // All keys from the one to below the other belong into the leaf; null for no end.
-  private Bytes leafLow;
-  private Bytes leafHigh;
-  private boolean isLeafKnown; // Not while the tree has another shape than when it was found.
-
   /** How many keys are live. */
   long live() {
     return root.live;
@@ -170,42 +167,28 @@ final class KeyTree {
 
   /** The newest version of {@code key}, or null; {@link #place} and {@link #remove} act there. */
   Version locate(Bytes key) {
-    if (isInLeaf(key)) { // Often it is: keys that are used together are alike, or in order.
-      slot = leaf.find(key, slot < 0 ? ~slot : slot);
-    } else {
-      findLeaf(key);
-      slot = leaf.find(key);
-    }
+    Leaf before = leaf;
+    findLeaf(key);
+    // Often it is the same: keys that are used together are alike, or in order.
+    slot = leaf == before ? leaf.find(key, slot < 0 ? ~slot : slot) : leaf.find(key);
     return slot < 0 ? null : leaf.version(slot, key);
-  }
-
-  private boolean isInLeaf(Bytes key) {
-    return isLeafKnown
-        && (leafLow == null || leafLow.compareTo(key) <= 0)
-        && (leafHigh == null || key.compareTo(leafHigh) < 0);
   }
 
   private void findLeaf(Bytes key) {
     depth = 0;
-    leafLow = null;
-    leafHigh = null;
     Node node = root;
     while (node instanceof Branch branch) {
       int child = branch.childFor(key);
-      leafLow = child > 0 ? branch.lowest[child] : leafLow;
-      leafHigh = child + 1 < branch.size ? branch.lowest[child + 1] : leafHigh;
       path[depth] = branch;
       taken[depth] = child;
       depth++;
       node = branch.children[child];
     }
     leaf = (Leaf) node;
-    isLeafKnown = true;
   }
 
   /** As {@link #locate} with a key that is above all others. */
   void locateBehindAll() {
-    isLeafKnown = false;
     depth = 0;
     Node node = root;
     while (node instanceof Branch branch) {
@@ -237,7 +220,6 @@ final class KeyTree {
       path[level].newestRevision = Math.max(path[level].newestRevision, version.modRevision);
     }
     if (leaf.isFull()) {
-      isLeafKnown = false;
       split(leaf, depth, slot);
     }
   }
@@ -251,7 +233,6 @@ final class KeyTree {
 
   /** Takes out the key that was located last, whose newest version must be a deletion. */
   void remove() {
-    isLeafKnown = false;
     heapBytes -= leaf.heapBytes();
     leaf.remove(slot);
     heapBytes += leaf.heapBytes();

@@ -446,6 +446,6 @@ final class Leaf extends KeyTree.Node {
   }
 
   private static Bytes commonPrefix(Bytes one, Bytes other) {
-    return one.slice(0, one.commonLength(other.toArray(), 0, other.length()));
+    return one.slice(0, one.commonLength(other));
   }
 }
