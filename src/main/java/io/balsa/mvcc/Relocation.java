@@ -12,9 +12,10 @@ import java.util.List;
  * finds it. That holds for all values that were there when the walk began. Whoever began to read
  * earlier may still find some: a snapshot, a hash, a watch that is behind.
  *
- * <p>The walk goes along the keys, from the newest version of each back to the one of the compact
- * revision, and then through the changes of that revision itself: a put that its own transaction
- * deleted again is found only there. One thread only, that of the store.
+ * <p>The walk reads memory in order. It takes the newest version of each key, then the version that
+ * each change has replaced, from the compact revision to the one at which the keys were done. Last
+ * come the changes of the compact revision itself: a put that its own transaction deleted again is
+ * found only there. One thread only, that of the store.
  */
 public final class Relocation {
   /** Where values lie, as the caller knows it. */
@@ -39,10 +40,11 @@ public final class Relocation {
   private final Places places;
   private final long compactRevision;
   private Bytes keyAt = Bytes.EMPTY; // The lowest key that is not yet done; null behind the last.
-  private Version last; // Of the key under way, whose older versions are left; or null.
-  private final Chunk chunk; // Of the compact revision.
-  private long position; // The next change there.
-  private int changesLeft;
+  private long lastRevision; // At which the keys were done.
+  // The next change: its revision, how many of that are done, and its position.
+  private long revision;
+  private int changes;
+  private long position;
   private boolean waiting;
 
   // Of the step under way.
@@ -55,8 +57,7 @@ public final class Relocation {
     this.store = store;
     this.places = places;
     compactRevision = store.compactRevision();
-    chunk = store.history().chunk(compactRevision);
-    changesLeft = chunk.size(compactRevision);
+    revision = compactRevision + 1;
     store.sweep().hold(compactRevision); // Until the end of the walk, which needs the history.
   }
 
@@ -69,18 +70,18 @@ public final class Relocation {
    */
   public boolean step(int versionsMax, long bytesMax) {
     Bytes keyBefore = keyAt;
-    Version lastBefore = last;
+    long revisionBefore = revision;
     long positionBefore = position;
-    int leftBefore = changesLeft;
+    int changesBefore = changes;
     versionsLeft = versionsMax;
     bytesLeft = bytesMax;
-    boolean isDone = takeKeys() && takeChanges();
+    boolean isDone = takeKeys() && takeHistory() && takeChanges(compactRevision);
     waiting = store.items().wasMissing();
     if (waiting) {
       keyAt = keyBefore;
-      last = lastBefore;
+      revision = revisionBefore;
       position = positionBefore;
-      changesLeft = leftBefore;
+      changes = changesBefore;
     } else {
       alive.forEach(this::settle);
     }
@@ -102,7 +103,7 @@ public final class Relocation {
     if (found.value() != null) {
       place = store.items().add(found.value());
       if (found.isChange()) {
-        chunk.setPlace(version, place);
+        store.history().chunk(compactRevision).setPlace(version, place);
       } else {
         store.setPlace(version, found.newer(), place);
       }
@@ -115,8 +116,9 @@ public final class Relocation {
   }
 
   private boolean takeKeys() {
-    if (keyAt != null && takeOlder() && store.tree().visit(keyAt, null, this::visit)) {
+    if (keyAt != null && store.tree().visit(keyAt, null, this::visit)) {
       keyAt = null;
+      lastRevision = store.revision();
     }
     return keyAt == null;
   }
@@ -127,40 +129,36 @@ public final class Relocation {
       return false;
     }
     take(newest, null, false);
-    boolean whole = takeOlder();
-    if (!whole) {
-      keyAt = newest.key.append(0);
-    }
-    return whole;
+    return true;
   }
 
-  /** Takes what is left of the key under way; whether that was all of it. */
-  private boolean takeOlder() {
-    while (last != null && !isOver()) {
-      Version newer = last;
-      last = null;
-      Version older = store.history().replaced(newer);
-      if (older != null) {
-        take(older, newer, false);
+  private boolean takeHistory() {
+    while (revision <= lastRevision && takeChanges(revision)) {
+      revision++;
+      changes = 0;
+      position = 0;
+    }
+    return revision > lastRevision;
+  }
+
+  /** Takes what is left of a revision; whether that was all of it. */
+  private boolean takeChanges(long at) {
+    Chunk chunk = store.history().chunk(at);
+    for (; changes < chunk.size(at) && !isOver(); changes++) {
+      Chunk.Write write = chunk.read(at, position);
+      position = write.next();
+      if (at == compactRevision) {
+        take(write.made(), null, true);
+      } else {
+        take(write.replaced(), write.made(), false);
       }
     }
-    return last == null;
-  }
-
-  private boolean takeChanges() {
-    while (changesLeft > 0 && !isOver()) {
-      Chunk.Write write = chunk.read(compactRevision, position);
-      position = write.next();
-      changesLeft--;
-      take(write.made(), null, true);
-    }
-    return changesLeft == 0;
+    return changes == chunk.size(at);
   }
 
   private void take(Version version, Version newer, boolean isChange) {
     versionsLeft--;
-    last = isChange || version.modRevision <= compactRevision ? null : version;
-    if (version.length > 0) {
+    if (version != null && version.length > 0) {
       boolean leaves = places.mustLeave(version.place);
       bytesLeft -= leaves ? version.length : 0;
       Bytes value = leaves ? store.items().value(version) : null;

@@ -44,6 +44,8 @@ public final class StoreSnapshot implements AutoCloseable {
 
   private static final int RECORD_BYTES_MAX = 64; // Without key and value.
   private static final int STEPS_MAX = 32 * 1024; // Versions that are looked at: some 8 ms.
+  // From a version to the one before, in one slice: each waits for memory.
+  private static final int HOPS_MAX = 1024;
 
   private enum Section {
     HEADER,
@@ -72,6 +74,8 @@ public final class StoreSnapshot implements AutoCloseable {
   private int leaseRecordAt; // The lease itself, then its answers.
   private Bytes keyAt = Bytes.EMPTY; // The lowest key that is not yet read.
   private int steps; // Since the last pause.
+  private int hops; // In this slice.
+  private FirstChanges firstChanges; // Null where it is of no use.
   private Chunk chunk;
   private long changeRevision;
   private int changeAt;
@@ -100,6 +104,7 @@ public final class StoreSnapshot implements AutoCloseable {
     if (hasKeys) {
       chunk = store.history().chunk(compactRevision);
       holding = true;
+      firstChanges = FirstChanges.paysOff(store) ? new FirstChanges(store) : null;
       store.sweep().hold(compactRevision);
     }
   }
@@ -123,6 +128,15 @@ public final class StoreSnapshot implements AutoCloseable {
   }
 
   /**
+   * Does a step of work that makes the slices cheaper; they are the same without it.
+   *
+   * @return whether there is more of it, which should follow after a pause
+   */
+  public boolean prepare() {
+    return firstChanges != null && firstChanges.step(STEPS_MAX);
+  }
+
+  /**
    * The next slice, whole records of at most {@code bytesMax} bytes together, or one record that is
    * larger; never empty. Null after the last, and when closed.
    */
@@ -132,6 +146,7 @@ public final class StoreSnapshot implements AutoCloseable {
     }
     this.bytesMax = bytesMax;
     slice.clear();
+    hops = 0;
     steps = isPaused() ? 0 : steps;
     while (section != Section.OVER && writeSection()) {
       boolean isOver = section == Section.LEASES && !hasKeys;
@@ -152,6 +167,11 @@ public final class StoreSnapshot implements AutoCloseable {
     return steps >= STEPS_MAX;
   }
 
+  /** Whether the last slice was cut short for its time: others should have the thread now. */
+  public boolean isCut() {
+    return hops >= HOPS_MAX || isPaused();
+  }
+
   /** Gives up what is not read. May be called more than once. */
   @Override
   public void close() {
@@ -163,6 +183,7 @@ public final class StoreSnapshot implements AutoCloseable {
   private void release() {
     if (holding) {
       holding = false;
+      firstChanges = null;
       store.sweep().release(compactRevision);
     }
   }
@@ -228,7 +249,7 @@ public final class StoreSnapshot implements AutoCloseable {
             keyAt,
             null,
             newest -> {
-              boolean pause = isPaused() && slice.size() > 0;
+              boolean pause = isCut() && slice.size() > 0;
               Version version = pause ? null : compacted(newest);
               if (pause || (version != null && !hasRoom(version))) {
                 keyAt = newest.key;
@@ -245,9 +266,11 @@ public final class StoreSnapshot implements AutoCloseable {
 
   /** The put of this key that was current at the compact revision, or null. */
   private Version compacted(Version newest) {
-    Version version = newest;
+    boolean isChanged = newest.modRevision > compactRevision;
+    Version version = isChanged && firstChanges != null ? firstChanges.orElse(newest) : newest;
     for (steps++; version != null && version.modRevision > compactRevision; steps++) {
       version = store.history().replaced(version);
+      hops++;
     }
     return version == null || version.isDeletion() ? null : version;
   }

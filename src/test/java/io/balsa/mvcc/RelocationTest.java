@@ -64,6 +64,19 @@ class RelocationTest {
   }
 
   @Test
+  void findsAValueThatIsReplacedBeforeTheWalkComesToItsKey() {
+    write(put("a"));
+    write(put("b"));
+    Relocation walk = new Relocation(store, places);
+    walk.step(1, 100);
+
+    write(put("b"));
+
+    assertThat(walk.step(100, 100)).isFalse();
+    assertThat(found).containsExactlyInAnyOrder(1L, 2L, 3L);
+  }
+
+  @Test
   void movesInStepsOfSoManyBytesWhenTheValuesAreAtHand() {
     for (int i = 0; i < 5; i++) {
       write(put("key" + i));

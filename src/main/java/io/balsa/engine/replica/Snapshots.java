@@ -116,8 +116,12 @@ final class Snapshots {
   }
 
   private void write(long offset) {
-    Bytes part = content.nextPart(PART_BYTES);
     ticket++;
+    if (offset == 0 && !state.view.snapshotNeeded() && content.prepare()) {
+      pausedAt = 0;
+      return;
+    }
+    Bytes part = content.nextPart(PART_BYTES);
     DiskInput.WriteSnapshot write =
         new DiskInput.WriteSnapshot(
             DiskInput.REPLICA,

@@ -297,13 +297,18 @@ final class StateMachine {
       this.keys = keys;
     }
 
+    /** As {@link StoreSnapshot#prepare}. */
+    boolean prepare() {
+      return keys.prepare();
+    }
+
     /** The next frames: about {@code bytes}, or fewer if they take long. */
     Bytes nextPart(int bytes) {
       part.clear();
       do {
         part.fixed32(next.length()).raw(next);
         next = keys.next(SLICE_BYTES);
-      } while (part.size() < bytes && !isAtEnd() && !keys.isPaused());
+      } while (part.size() < bytes && !isAtEnd() && !keys.isCut());
       return part.toBytes();
     }
 

@@ -43,6 +43,8 @@ final class ValueSweep {
   private static final long TICK_BYTES = 1 << 20;
   private static final long STEP_BYTES = 256 << 10;
   private static final long ALLOWED_BYTES_MAX = 4 << 20;
+  // Where clients overwrite much, the next compaction leaves little of what would be moved now.
+  private static final int PATIENCE_TICKS = 100;
 
   /** Segments that were retired when this entry was the last one applied. */
   private record Retired(List<Long> segments, long bytes, long applied, long revision) {}
@@ -105,6 +107,7 @@ final class ValueSweep {
   private long aliveBytes;
   private List<Long> sparse = List.of(); // So little is alive in them that it is worth moving.
   private long sparseDeadBytes;
+  private int patienceTicks; // Until sparse segments are a reason for another walk.
 
   // As it was when the last walk began; at the start what needs none, because it is retired.
   private long clientBytesBefore;
@@ -143,6 +146,7 @@ final class ValueSweep {
   void tick() {
     allowedVersions = TICK_VERSIONS;
     allow(TICK_BYTES);
+    patienceTicks = Math.max(0, patienceTicks - 1);
   }
 
   private void allow(long bytes) {
@@ -197,7 +201,8 @@ final class ValueSweep {
   /** What is dead and worth a walk: what the last one has left to move, and what died since. */
   private long deadBytes(Store store) {
     long written = clientBytes() - clientBytesBefore;
-    return sparseDeadBytes + written + reachableBytesBefore - reachableBytes(store);
+    long left = patienceTicks == 0 ? sparseDeadBytes : 0;
+    return left + written + reachableBytesBefore - reachableBytes(store);
   }
 
   private boolean isMuch(long deadBytes) {
@@ -224,6 +229,7 @@ final class ValueSweep {
       }
     }
     aliveBytes = census.aliveBytes();
+    patienceTicks = PATIENCE_TICKS;
     walk = null;
     census = null;
     values.retire(dead.keySet());
