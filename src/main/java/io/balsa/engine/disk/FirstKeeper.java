@@ -11,6 +11,8 @@ public final class FirstKeeper {
   private final ValueKeeper keeper;
   private final StoredValues values;
   private StorageException failure;
+  // Told only between two entries: a transaction must find in memory what it has put itself.
+  private ValueIo.Written written;
 
   public FirstKeeper(ValueFiles files, ValueOptions options) throws StorageException {
     values = new StoredValues(files.segments(), options, this::take);
@@ -21,7 +23,11 @@ public final class FirstKeeper {
     if (answer instanceof ValueIo.Failed failed && failure == null) {
       failure = new DiskFullException("storage: values not durable: " + failed.reason());
     }
-    values.answered(answer);
+    if (answer instanceof ValueIo.Written newest) {
+      written = newest;
+    } else {
+      values.answered(answer);
+    }
   }
 
   private void take(ValueInput input) {
@@ -42,7 +48,7 @@ public final class FirstKeeper {
    * Throws if values could not be written. Call it often, because unwritten values stay in memory.
    */
   public void check() throws StorageException {
-    throwFailure();
+    takeOutcome();
     if (values.isBehind()) {
       throw new DiskFullException("storage: no room for the values of the snapshot");
     }
@@ -51,7 +57,7 @@ public final class FirstKeeper {
   /** Brings in the values that were missing. */
   public void fetch() throws StorageException {
     values.fetch();
-    throwFailure();
+    takeOutcome();
     if (values.isFetching()) {
       throw new DiskFullException("storage: values cannot be read: too many files are open");
     }
@@ -60,10 +66,14 @@ public final class FirstKeeper {
   /** Releases what was fetched. Unlike {@link #check}, it does not throw for a full disk. */
   public void settle() throws StorageException {
     values.settled();
-    throwFailure();
+    takeOutcome();
   }
 
-  private void throwFailure() throws StorageException {
+  private void takeOutcome() throws StorageException {
+    if (written != null) {
+      values.answered(written);
+      written = null;
+    }
     if (failure != null) {
       throw failure;
     }

@@ -18,10 +18,14 @@ final class Replayer {
 
   /** Applies the next entry. Values for which the disk has no room stay in memory. */
   void apply(Entry entry) throws StorageException {
+    long compactRevision = state.store().compactRevision();
     while (state.apply(entry) == null) {
       keeper.fetch();
     }
     keeper.settle();
+    if (state.store().compactRevision() > compactRevision) {
+      state.store().compactStep(Integer.MAX_VALUE); // No client waits for the thread.
+    }
     bytes += entry.encodedBytes();
   }
 
