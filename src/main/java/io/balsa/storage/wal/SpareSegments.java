@@ -39,6 +39,7 @@ final class SpareSegments {
   private final ByteBuffer zeros = ByteBuffer.allocateDirect(WRITE_BYTES);
   // All of the length of a segment; the next one first.
   private final Deque<Path> ready = new ArrayDeque<>();
+  private boolean hasUnsyncedNames;
   // The new segment being filled, null for none.
   private StoreFile file;
   private long filledBytes;
@@ -150,6 +151,10 @@ final class SpareSegments {
     }
     Path spare = ready.peekFirst();
     try {
+      if (hasUnsyncedNames) { // Or a crash could bring an old name back with a part of its records.
+        files.syncDirectory(directory);
+        hasUnsyncedNames = false;
+      }
       StoreFile promoted = files.open(spare);
       try {
         promoted.write(head, 0);
@@ -179,8 +184,8 @@ final class SpareSegments {
       }
       String name = released.getFileName().toString();
       Path spare = directory.resolve(name.replace(WalReader.SUFFIX, RELEASED_SUFFIX));
-      // Durably, or a crash could bring its name back with a part of its records.
-      files.renameDurably(released, spare);
+      files.rename(released, spare); // Without a sync for each: appends wait meanwhile.
+      hasUnsyncedNames = true;
       ready.addLast(spare);
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);

@@ -5,6 +5,7 @@ import static io.balsa.storage.Batches.entries;
 import static io.balsa.storage.Batches.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.message.EntryId;
 import io.balsa.storage.file.DamagedException;
@@ -216,6 +217,7 @@ class RecycledSegmentTest {
 
   @Test
   void sparesAreFoundAgainAndNotFilled() throws Exception {
+    files.syncDirectory(WalHarness.DIRECTORY);
     files.restart(0);
     wal = WalHarness.open(files).wal();
     long writes = files.calls(SimulatedFileSystem.Call.WRITE);
@@ -292,5 +294,21 @@ class RecycledSegmentTest {
                 throw e.getCause();
               }
             }));
+  }
+
+  @Test
+  void aReleasedSegmentIsNeverBackUnderItsNameOnceItIsWrittenOver() throws Exception {
+    boolean isCut = true;
+    for (int call = 1; isCut; call++) {
+      fillThreeSegments();
+      long durable = wal.last().index();
+      files.losePowerAtCall(call);
+      isCut =
+          catchThrowable(() -> wal.append(List.of(append(entries(1, durable + 1, durable + 50)))))
+              != null;
+      files.restart(0);
+
+      assertThat(WalHarness.open(files).recovery().last().index()).isGreaterThanOrEqualTo(durable);
+    }
   }
 }
