@@ -154,6 +154,8 @@ final class KeyTree {
   private int depth;
   private Leaf leaf;
   private int slot;
+  // It was found twice in a row, as with keys in order, and the tree has the same shape since.
+  private boolean isLeafLikely;
 
   /** How many keys are live. */
   long live() {
@@ -167,11 +169,28 @@ final class KeyTree {
 
   /** The newest version of {@code key}, or null; {@link #place} and {@link #remove} act there. */
   Version locate(Bytes key) {
-    Leaf before = leaf;
-    findLeaf(key);
-    // Often it is the same: keys that are used together are alike, or in order.
-    slot = leaf == before ? leaf.find(key, slot < 0 ? ~slot : slot) : leaf.find(key);
+    if (isLeafLikely && isInLeaf(key)) {
+      slot = leaf.find(key, slot < 0 ? ~slot : slot);
+    } else {
+      Leaf before = leaf;
+      findLeaf(key);
+      isLeafLikely = leaf == before;
+      slot = leaf.find(key);
+    }
     return slot < 0 ? null : leaf.version(slot, key);
+  }
+
+  /** Whether the key is within the nearest bounds on the path. */
+  private boolean isInLeaf(Bytes key) {
+    Bytes low = null;
+    Bytes high = null;
+    for (int level = 0; level < depth; level++) {
+      Branch branch = path[level];
+      int child = taken[level];
+      low = child > 0 ? branch.lowest[child] : low;
+      high = child + 1 < branch.size ? branch.lowest[child + 1] : high;
+    }
+    return (low == null || low.compareTo(key) <= 0) && (high == null || key.compareTo(high) < 0);
   }
 
   private void findLeaf(Bytes key) {
@@ -220,6 +239,7 @@ final class KeyTree {
       path[level].newestRevision = Math.max(path[level].newestRevision, version.modRevision);
     }
     if (leaf.isFull()) {
+      isLeafLikely = false;
       split(leaf, depth, slot);
     }
   }
@@ -233,6 +253,7 @@ final class KeyTree {
 
   /** Takes out the key that was located last, whose newest version must be a deletion. */
   void remove() {
+    isLeafLikely = false;
     heapBytes -= leaf.heapBytes();
     leaf.remove(slot);
     heapBytes += leaf.heapBytes();

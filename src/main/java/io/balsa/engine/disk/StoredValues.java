@@ -33,6 +33,7 @@ public final class StoredValues implements Values {
   private final LargeValues large;
   private Consumer<ValueInput> keeper;
   private long lastTicket;
+  private boolean cachesAdded = true;
 
   // The segments that are complete, with their lengths.
   private final SortedMap<Long, Long> complete = new TreeMap<>();
@@ -98,6 +99,11 @@ public final class StoredValues implements Values {
     List.copyOf(unwritten.values()).forEach(successor);
   }
 
+  /** Whether added values count as recent. Of a whole log or snapshot few would stay in memory. */
+  public void cacheAdded(boolean isWanted) {
+    cachesAdded = isWanted;
+  }
+
   // ---- Values
 
   @Override
@@ -122,7 +128,9 @@ public final class StoredValues implements Values {
       ValueRecord.put(buffer, buffered, place, value);
       buffered += size;
     }
-    keepRecent(place, value);
+    if (cachesAdded) {
+      keepRecent(place, value);
+    }
     return place;
   }
 

@@ -61,7 +61,9 @@ final class Installation {
       if (!part.end()) {
         readOn(); // The disk reads the next part while this one is taken.
       }
+      values.cacheAdded(false);
       loader.accept(part.data());
+      values.cacheAdded(true);
       return part.end() ? loader.finish() : null;
     } catch (MalformedException e) {
       throw failed(e.getMessage());

@@ -96,7 +96,9 @@ public record Recovery(
   private static Recovery replay(MemberStore store, StateMachine state, FirstKeeper keeper)
       throws StorageException {
     Replayer replayer = new Replayer(state, keeper);
+    keeper.values().cacheAdded(false);
     store.readCommitted(replayer::apply);
+    keeper.values().cacheAdded(true);
     return new Recovery(
         store.recovered(), replayer.replayed(), state, LeaseNote.none(), keeper.values());
   }
