@@ -24,9 +24,14 @@ record JvmOptions(Optional<Path> archive, int processors, long heapBytes) {
   private static final List<String> LESS_INLINING =
       List.of("-XX:FreqInlineSize=100", "-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9");
   // What survives one collection is mostly state, and need not be copied again and again. Several
-  // threads of the collector would wait for the one that gets no processor.
+  // threads of the collector would wait for the one that gets no processor. Thousands of open
+  // requests need a larger survivor space, or each collection leaves them in the old generation.
   private static final List<String> SHORT_PAUSES =
-      List.of("-XX:MaxNewSize=96m", "-XX:MaxTenuringThreshold=1", "-XX:ParallelGCThreads=1");
+      List.of(
+          "-XX:MaxNewSize=96m",
+          "-XX:SurvivorRatio=3",
+          "-XX:MaxTenuringThreshold=1",
+          "-XX:ParallelGCThreads=1");
 
   // Parts of the names of options, by kind.
   private static final List<String> TOOLS =
@@ -34,7 +39,7 @@ record JvmOptions(Optional<Path> archive, int processors, long heapBytes) {
   private static final List<String> ARCHIVE = List.of("-XX:SharedArchiveFile");
   private static final List<String> COMPILERS =
       List.of("Tier", "Compil", "Inline", "-Xint", "-Xcomp");
-  private static final List<String> COLLECTOR = List.of("GC", "New", "Tenur", "-Xmn");
+  private static final List<String> COLLECTOR = List.of("GC", "New", "Tenur", "Survivor", "-Xmn");
 
   /**
    * The options to add. None if they were added before, or if a tool is attached to this JVM.

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * members that are far from each other.
  */
 final class SentProposals {
-  private static final int SHARED_MAX = 256;
+  private static final int SHARED_MAX = 128;
   private static final long SHARED_BYTES_MAX = 4 << 20; // One more is sent while they hold less.
   // It is shared if clients competed in some ticks at once, or in one of ten again and again.
   private static final int COMPETING_TICK = 10;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaTurnsTest {
   private static final int BUSY = 1;
   private static final int QUIET = 2;
-  private static final int SHARED_MAX = 256;
+  private static final int SHARED_MAX = 128;
 
   private SoloReplica solo = new SoloReplica();
   private long lastNumber = 1_000_000;
