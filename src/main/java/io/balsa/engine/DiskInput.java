@@ -54,6 +54,13 @@ public sealed interface DiskInput {
       boolean end)
       implements DiskInput {}
 
+  /**
+   * Reads committed entries for another member; the answer is {@link RaftInput.LogRead}.
+   *
+   * @param bytesMax of those behind the first; the entry that exceeds it is the last
+   */
+  record ReadLog(long member, long firstIndex, long bytesMax) implements DiskInput {}
+
   /** The log before this snapshot is no longer needed, nor are older snapshots. */
   record Release(Snapshot snapshot, long firstIndexNeeded) implements DiskInput {}
 

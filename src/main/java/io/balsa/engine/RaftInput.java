@@ -32,6 +32,13 @@ public sealed interface RaftInput {
   /** The snapshot stream to {@code member} has ended, well or not. */
   record SnapshotSent(long member, boolean delivered) implements RaftInput {}
 
+  /** The entries of a {@link DiskInput.ReadLog}; none if the disk does not have them. */
+  record LogRead(long member, List<Entry> entries) implements RaftInput {
+    public LogRead {
+      entries = List.copyOf(entries);
+    }
+  }
+
   /** These batches are durable, in order: their responses may be sent. */
   record Stored(List<Message.StorageAppend> batches) implements RaftInput {
     public Stored {

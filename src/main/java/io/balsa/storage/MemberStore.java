@@ -266,6 +266,11 @@ public final class MemberStore implements AutoCloseable {
         recovered.snapshot().last().index() + 1, recovered.indexBeforeEntries(), consumer);
   }
 
+  /** Reads some committed entries: {@link Wal#readCommitted(long, long)}. */
+  public List<Entry> readCommitted(long firstIndex, long bytesMax) throws StorageException {
+    return wal.readCommitted(firstIndex, bytesMax);
+  }
+
   /**
    * Makes the batches durable, in order: {@link Wal#append}. A batch may install a snapshot only
    * when its file is durable.

@@ -696,6 +696,8 @@ final class SimMember implements Outbox {
       return;
     } else if (input instanceof RaftInput.SnapshotTaken) {
       world.coverage.count(Rare.SNAPSHOT_TAKEN);
+    } else if (input instanceof RaftInput.LogRead read && read.entries().size() > 1) {
+      world.coverage.count(Rare.CAUGHT_UP_FROM_DISK);
     }
     put(Part.RAFT, input);
   }

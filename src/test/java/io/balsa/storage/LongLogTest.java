@@ -102,4 +102,16 @@ class LongLogTest {
           .hasMessageContaining("is lost in");
     }
   }
+
+  @Test
+  void aPartIsReadForAnotherMemberAsFarAsItIsCommitted() throws StorageException {
+    write(1, 1, 100, 60);
+
+    try (MemberStore store = open()) {
+      assertThat(store.readCommitted(20, 9_500)).isEqualTo(log.subList(19, 30));
+      assertThat(store.readCommitted(20, 0)).isEqualTo(log.subList(19, 21));
+      assertThat(store.readCommitted(55, 9_500)).isEqualTo(log.subList(54, 60));
+      assertThat(store.readCommitted(61, 9_500)).isEmpty();
+    }
+  }
 }

@@ -168,6 +168,11 @@ final class MemberLog extends MemoryStorage {
     return true;
   }
 
+  /** Whether the entries take all the memory that they may. */
+  boolean isFull() {
+    return heldBytes > laggingBytes;
+  }
+
   Snapshot newestSnapshot() {
     return snapshot;
   }

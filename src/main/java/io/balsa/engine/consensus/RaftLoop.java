@@ -53,6 +53,7 @@ public final class RaftLoop {
   private final StorageQueue storage;
   private final ProposalIntake intake;
   private final Handover handover;
+  private final CatchUp catchUp;
   private final Activity activity;
 
   private final List<Message> outgoing = new ArrayList<>();
@@ -107,6 +108,7 @@ public final class RaftLoop {
     this.intake =
         new ProposalIntake(
             options.memberId(), node, handover, activity::isActive, out, outgoing::add, logger);
+    this.catchUp = new CatchUp(options, node, out, outgoing::add);
     this.commitAtStart = new CommitAtStart(random.nextLong(), options.electionTicks());
   }
 
@@ -130,9 +132,12 @@ public final class RaftLoop {
       gone(gone.member());
     } else if (input instanceof RaftInput.SnapshotSent sent) {
       node.reportSnapshot(sent.member(), sent.delivered());
+    } else if (input instanceof RaftInput.LogRead read) {
+      catchUp.read(read.member(), read.entries());
     } else if (input instanceof RaftInput.SnapshotTaken taken) {
       if (log.snapshotTaken(taken.snapshot())) {
-        out.toDisk(new DiskInput.Release(taken.snapshot(), log.firstIndex()));
+        long needed = Math.min(log.firstIndex(), catchUp.firstIndexNeeded());
+        out.toDisk(new DiskInput.Release(taken.snapshot(), needed));
       }
     } else if (input instanceof RaftInput.SnapshotDamaged damaged) {
       if (log.damaged(damaged.last())) {
@@ -169,6 +174,7 @@ public final class RaftLoop {
     ticks++;
     activity.tick();
     node.tick();
+    catchUp.tick(activity::isActive, diskUse);
     if (ticks % options.ticksPerSecond() == 0) {
       out.toDisk(new DiskInput.Report());
     }
@@ -231,6 +237,7 @@ public final class RaftLoop {
           new ReplicaInput.Refused(refused.proposals(), refused.code(), refused.detail()));
     } else if (!mustDrop(message)) {
       step(message);
+      catchUp.advance(message.from());
     }
   }
 
@@ -241,6 +248,12 @@ public final class RaftLoop {
           "leadership declined from={} reason=the disk is full or stalled here too",
           hex(message.from()));
       return true;
+    }
+    if (message instanceof Message.AppendRequest append
+        && !append.entries().isEmpty()
+        && log.isFull()
+        && node.applied() < node.commit()) {
+      return true; // Entries stay in memory until they are applied, which a snapshot may hold up.
     }
     // Answers that wait for the disk take memory, and a stalled disk keeps them for any time.
     return storage.size() >= BATCHES_MAX && !(message instanceof Message.Heartbeat);
@@ -331,8 +344,7 @@ public final class RaftLoop {
       outgoing.clear();
     }
     // After the messages: when the replica applies the removal of a member, the stream to that
-    // member
-    // ends, and the member must first learn from it that the removal is committed.
+    // member ends, and the member must first learn from it that the removal is committed.
     forReplica.forEach(out::toReplica);
     forReplica.clear();
     if (viewChanged) {
@@ -365,6 +377,8 @@ public final class RaftLoop {
         // A vote request names a term and a log position that must survive a crash.
         withheld = withheld.isEmpty() ? new ArrayList<>() : withheld;
         withheld.add(vote);
+      } else if (message instanceof Message.InstallSnapshot install) {
+        catchUp.send(install);
       } else {
         outgoing.add(message);
       }

@@ -16,7 +16,8 @@ import java.util.random.RandomGenerator;
  * @param catchUpEntries how many entries stay in the log behind a snapshot, so that a member that
  *     lags a little needs no snapshot
  * @param catchUpBytes how many bytes they may have together
- * @param laggingBytes how many bytes of entries a leader keeps for members that lack them
+ * @param laggingBytes how many bytes of entries a leader keeps for members that lack them, and a
+ *     follower for its replica
  * @param preVote whether members ask whether they would win before they raise their term
  */
 public record RaftLoopOptions(

@@ -8,6 +8,7 @@ import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.request.Reply;
+import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.Message.StorageAppend;
 import io.balsa.storage.DiskUse;
 import io.balsa.storage.MemberStore;
@@ -70,6 +71,8 @@ public final class DiskWriter implements AutoCloseable {
       } else {
         out.toValues(new ValueInput.Export(read));
       }
+    } else if (input instanceof DiskInput.ReadLog read) {
+      out.toRaft(new RaftInput.LogRead(read.member(), entries(read)));
     } else if (input instanceof DiskInput.WriteSnapshot write) {
       write(write);
     } else if (input instanceof DiskInput.Release release) {
@@ -177,6 +180,16 @@ public final class DiskWriter implements AutoCloseable {
       answer = new SnapshotIo.Failed(write.ticket(), e.getMessage());
     }
     answer(write.replyTo(), answer);
+  }
+
+  private List<Entry> entries(DiskInput.ReadLog read) {
+    try {
+      return store.readCommitted(read.firstIndex(), read.bytesMax());
+    } catch (StorageException e) {
+      LOG.warn(
+          "log not read for peer={} reason={}", Long.toHexString(read.member()), e.getMessage());
+      return List.of(); // It gets a snapshot.
+    }
   }
 
   private static void keep(ScratchFile file, Bytes content) {

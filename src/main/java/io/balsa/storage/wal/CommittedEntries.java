@@ -19,26 +19,36 @@ import java.util.Queue;
 final class CommittedEntries {
   private final Queue<Entry> committed = new ArrayDeque<>();
   private final LogReplay replay = new LogReplay(EntryId.ZERO, 0, committed::add);
+  private final long firstIndex;
   private final long lastIndex;
   private final EntryConsumer consumer;
   private long nextIndex;
+  private long bytesLeft; // For entries behind the first.
+  private boolean hasHole;
 
-  CommittedEntries(long firstIndex, long lastIndex, EntryConsumer consumer) {
+  CommittedEntries(long firstIndex, long lastIndex, long bytesMax, EntryConsumer consumer) {
+    this.firstIndex = firstIndex;
+    this.bytesLeft = bytesMax;
     this.nextIndex = firstIndex;
     this.lastIndex = lastIndex;
     this.consumer = consumer;
   }
 
-  /** Reads these segments, or fewer if it has all entries before. */
-  void read(FileSystem files, Path directory, long firstSequence, long lastSequence)
+  long nextIndex() {
+    return nextIndex;
+  }
+
+  private boolean wantsMore() {
+    return nextIndex <= lastIndex && bytesLeft >= 0 && !hasHole;
+  }
+
+  /** Reads these segments, or fewer if that is enough. Returns the {@link #nextIndex}. */
+  long read(FileSystem files, Path directory, long firstSequence, long lastSequence)
       throws StorageException {
-    for (long sequence = firstSequence; nextIndex <= lastIndex; sequence++) {
+    for (long sequence = firstSequence; sequence <= lastSequence && wantsMore(); sequence++) {
       String name = WalReader.name(sequence);
       try (StoreFile file = files.openForRead(directory.resolve(name))) {
         read(new SegmentReader(file, sequence));
-        if (sequence == lastSequence && nextIndex <= lastIndex) {
-          throw new MalformedException("the log ends before it");
-        }
       } catch (MalformedException e) {
         throw new DamagedException(
             "wal: entry %d is lost in %s or before: %s".formatted(nextIndex, name, e.getMessage()),
@@ -48,12 +58,11 @@ final class CommittedEntries {
         throw new StorageException("wal: cannot read " + name, e);
       }
     }
+    return nextIndex;
   }
 
   private void read(SegmentReader reader) throws IOException, MalformedException, StorageException {
-    for (Frame frame = reader.next();
-        frame != null && nextIndex <= lastIndex;
-        frame = reader.next()) {
+    for (Frame frame = reader.next(); frame != null && wantsMore(); frame = reader.next()) {
       replay.apply(reader.record(frame));
       passOn();
     }
@@ -61,8 +70,10 @@ final class CommittedEntries {
 
   private void passOn() throws StorageException {
     for (Entry entry = committed.poll(); entry != null; entry = committed.poll()) {
-      if (entry.index() == nextIndex && nextIndex <= lastIndex) {
+      hasHole |= entry.index() > nextIndex;
+      if (entry.index() == nextIndex && wantsMore()) {
         consumer.accept(entry);
+        bytesLeft -= nextIndex == firstIndex ? 0 : entry.encodedBytes();
         nextIndex++;
       }
     }

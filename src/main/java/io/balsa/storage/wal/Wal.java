@@ -454,14 +454,34 @@ public final class Wal implements AutoCloseable {
   /** Reads entries that {@link WalRecovery} has left out, before any segment is released. */
   public void readCommitted(long firstIndex, long lastIndex, EntryConsumer consumer)
       throws StorageException {
-    long from =
-        sealed.stream()
-            .filter(older -> older.highestIndex() >= firstIndex)
-            .mapToLong(Sealed::sequence)
-            .findFirst()
-            .orElse(segment.sequence());
-    new CommittedEntries(firstIndex, lastIndex, consumer)
-        .read(files, directory, from, segment.sequence());
+    long next = read(new CommittedEntries(firstIndex, lastIndex, Long.MAX_VALUE, consumer));
+    if (next <= lastIndex) {
+      throw new DamagedException(
+          "wal: entry %d is lost in %s".formatted(next, directory), directory.toString(), 0);
+    }
+  }
+
+  /**
+   * Reads committed entries from this one on; none if it was released. The last entry of the log is
+   * never among them.
+   *
+   * @param bytesMax of those behind the first; the entry that exceeds it is the last
+   * @throws StorageException if they cannot be read; not final
+   */
+  public List<Entry> readCommitted(long firstIndex, long bytesMax) throws StorageException {
+    List<Entry> entries = new ArrayList<>();
+    read(new CommittedEntries(firstIndex, hardState.commit(), bytesMax, entries::add));
+    return entries;
+  }
+
+  /** Returns the index of the first entry that was not read. */
+  private long read(CommittedEntries entries) throws StorageException {
+    for (Sealed older : sealed) {
+      if (older.highestIndex() >= entries.nextIndex()) {
+        return entries.read(files, directory, older.sequence(), segment.sequence());
+      }
+    }
+    return entries.read(files, directory, segment.sequence(), segment.sequence());
   }
 
   /** Room left in the segment being written, in bytes. */

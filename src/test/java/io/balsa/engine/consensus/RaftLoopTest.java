@@ -16,6 +16,7 @@ import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Leadership;
+import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
@@ -24,12 +25,14 @@ import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.HardState;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
+import io.balsa.storage.DiskUse;
 import io.balsa.storage.Recovered;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** One raft loop, member 1 of three, whose disk, replica and peers are the test. */
@@ -715,5 +718,116 @@ class RaftLoopTest {
 
   private static Snapshot snapshotAt(long index) {
     return new Snapshot(new EntryId(2, index), ConfState.ofVoters(List.of(1L, 2L, 3L)));
+  }
+
+  private static List<Entry> large(long first, long last) {
+    Bytes data = Bytes.wrap(new byte[400_000]);
+    return LongStream.rangeClosed(first, last)
+        .mapToObj(index -> new Entry(2, index, EntryType.NORMAL, data))
+        .toList();
+  }
+
+  private void commitTwentyLargeEntriesAndTakeASnapshot(long lastIndex) {
+    Entry proposal =
+        Entry.proposal(EntryType.NORMAL, Envelope.seal(1, 1, large(1, 1).get(0).data()));
+    give(new RaftInput.Propose(2, Collections.nCopies(20, proposal)));
+    store();
+    fromPeer(new Message.AppendResponse(2, 1, 2, lastIndex, false, EntryId.ZERO));
+    apply();
+    give(new RaftInput.SnapshotTaken(snapshotAt(lastIndex)));
+  }
+
+  /** Member 3 has received the snapshot at 22, and the leader has gone on to 42 meanwhile. */
+  private void outrunASnapshot() {
+    lead();
+    give(new RaftInput.Unreachable(3));
+    commitTwentyLargeEntriesAndTakeASnapshot(22);
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
+    assertThat(out.take(out.sent, Message.InstallSnapshot.class)).hasSize(1);
+    commitTwentyLargeEntriesAndTakeASnapshot(42);
+    out.sent.clear();
+    give(new RaftInput.SnapshotSent(3, true));
+    fromPeer(new Message.AppendResponse(3, 1, 2, 22, false, EntryId.ZERO));
+  }
+
+  private List<Long> readsFromDisk() {
+    return out.take(out.disk, DiskInput.ReadLog.class).stream()
+        .map(DiskInput.ReadLog::firstIndex)
+        .toList();
+  }
+
+  @Test
+  void whatWasWrittenBesideASnapshotComesFromTheDisk() {
+    outrunASnapshot();
+    assertThat(out.disk).contains(new DiskInput.Release(snapshotAt(42), 22));
+    assertThat(readsFromDisk()).containsExactly(22L);
+
+    give(new RaftInput.LogRead(3, large(22, 25)));
+    assertThat(out.take(out.sent, Message.class))
+        .containsExactly(
+            new Message.AppendRequest(1, 3, 2, new EntryId(2, 22), large(23, 24), 42),
+            new Message.AppendRequest(1, 3, 2, new EntryId(2, 24), large(25, 25), 42));
+    fromPeer(new Message.AppendResponse(3, 1, 2, 24, false, EntryId.ZERO));
+    assertThat(readsFromDisk()).isEmpty();
+    fromPeer(new Message.AppendResponse(3, 1, 2, 25, false, EntryId.ZERO));
+    assertThat(readsFromDisk()).containsExactly(25L);
+
+    give(new RaftInput.LogRead(3, large(25, 41)));
+    out.sent.clear();
+    fromPeer(new Message.AppendResponse(3, 1, 2, 41, false, EntryId.ZERO));
+    assertThat(readsFromDisk()).isEmpty();
+    assertThat(out.take(out.sent, Message.AppendRequest.class))
+        .as("from memory")
+        .extracting(append -> append.previous().index())
+        .containsExactly(41L);
+  }
+
+  @Test
+  void entriesFromTheDiskAreSentAgainIfTheyWereLost() {
+    outrunASnapshot();
+    give(new RaftInput.LogRead(3, large(22, 25)));
+    out.disk.clear();
+
+    ticks(ELECTION_TICKS);
+
+    assertThat(readsFromDisk()).containsExactly(22L);
+  }
+
+  @Test
+  void anotherSnapshotIsSentIfTheDiskLacksTheEntries() {
+    outrunASnapshot();
+
+    give(new RaftInput.LogRead(3, List.of()));
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
+
+    assertThat(out.sent).containsExactly(new Message.InstallSnapshot(1, 3, 2, snapshotAt(42)));
+  }
+
+  @Test
+  void noLogIsKeptForAMemberWhereTheDiskIsShortOfRoom() {
+    outrunASnapshot();
+
+    give(new RaftInput.DiskReport(Reply.Wal.NONE, new DiskUse(1_001, 0, 1_000)));
+    ticks(1);
+    store();
+    out.disk.clear();
+    commitTwentyLargeEntriesAndTakeASnapshot(62);
+
+    assertThat(out.take(out.disk, DiskInput.Release.class).get(0).firstIndexNeeded())
+        .isGreaterThan(42);
+  }
+
+  @Test
+  void aFollowerTakesNoMoreEntriesWhileItsReplicaIsFarBehind() {
+    fromPeer(new Message.AppendRequest(2, 1, 2, new EntryId(1, 1), large(2, 20), 20));
+    store();
+    Message next = new Message.AppendRequest(2, 1, 2, new EntryId(2, 20), large(21, 21), 20);
+
+    fromPeer(next);
+    assertThat(out.disk).isEmpty();
+
+    apply();
+    fromPeer(next);
+    assertThat(append().batches().get(0).entries()).hasSize(1);
   }
 }

@@ -1,0 +1,158 @@
+package io.balsa.engine.consensus;
+
+import io.balsa.engine.DiskInput;
+import io.balsa.engine.Outbox;
+import io.balsa.raft.RawNode;
+import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.tracker.Progress;
+import io.balsa.raft.tracker.ProgressState;
+import io.balsa.storage.DiskUse;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/**
+ * Sends a member that has got a snapshot the later entries from the leader's disk. While a large
+ * snapshot is on its way, clients may write more than the leader keeps in memory. A second snapshot
+ * would be too old in the same way, and so would each one after it.
+ *
+ * <p>The core believes that the second snapshot is on its way. It takes the member's answers as
+ * those to its own appends, and goes on by itself when they reach the entries in memory. Only
+ * committed entries are read, so they are those of every leader.
+ */
+final class CatchUp {
+  private static final long LOG_BYTES_MAX = 4L << 30; // Each start reads the whole log.
+
+  /** A member that was sent a snapshot, and has been active since. */
+  private static final class Receiver {
+    private final long snapshotIndex;
+    private boolean isFromDisk;
+    private boolean isReading;
+    private long sentIndex;
+    private int waitTicks; // Until what was sent counts as lost.
+
+    Receiver(long snapshotIndex) {
+      this.snapshotIndex = snapshotIndex;
+    }
+  }
+
+  private final RaftLoopOptions options;
+  private final RawNode node;
+  private final Outbox out;
+  private final Consumer<Message> peers;
+  private final Map<Long, Receiver> receivers = new TreeMap<>();
+
+  CatchUp(RaftLoopOptions options, RawNode node, Outbox out, Consumer<Message> peers) {
+    this.options = options;
+    this.node = node;
+    this.out = out;
+    this.peers = peers;
+  }
+
+  /** Sends a snapshot for the core, or entries in its place. */
+  void send(Message.InstallSnapshot install) {
+    long member = install.to();
+    Receiver receiver = receivers.get(member);
+    Progress progress = progress(member);
+    if (receiver != null && progress != null && progress.match() >= receiver.snapshotIndex) {
+      receiver.isFromDisk = true;
+      advance(member);
+    } else {
+      receivers.put(member, new Receiver(install.snapshot().last().index()));
+      peers.accept(install);
+    }
+  }
+
+  /** Reads the next entries for a member, if it waits for them. */
+  void advance(long member) {
+    Receiver receiver = receivers.get(member);
+    if (receiver == null || !receiver.isFromDisk || receiver.isReading) {
+      return;
+    }
+    Progress progress = progress(member);
+    if (progress == null || progress.state() != ProgressState.SNAPSHOT) {
+      receiver.isFromDisk = false;
+    } else if (progress.match() >= receiver.sentIndex || receiver.waitTicks == 0) {
+      receiver.isReading = true;
+      out.toDisk(new DiskInput.ReadLog(member, progress.match(), options.catchUpBytes()));
+    }
+  }
+
+  /** Sends what the disk has read. The member has the first of these entries. */
+  void read(long member, List<Entry> entries) {
+    Receiver receiver = receivers.get(member);
+    if (receiver == null || !receiver.isReading) {
+      return;
+    }
+    if (entries.size() < 2 || !node.isLeader()) {
+      giveUp(member);
+      return;
+    }
+    receiver.isReading = false;
+    receiver.sentIndex = entries.get(entries.size() - 1).index();
+    receiver.waitTicks = options.electionTicks();
+    for (int from = 1; from < entries.size(); ) {
+      int to = endOfMessage(entries, from);
+      peers.accept(
+          new Message.AppendRequest(
+              options.memberId(),
+              member,
+              node.term(),
+              entries.get(from - 1).id(),
+              entries.subList(from, to),
+              node.commit()));
+      from = to;
+    }
+  }
+
+  private int endOfMessage(List<Entry> entries, int from) {
+    long bytes = entries.get(from).encodedBytes();
+    for (int to = from + 1; to < entries.size(); to++) {
+      bytes += entries.get(to).encodedBytes();
+      if (bytes > options.messageBytesMax()) {
+        return to;
+      }
+    }
+    return entries.size();
+  }
+
+  /** Repeats what was lost. Gives up members that are silent, and all if the log is too long. */
+  void tick(LongPredicate isActive, DiskUse disk) {
+    boolean hasRoom = disk.logBytes() <= Math.min(LOG_BYTES_MAX, disk.freeBytes());
+    for (long member : List.copyOf(receivers.keySet())) {
+      if (hasRoom && isActive.test(member) && progress(member) != null) {
+        Receiver receiver = receivers.get(member);
+        receiver.waitTicks = Math.max(0, receiver.waitTicks - 1);
+        advance(member);
+      } else {
+        giveUp(member);
+      }
+    }
+  }
+
+  private void giveUp(long member) {
+    if (receivers.remove(member).isFromDisk) {
+      node.reportSnapshot(member, false); // The core sends it again, and then it is sent.
+    }
+  }
+
+  /** The first entry that the disk must keep for these members. */
+  long firstIndexNeeded() {
+    long first = Long.MAX_VALUE;
+    for (Map.Entry<Long, Receiver> each : receivers.entrySet()) {
+      Progress progress = progress(each.getKey());
+      if (progress != null) {
+        first = Math.min(first, Math.max(progress.match(), each.getValue().snapshotIndex));
+      }
+    }
+    return first;
+  }
+
+  /** Null unless this member leads that one. */
+  private Progress progress(long member) {
+    return node.status().progress().get(member);
+  }
+}
