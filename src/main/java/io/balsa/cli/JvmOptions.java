@@ -23,15 +23,10 @@ record JvmOptions(Optional<Path> archive, int processors, long heapBytes) {
   // sooner. Half of these limits make the first ten seconds faster yet, but cost a tenth for good.
   private static final List<String> LESS_INLINING =
       List.of("-XX:FreqInlineSize=100", "-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9");
-  // What survives one collection is mostly state, and need not be copied again and again. Several
-  // threads of the collector would wait for the one that gets no processor. Thousands of open
-  // requests need a larger survivor space, or each collection leaves them in the old generation.
+  // What survives one collection is mostly state, and need not be copied again and again.
+  // Thousands of open requests need a larger survivor space, or they end in the old generation.
   private static final List<String> SHORT_PAUSES =
-      List.of(
-          "-XX:MaxNewSize=96m",
-          "-XX:SurvivorRatio=3",
-          "-XX:MaxTenuringThreshold=1",
-          "-XX:ParallelGCThreads=1");
+      List.of("-XX:MaxNewSize=96m", "-XX:SurvivorRatio=3", "-XX:MaxTenuringThreshold=1");
 
   // Parts of the names of options, by kind.
   private static final List<String> TOOLS =
