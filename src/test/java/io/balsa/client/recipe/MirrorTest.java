@@ -245,7 +245,8 @@ class MirrorTest {
                 new WatchOptions().setKey(Buffer.buffer("k")).setPrefix(Buffer.buffer())));
     Await.until("it ends", LIMIT, () -> copy.ends.equals(List.of("invalid", "end")));
 
-    Copy closed = new Copy(client.mirror(WatchOptions.ofKey("k")).pause());
+    put("unread", "1"); // With nothing to read, even a paused mirror is synced.
+    Copy closed = new Copy(client.mirror(WatchOptions.ofKey("unread")).pause());
     closed.stream.handler(null);
     assertThat(((RefusedException) failure(closed.stream.synced())).kind())
         .isEqualTo("stream-closed");
