@@ -13,9 +13,9 @@
  *
  * <p>The caller, in this order: takes the directory ({@link io.balsa.storage.DataDir#open}), opens
  * the store with the member's identity ({@link io.balsa.storage.MemberStore#open}), starts from
- * what was {@link io.balsa.storage.MemberStore#recovered}, and then appends the batches that raft
- * hands out. A snapshot is written whole before a batch may install it or {@link
- * io.balsa.storage.MemberStore#release} may refer to it. After a {@link
+ * what was {@link io.balsa.storage.MemberStore#recovered}, reads what that leaves out of a long
+ * log, and then appends the batches that raft hands out. A snapshot is written whole before a batch
+ * may install it or {@link io.balsa.storage.MemberStore#release} may refer to it. After a {@link
  * io.balsa.storage.file.StorageException} from an append the member acknowledges nothing more and
  * stops; after a {@link io.balsa.storage.file.DiskFullException} it refuses writes and tries again.
  *
