@@ -33,8 +33,7 @@ final class Raft {
   private ProgressTracker tracker;
   // A snapshot brings its configuration at once, while the application may still be applying
   // changes from before it: those belong to the configuration that the snapshot replaced.
-  private ProgressTracker replaced;
-  private long restoredIndex;
+  private final List<Replaced> replaced = new ArrayList<>(); // Ascending.
   private long term;
   private long vote;
   private long leader;
@@ -483,20 +482,25 @@ final class Raft {
       return;
     }
     log.restore(snapshot);
-    if (replaced == null) {
-      replaced = tracker;
-    }
-    restoredIndex = snapshot.last().index();
+    replaced.removeIf(older -> older.restoredIndex() <= log.applied());
+    replaced.add(new Replaced(snapshot.last().index(), tracker));
     tracker = Changer.restore(members, log.lastIndex(), config.inflightLimits());
     config.observer().snapshotRestored(snapshot);
   }
 
+  /** The members before the snapshot of this index was restored. */
+  private record Replaced(long restoredIndex, ProgressTracker tracker) {}
+
   ConfState applyConfChange(long index, ConfChange change) {
-    if (index <= restoredIndex) {
-      replaced = changed(replaced, change);
-      return replaced.configuration().toConfState();
+    for (int i = 0; i < replaced.size(); i++) {
+      long restoredIndex = replaced.get(i).restoredIndex();
+      if (index <= restoredIndex) {
+        ProgressTracker older = changed(replaced.get(i).tracker(), change);
+        replaced.set(i, new Replaced(restoredIndex, older));
+        return older.configuration().toConfState();
+      }
     }
-    replaced = null;
+    replaced.clear();
     tracker = changed(tracker, change);
     ConfState state = tracker.configuration().toConfState();
     config.observer().configurationApplied(state);

@@ -18,6 +18,7 @@ import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.Refusal;
+import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -829,5 +830,28 @@ class RaftLoopTest {
     apply();
     fromPeer(next);
     assertThat(append().batches().get(0).entries()).hasSize(1);
+  }
+
+  @Test
+  void aChangeBetweenTwoSnapshotsIsAppliedToTheMembersOfTheFirst() {
+    raft = loop(1, 2L);
+    ConfChange removal = ConfChange.of(ConfChange.OperationType.REMOVE, 2);
+    fromPeer(new Message.InstallSnapshot(3, 1, 2, snapshotAt(10)));
+    store();
+    Entry entry = new Entry(2, 11, EntryType.CONF_CHANGE_V2, removal.encode());
+    fromPeer(new Message.AppendRequest(3, 1, 2, new EntryId(2, 10), List.of(entry), 11));
+    store();
+    Message.StorageApply late = out.take(out.replica, ReplicaInput.Committed.class).get(0).batch();
+    fromPeer(
+        new Message.InstallSnapshot(
+            3, 1, 2, new Snapshot(new EntryId(2, 20), ConfState.ofVoters(List.of(1L, 3L)))));
+    store();
+
+    give(new RaftInput.Applied(late, List.of(removal)));
+    ticks(2 * ELECTION_TICKS);
+
+    assertThat(out.take(out.sent, Message.VoteRequest.class))
+        .extracting(Message::to)
+        .containsOnly(3L);
   }
 }
