@@ -20,6 +20,7 @@ public final class RenewalTimes {
 
   private final List<Mark> marks = new ArrayList<>(); // Renewals and times both grow.
   private long newest; // Invariant: not below the renewals of the last mark.
+  private long newestNanos; // When it was seen. The process may stand still before the next mark.
 
   /** Every renewal up to number {@code renewals} had happened by the time {@code nanos}. */
   public record Mark(long renewals, long nanos) {}
@@ -51,8 +52,11 @@ public final class RenewalTimes {
    */
   public long seen(long renewals, long nowNanos) {
     if (marks.isEmpty() || renewals > last().renewals()) {
-      newest = Math.max(newest, renewals);
-      return nowNanos;
+      if (renewals > newest) {
+        newest = renewals;
+        newestNanos = nowNanos;
+      }
+      return newestNanos;
     }
     int low = 0;
     int high = marks.size() - 1; // Invariant: the renewal happened by the time of this mark.
@@ -76,7 +80,7 @@ public final class RenewalTimes {
     if (marks.isEmpty() ? newest == 0 : newest == last().renewals()) {
       return false;
     }
-    marks.add(new Mark(newest, nowNanos));
+    marks.add(new Mark(newest, newestNanos));
     for (int i = marks.size() - 2; i > 0; i--) {
       // Without mark i, what it dates is dated by the next one.
       long next = marks.get(i + 1).nanos();

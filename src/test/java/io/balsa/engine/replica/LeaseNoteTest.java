@@ -114,7 +114,7 @@ class LeaseNoteTest {
     assertThat(write(store)).isEqualTo(2);
 
     assertThat(marksOfNextProcess("a", 20 * SECOND))
-        .containsExactly(new Mark(5, SECOND), new Mark(6, SECOND + 3));
+        .containsExactly(new Mark(5, SECOND), new Mark(6, SECOND + 1));
   }
 
   @Test

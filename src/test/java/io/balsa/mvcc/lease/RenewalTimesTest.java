@@ -19,7 +19,7 @@ class RenewalTimesTest {
     assertThat(times.seen(3, 100)).isEqualTo(100);
     assertThat(times.mark(200)).isTrue();
     assertThat(times.seen(4, 300)).isEqualTo(300);
-    assertThat(times.marks()).containsExactly(new Mark(3, 200));
+    assertThat(times.marks()).containsExactly(new Mark(3, 100));
   }
 
   @Test
@@ -29,10 +29,10 @@ class RenewalTimesTest {
     times.seen(5, 300);
     times.mark(400);
 
-    assertThat(times.seen(1, 900)).isEqualTo(200);
-    assertThat(times.seen(3, 900)).isEqualTo(200);
-    assertThat(times.seen(4, 900)).isEqualTo(400);
-    assertThat(times.seen(5, 900)).isEqualTo(400);
+    assertThat(times.seen(1, 900)).isEqualTo(100);
+    assertThat(times.seen(3, 900)).isEqualTo(100);
+    assertThat(times.seen(4, 900)).isEqualTo(300);
+    assertThat(times.seen(5, 900)).isEqualTo(300);
     assertThat(times.seen(6, 900)).isEqualTo(900);
   }
 
@@ -79,5 +79,15 @@ class RenewalTimesTest {
           .isBetween(age - age / 16 - SECOND / 10, age);
     }
     assertThat(times.marks()).hasSizeLessThan(500);
+  }
+
+  @Test
+  void aPauseBeforeTheMarkDoesNotMakeARenewalYounger() {
+    RenewalTimes paused = new RenewalTimes();
+    paused.seen(7, 100);
+
+    assertThat(paused.seen(7, 5_000)).isEqualTo(100);
+    paused.mark(6_000);
+    assertThat(paused.seen(7, 7_000)).isEqualTo(100);
   }
 }
