@@ -16,6 +16,8 @@ public final class FaultyProxy {
   private final NetServer server;
   private final List<NetSocket> sockets = new ArrayList<>();
   private boolean frozen;
+  private int hangUps;
+  private boolean hangsUp;
 
   private FaultyProxy(Vertx vertx, int target) {
     this.client = held(vertx.createNetClient());
@@ -54,6 +56,17 @@ public final class FaultyProxy {
     return ends / 2;
   }
 
+  /** As a process while it ends: closes all connections, and new ones without a word. */
+  synchronized void hangUp() {
+    hangsUp = true;
+    cut();
+  }
+
+  /** The new connections that were closed since {@link #hangUp}. */
+  synchronized int hangUps() {
+    return hangUps;
+  }
+
   /** Ends of connections that are open, two for each. */
   public synchronized int ends() {
     return sockets.size();
@@ -64,7 +77,12 @@ public final class FaultyProxy {
     TestPeer.await(server.close());
   }
 
-  private void relay(NetSocket caller) {
+  private synchronized void relay(NetSocket caller) {
+    if (hangsUp) {
+      hangUps++;
+      caller.close();
+      return;
+    }
     caller.pause();
     client
         .connect(target, "127.0.0.1")

@@ -364,6 +364,39 @@ class PeerVerticleTest {
   }
 
   @Test
+  void noticesTheEndOfAProcessThatClosesItsPortAfterItsConnections(Vertx vertx) {
+    TestPeer one = TestPeer.start(vertx, TestPeer.reconnecting(1, 1, TestPeer.options(1)));
+    TestPeer two = TestPeer.start(vertx, 2);
+    FaultyProxy proxy = FaultyProxy.start(vertx, two.port());
+    one.knows(Map.of(2L, List.of(proxy.url())));
+    one.awaitConnected(two);
+    proxy.hangUp();
+    eventually("tried again", () -> proxy.hangUps() > 1);
+
+    proxy.stop();
+
+    eventually("reported", () -> one.count(new RaftInput.Gone(2)) == 1);
+  }
+
+  @Test
+  void aClosedPortAtAnotherAddressOfAPeerIsNotItsEnd(Vertx vertx) {
+    TestPeer one = TestPeer.start(vertx, TestPeer.reconnecting(1, 600_000, TestPeer.options(1)));
+    TestPeer two = TestPeer.start(vertx, 2);
+    FaultyProxy proxy = FaultyProxy.start(vertx, two.port());
+    FaultyProxy former = FaultyProxy.start(vertx, two.port());
+    List<String> urls = List.of(proxy.url(), former.url());
+    former.stop();
+    one.knows(Map.of(2L, urls));
+    one.awaitConnected(two);
+
+    proxy.hangUp();
+
+    eventually("tried both", () -> proxy.hangUps() > 1);
+    assertThat(one.count(new RaftInput.Gone(2))).isZero();
+    proxy.stop();
+  }
+
+  @Test
   void staysConnectedWithoutAnyTraffic(Vertx vertx) {
     TestPeer one = TestPeer.start(vertx, TestPeer.stallAfter(500, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, TestPeer.stallAfter(500, TestPeer.options(2)));

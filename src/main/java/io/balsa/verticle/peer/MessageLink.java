@@ -57,7 +57,7 @@ final class MessageLink implements OutboundStream.Listener {
   private Cause lastEnd = Cause.FAILURE;
   private long timer = -1;
   private long reportedNanos;
-  private boolean lost; // The stream has just failed, and no attempt has ended since.
+  private String lostUrl; // Of an open stream that failed, while it is unknown why; else null.
   private boolean closed;
 
   /**
@@ -226,6 +226,7 @@ final class MessageLink implements OutboundStream.Listener {
   @Override
   public void opened() {
     openedNanos = System.nanoTime();
+    lostUrl = null;
     lastEnd = Cause.FAILURE;
     counters.connected = true;
     counters.trouble = "";
@@ -268,11 +269,12 @@ final class MessageLink implements OutboundStream.Listener {
     } else {
       log.debug("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
     }
-    if (lost && cause == Cause.ABSENCE) {
-      log.warn("process ended peer={} url={}", name(), url);
-      gone.run();
+    boolean lost = wasOpen && cause == Cause.FAILURE;
+    if (lost) {
+      lostUrl = streamUrl;
+    } else {
+      checkGone(cause);
     }
-    lost = wasOpen && cause == Cause.FAILURE;
     if (lost && System.nanoTime() - openedNanos > millis(options.reconnectMaxMillis())) {
       failuresInRow = 0;
       dial(); // The same address, immediately: this detects a process that has ended.
@@ -288,6 +290,18 @@ final class MessageLink implements OutboundStream.Listener {
     }
     if (cause == Cause.REMOVAL) {
       removed.run();
+    }
+  }
+
+  /**
+   * A process has ended if the port that it served is closed. While it ends, the port may still
+   * take a connection, which then fails.
+   */
+  private void checkGone(Cause cause) {
+    if (cause == Cause.ABSENCE && streamUrl.equals(lostUrl)) {
+      lostUrl = null;
+      log.warn("process ended peer={} url={}", name(), ForeignText.of(streamUrl));
+      gone.run();
     }
   }
 
