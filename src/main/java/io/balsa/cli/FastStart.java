@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * Gives a server that was started with {@code java -jar balsa.jar} its {@link JvmOptions}, which a
  * running JVM cannot take. The process replaces its program by the same JVM with these options, and
- * keeps its id. This costs a tenth of a second of CPU time and saves a second or more.
+ * keeps its id. This costs a tenth of the CPU time of a start, and saves a third or more.
  *
  * <p>Only on Linux, and with a HotSpot JVM.
  */
@@ -23,6 +23,7 @@ public final class FastStart {
   private static final String DEV = "dev";
   private static final List<String> SERVERS = List.of("server", DEV);
   private static final String JNA_DIRECTORY = "jna.tmpdir";
+  private static final String JNA_LIBRARIES = "jna.platform.library.path";
   private static final List<String> OPTION_VARIABLES =
       List.of("JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS");
 
@@ -68,6 +69,8 @@ public final class FastStart {
   private static void replaceProgram(List<String> command) {
     // JNA would make a directory in the home of the user, which the user of a container lacks.
     System.getProperties().putIfAbsent(JNA_DIRECTORY, System.getProperty("java.io.tmpdir"));
+    // It would also run ldconfig to find libraries, though the function is in this process.
+    System.getProperties().putIfAbsent(JNA_LIBRARIES, "");
     try {
       NativeLibrary.getInstance(null)
           .getFunction("execv")

@@ -23,6 +23,11 @@ record JvmOptions(Optional<Path> archive, int processors, long heapBytes) {
   // sooner. Half of these limits make the first ten seconds faster yet, but cost a tenth for good.
   private static final List<String> LESS_INLINING =
       List.of("-XX:FreqInlineSize=100", "-XX:InlineSmallCode=1000", "-XX:MaxInlineLevel=9");
+  // Only a start generates classes, and compiling the generator would be a tenth of its CPU time.
+  private static final List<String> GENERATOR_INTERPRETED =
+      List.of(
+          "-XX:CompileCommand=quiet",
+          "-XX:CompileCommand=exclude,jdk.internal.org.objectweb.asm.*::*");
   // What survives one collection is mostly state, and need not be copied again and again.
   // Thousands of open requests need a larger survivor space, or they end in the old generation.
   private static final List<String> SHORT_PAUSES =
@@ -53,6 +58,7 @@ record JvmOptions(Optional<Path> archive, int processors, long heapBytes) {
     boolean isSmall = processors <= FEW_PROCESSORS;
     if ((isBrief || isSmall) && !hasAny(chosen, COMPILERS)) {
       options.addAll(isBrief ? List.of(FIRST_COMPILER) : LESS_INLINING);
+      options.addAll(GENERATOR_INTERPRETED);
     }
     if (isSmall && heapBytes >= HEAP_BYTES_MIN && !hasAny(chosen, COLLECTOR)) {
       options.addAll(SHORT_PAUSES);

@@ -2,11 +2,14 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -78,6 +81,21 @@ class FastStartTest {
     assertThat(faster(Map.of(), "java", option, "-jar", "balsa.jar", "server")).isNull();
     assertThat(faster(Map.of("JDK_JAVA_OPTIONS", option), "java", "-jar", "balsa.jar", "server"))
         .isNull();
+  }
+
+  @Test
+  void thisJvmTakesAllOptionsWithoutAWord(@TempDir Path directory) throws Exception {
+    Path cut = Files.write(directory.resolve("balsa.jsa"), new byte[100]);
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(new JvmOptions(Optional.of(cut), 2, 512 << 20).missing(List.of(), false));
+    command.addAll(List.of("-Xmx512m", "-version"));
+
+    Process java =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+
+    assertThat(java.getInputStream()).as("standard output").isEmpty();
+    assertThat(java.waitFor()).isZero();
   }
 
   @Test
