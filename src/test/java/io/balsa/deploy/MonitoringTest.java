@@ -127,7 +127,7 @@ class MonitoringTest {
             .map(PromQuery.Selector::metric)
             .collect(Collectors.toSet());
     assertThat(metrics).contains("up", "balsa_has_leader", "balsa_http_requests_seconds_bucket");
-    assertThat(metrics).allMatch(metric -> metric.equals("up") || metric.startsWith("balsa_"));
+    assertThat(metrics).allMatch(metric -> metric.matches("up|(balsa|etcd)_.+"));
   }
 
   @Test

@@ -196,7 +196,7 @@ final class MemberMetrics {
     metrics.add(
         GaugeSnapshot.builder()
             .name("balsa_wal_fsync_seconds")
-            .help("Time to sync the log to disk, over the last syncs")
+            .help("Time to sync the log to disk, over all syncs since the start")
             .dataPoint(point(wal.fsyncMicrosP50() / MICROS_PER_SECOND, "quantile", "0.5"))
             .dataPoint(point(wal.fsyncMicrosP99() / MICROS_PER_SECOND, "quantile", "0.99"))
             .dataPoint(point(wal.fsyncMicrosMax() / MICROS_PER_SECOND, "quantile", "1"))
