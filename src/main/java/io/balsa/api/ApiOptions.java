@@ -29,6 +29,8 @@ public record ApiOptions(
     String version,
     PrometheusMeterRegistry registry) {
   private static final long HELD_REQUESTS_MIN = 4; // Half of it must fit a transaction in base64.
+  private static final int REQUESTS_MIN = 4_096; // One connection may have half of them.
+  static final long CALL_BYTES = 4 << 10; // What Vert.x and Netty keep of a call, without its body.
   private static final long WATCH_BYTES = 32 << 10; // Of a watch with its connection.
 
   /**
@@ -200,13 +202,13 @@ public record ApiOptions(
   /**
    * The same with limits that fit the memory.
    *
-   * @param heapBytes heap of the JVM; bodies and watches may use a quarter of it each
+   * @param heapBytes heap of the JVM; calls, bodies and watches may use a quarter of it each
    * @param loops the number of event loops with these limits
    */
   public ApiOptions within(long heapBytes, int loops) {
     long share = heapBytes / 4 / loops;
     return withFlightLimits(
-        inFlight.maxRequests,
+        (int) Math.min(inFlight.maxRequests, Math.max(REQUESTS_MIN, share / CALL_BYTES)),
         Math.max(request.maxBytes * HELD_REQUESTS_MIN, Math.min(inFlight.maxHeldBytes, share)),
         (int) Math.max(1, Math.min(inFlight.maxWatches, share / WATCH_BYTES)),
         inFlight.watchWindowBytes);

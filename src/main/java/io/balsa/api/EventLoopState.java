@@ -9,6 +9,7 @@ public record EventLoopState(
     ApiOptions options,
     ReplicaClient replica,
     InFlightLimits limits,
+    OverloadRefusals refusals,
     SlowClientTimeouts slowClients) {
   /** The state of an event loop without calls. Must be called on that event loop. */
   public static EventLoopState of(Vertx vertx, ApiOptions options, ReplicaClient replica) {
@@ -20,6 +21,10 @@ public record EventLoopState(
             options.inFlight().maxRequests(),
             options.inFlight().maxHeldBytes(),
             options.inFlight().maxWatches()),
+        new OverloadRefusals(
+            options.inFlight().maxHeldBytes() / 2,
+            System::nanoTime,
+            (millis, step) -> vertx.setTimer(millis, none -> step.run())),
         new SlowClientTimeouts(vertx, options.timeouts().idleMillis()));
   }
 }

@@ -7,9 +7,9 @@ import java.util.Deque;
 
 /**
  * Limits on what one API, or one event loop of it, has in flight: requests, bytes of bodies, and
- * watches. What exceeds a limit is refused at once with a {@link ProblemException}, so that clients
- * notice an overload early and memory stays bounded. Only answers of etcd's API wait for room: its
- * clients could never read a range that is refused for its length.
+ * watches. What exceeds a limit is refused with a {@link ProblemException}, so that clients notice
+ * an overload early and memory stays bounded. Only answers of etcd's API wait for room: its clients
+ * could never read a range that is refused for its length.
  */
 public final class InFlightLimits {
   private static final long WINDOW_BYTES_MIN = 8 << 10;

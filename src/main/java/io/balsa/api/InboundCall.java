@@ -272,6 +272,22 @@ public abstract class InboundCall {
   // ---- The answer
 
   /**
+   * Writes the refusal of a closed call at the time that {@link OverloadRefusals} chooses.
+   *
+   * @param millisMax how long it may wait at most
+   */
+  protected final void refuseOverload(long millisMax, Runnable refusal) {
+    loop.refusals()
+        .write(
+            millisMax,
+            () -> {
+              if (canAnswer()) {
+                refusal.run();
+              }
+            });
+  }
+
+  /**
    * Writes a part of an answer; completes when the socket has taken it. A client that does not take
    * it in time is cut off.
    */

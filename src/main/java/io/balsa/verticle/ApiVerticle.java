@@ -113,6 +113,7 @@ public final class ApiVerticle extends VerticleBase {
     if (!descriptors.hasRoom()) {
       return false;
     }
+    ReadShare.install(channel);
     if (secure) {
       REFUSED.watch(channel);
     } else {

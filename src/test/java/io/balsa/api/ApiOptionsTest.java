@@ -37,4 +37,11 @@ class ApiOptionsTest {
   void aFewRequestsOfTheLargestSizeAlwaysFit() {
     assertThat(options.within(16L << 20, 16).inFlight().maxHeldBytes()).isEqualTo(4L * 1_572_864);
   }
+
+  @Test
+  void aSmallHeapHasFewerOpenRequests() {
+    assertThat(options.within(64L << 30, 2).inFlight().maxRequests()).isEqualTo(8_192);
+    assertThat(options.within(192L << 20, 2).inFlight().maxRequests()).isEqualTo(6_144);
+    assertThat(options.within(192L << 20, 64).inFlight().maxRequests()).isEqualTo(4_096);
+  }
 }

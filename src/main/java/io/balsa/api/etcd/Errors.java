@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 final class Errors {
   private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
   private static final int TOO_MANY_REQUESTS = 429;
+  private static final StatusException OVERLOAD =
+      error(GrpcCode.RESOURCE_EXHAUSTED, "too many requests");
 
   private Errors() {}
 
@@ -87,9 +89,12 @@ final class Errors {
 
   /** A refusal by a limit or a check of this API. */
   static StatusException of(ProblemException e) {
-    return e.problem().status() == TOO_MANY_REQUESTS
-        ? error(GrpcCode.RESOURCE_EXHAUSTED, "too many requests")
-        : invalid(e.problem().detail());
+    return e.problem().status() == TOO_MANY_REQUESTS ? OVERLOAD : invalid(e.problem().detail());
+  }
+
+  /** Whether there were too many requests, for this API or for the replica. */
+  static boolean isOverload(StatusException status) {
+    return OVERLOAD.getMessage().equals(status.getMessage());
   }
 
   static boolean is(Reply reply, Refusal refusal) {

@@ -100,6 +100,12 @@ final class GrpcCall extends UnaryCall {
     return wanted != null && hasTaken(millis(wanted));
   }
 
+  @Override
+  long refusalMillisMax() {
+    String wanted = request.getHeader(TIMEOUT);
+    return wanted == null ? super.refusalMillisMax() : millis(wanted) / 2;
+  }
+
   /** Reads {@code grpc-timeout}: up to eight digits and a unit; -1 if the text is malformed. */
   static long millis(String timeout) {
     int last = timeout.length() - 1;

@@ -3,6 +3,7 @@ package io.balsa.api.etcd;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.balsa.api.EventLoopState;
+import io.balsa.api.OverloadRefusals;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -65,6 +66,11 @@ abstract class UnaryCall extends EtcdCall {
 
   /** Whether the client has stopped waiting. */
   abstract boolean isPastDeadline();
+
+  /** How long a refusal may wait, and still reach the client in time. */
+  long refusalMillisMax() {
+    return OverloadRefusals.WAIT_MILLIS;
+  }
 
   // ---- For methods
 
@@ -137,7 +143,11 @@ abstract class UnaryCall extends EtcdCall {
         closeAfterAnswer();
       }
       boolean isLate = status.code() == GrpcCode.UNAVAILABLE && isPastDeadline();
-      write(isLate ? Errors.deadlineExceeded() : status);
+      if (Errors.isOverload(status)) {
+        refuseOverload(refusalMillisMax(), () -> write(status));
+      } else {
+        write(isLate ? Errors.deadlineExceeded() : status);
+      }
       if (!request.isEnded()) {
         request.handler(null).resume();
       }

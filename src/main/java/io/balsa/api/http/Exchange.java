@@ -2,6 +2,7 @@ package io.balsa.api.http;
 
 import io.balsa.api.EventLoopState;
 import io.balsa.api.InboundCall;
+import io.balsa.api.OverloadRefusals;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -39,6 +40,7 @@ final class Exchange extends InboundCall {
   private static final CharSequence RETRY_AFTER = HttpHeaders.createOptimized("Retry-After");
   private static final CharSequence RETRY_AFTER_SECONDS = HttpHeaders.createOptimized("1");
   private static final int REQUEST_TIMEOUT = 408;
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final int INTERNAL_ERROR = 500;
   private static final int SHORT_BODY_BYTES = 4 << 10;
   private static final int LONG_ANSWER_BYTES = 16 << 10;
@@ -204,10 +206,19 @@ final class Exchange extends InboundCall {
 
   /** Answers with a body of bounded length. */
   void reply(int status, CharSequence contentType, Buffer body) {
-    if (settle(status)) {
-      head(status, contentType, body);
-      end(method() == HttpMethod.HEAD ? null : body);
+    if (!settle(status)) {
+      return;
     }
+    if (status == TOO_MANY_REQUESTS) {
+      refuseOverload(OverloadRefusals.WAIT_MILLIS, () -> write(status, contentType, body));
+    } else {
+      write(status, contentType, body);
+    }
+  }
+
+  private void write(int status, CharSequence contentType, Buffer body) {
+    head(status, contentType, body);
+    end(method() == HttpMethod.HEAD ? null : body);
   }
 
   /**
@@ -273,7 +284,7 @@ final class Exchange extends InboundCall {
     if (!request.isEnded()) {
       discardBody();
     }
-    if (isOpen() && (problem.status() == 429 || problem.status() == 503)) {
+    if (isOpen() && (problem.status() == TOO_MANY_REQUESTS || problem.status() == 503)) {
       response.putHeader(RETRY_AFTER, RETRY_AFTER_SECONDS);
     }
     reply(problem.status(), Problem.CONTENT_TYPE, JsonText.of(problem::write));

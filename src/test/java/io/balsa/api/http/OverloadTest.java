@@ -13,6 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OverloadTest {
   private final List<RawClient> clients = new ArrayList<>();
@@ -59,6 +61,69 @@ class OverloadTest {
       client().write("GET", "/v1/kv/a", null);
       await(() -> server.replica.requests.size() == 5);
     }
+  }
+
+  /**
+   * In each round a request that needs no place follows the refused ones, and may overtake them.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "/v1/txn, application/json",
+    "/v3/kv/put, application/json",
+    "/etcdserverpb.KV/Put, application/grpc"
+  })
+  void thousandsOfRefusalsAreSlowedDownAndAllArrive(String path, String type) throws IOException {
+    server = ApiServer.start(options -> options.withFlightLimits(1, 1 << 26, 10, 1 << 16));
+    server.replica.silent = true;
+    client().write("GET", "/v1/kv/a", null);
+    await(() -> server.replica.requests.size() == 1);
+    try (RawHttp2 busy = new RawHttp2(server.port)) {
+      busy.widen(1 << 30);
+      int stream = 1;
+      int overtaken = 0;
+      for (int round = 0; round < 100 && overtaken == 0; round++) {
+        for (int i = 0; i < 500; i++, stream += 2) {
+          busy.request(stream, head("POST", path, type));
+        }
+        busy.request(stream, head("GET", "/version", "text/plain"));
+        List<Integer> answered = new ArrayList<>();
+        while (answered.size() <= 500) {
+          answered.add(busy.next(frame -> frame.type() == RawHttp2.HEADERS).stream());
+        }
+        overtaken = 500 - answered.indexOf(stream);
+        stream += 2;
+      }
+
+      assertThat(overtaken).isPositive();
+      assertThat(stream / 2).as("requests until then").isGreaterThan(1_000);
+      assertThat(server.replica.requests).hasSize(1);
+    }
+  }
+
+  @Test
+  void aConnectionWithManyOpenCallsIsReadInSmallParts() throws IOException {
+    server = ApiServer.start();
+    server.replica.silent = true;
+    String[] head = head("GET", "/v1/kv/" + "a".repeat(100), "text/plain");
+    try (RawHttp2 busy = new RawHttp2(server.port)) {
+      for (int sent = 1; sent <= 2_000; sent++) {
+        busy.request(2 * sent - 1, head);
+        if (sent == 100) {
+          busy.flush();
+          await(() -> server.replica.requests.size() == 100);
+        }
+      }
+      busy.flush();
+      await(() -> server.replica.requests.size() == 2_000);
+    }
+
+    assertThat(server.replica.largestBatch).isLessThanOrEqualTo(100); // Each has 190 bytes.
+  }
+
+  private static String[] head(String method, String path, String type) {
+    return new String[] {
+      ":method", method, ":scheme", "http", ":path", path, ":authority", "a", "content-type", type
+    };
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 
 /** Frames of HTTP/2 over one blocking socket: a test sends what clients refuse to. */
 final class RawHttp2 implements Closeable {
@@ -81,6 +82,11 @@ final class RawHttp2 implements Closeable {
     write(RST_STREAM, 0, stream, new byte[] {0, 0, 0, 8});
   }
 
+  /** Adds more room for answers to the window of the connection. */
+  void widen(int bytes) throws IOException {
+    write(WINDOW_UPDATE, 0, 0, ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array());
+  }
+
   /** Adds the head of a request. */
   void head(int stream, int flags, String... headers) throws IOException {
     ByteArrayOutputStream block = new ByteArrayOutputStream();
@@ -111,13 +117,18 @@ final class RawHttp2 implements Closeable {
 
   /** The next frame of a stream; 0: of the connection, but for settings. */
   Frame next(int stream) throws IOException {
+    return next(frame -> frame.stream() == stream && frame.type() != SETTINGS);
+  }
+
+  /** The next frame that meets a condition. */
+  Frame next(Predicate<Frame> wanted) throws IOException {
     flush();
     while (true) {
       int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
       int type = in.readUnsignedByte();
       in.readUnsignedByte();
       Frame frame = new Frame(type, in.readInt(), in.readNBytes(length));
-      if (frame.stream() == stream && type != SETTINGS) {
+      if (wanted.test(frame)) {
         return frame;
       }
     }

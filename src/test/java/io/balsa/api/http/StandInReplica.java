@@ -44,6 +44,7 @@ public final class StandInReplica extends VerticleBase {
   public volatile Function<Request, Reply> override = request -> null;
 
   volatile boolean silent;
+  volatile int largestBatch; // Of the calls that came in one message.
   volatile List<String> notReady = List.of();
 
   private final Addresses addresses;
@@ -136,6 +137,7 @@ public final class StandInReplica extends VerticleBase {
   private void take(ReplicaInput input) {
     if (input instanceof ReplicaInput.Calls calls) {
       Owner owner = new Owner(calls.answerTo());
+      largestBatch = Math.max(largestBatch, calls.calls().size());
       for (Call call : calls.calls()) {
         clients.add(call.client());
         requests.add(call.request());
