@@ -73,13 +73,13 @@ public record ApiOptions(
    * Limits on what is in flight.
    *
    * @param maxStreams calls at once on one HTTP/2 connection; a client keeps further ones back
-   * @param maxRequests requests in flight, without watches; more are refused at once, and a client
-   *     that is alone may have half of them
+   * @param maxRequests requests in flight, without watches; more are refused, and a client that is
+   *     alone may have half of them
    * @param maxHeldBytes bytes of requests until they are answered, and of long answers over HTTP
-   *     until the socket has taken them; more are refused at once. Incomplete requests and waiting
-   *     answers may use half of it. Answers of etcd's API have as much as this half for themselves;
-   *     long ranges wait for room in half of that
-   * @param maxWatches open watches; more are refused at once
+   *     until the socket has taken them; more are refused. Incomplete requests and waiting answers
+   *     may use half of it. Answers of etcd's API have as much as this half for themselves; long
+   *     ranges wait for room in half of that
+   * @param maxWatches open watches; more are refused
    * @param watchWindowBytes bytes of events that may wait for one watching client
    */
   public record FlightLimits(

@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
 final class Errors {
   private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
   private static final int TOO_MANY_REQUESTS = 429;
-  private static final StatusException OVERLOAD =
-      error(GrpcCode.RESOURCE_EXHAUSTED, "too many requests");
+  private static final StatusException OVERLOAD = of(Refusal.TOO_MANY_REQUESTS, "");
 
   private Errors() {}
 
@@ -29,6 +28,10 @@ final class Errors {
 
   static StatusException badSort() {
     return invalid("invalid sort option");
+  }
+
+  static StatusException overload() {
+    return OVERLOAD;
   }
 
   static StatusException noLeader() {

@@ -82,11 +82,11 @@ final class GrpcCall extends UnaryCall {
 
   @Override
   long wantedMillis() {
-    String wanted = request.getHeader(TIMEOUT);
-    long millis = wanted == null ? NO_TIMEOUT : millis(wanted);
+    long millis = statedMillis();
     if (millis < 0) {
       throw new StatusException(
-          GrpcCode.INTERNAL, "malformed grpc-timeout: " + Problem.quote(wanted));
+          GrpcCode.INTERNAL,
+          "malformed grpc-timeout: " + Problem.quote(request.getHeader(TIMEOUT)));
     }
     if (millis == 0) {
       throw Errors.deadlineExceeded();
@@ -96,14 +96,18 @@ final class GrpcCall extends UnaryCall {
 
   @Override
   boolean isPastDeadline() {
-    String wanted = request.getHeader(TIMEOUT);
-    return wanted != null && hasTaken(millis(wanted));
+    return hasTaken(statedMillis());
   }
 
   @Override
   long refusalMillisMax() {
-    String wanted = request.getHeader(TIMEOUT);
-    return wanted == null ? super.refusalMillisMax() : millis(wanted) / 2;
+    return statedMillis() / 2;
+  }
+
+  /** The timeout of the client: {@link #NO_TIMEOUT} for none, -1 if it is malformed. */
+  private long statedMillis() {
+    String stated = request.getHeader(TIMEOUT);
+    return stated == null ? NO_TIMEOUT : millis(stated);
   }
 
   /** Reads {@code grpc-timeout}: up to eight digits and a unit; -1 if the text is malformed. */

@@ -2,7 +2,6 @@ package io.balsa.api.etcd;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
-import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +63,7 @@ final class Passwords {
 
   private <T> void work(UnaryCall call, Callable<T> work, Consumer<T> then) {
     if (waiting >= WAITING_MAX) {
-      throw Errors.error(GrpcCode.RESOURCE_EXHAUSTED, "too many requests");
+      throw Errors.overload();
     }
     waiting++;
     threads

@@ -142,10 +142,10 @@ abstract class UnaryCall extends EtcdCall {
       if (awaitsContinue()) {
         closeAfterAnswer();
       }
-      boolean isLate = status.code() == GrpcCode.UNAVAILABLE && isPastDeadline();
       if (Errors.isOverload(status)) {
         refuseOverload(refusalMillisMax(), () -> write(status));
       } else {
+        boolean isLate = status.code() == GrpcCode.UNAVAILABLE && isPastDeadline();
         write(isLate ? Errors.deadlineExceeded() : status);
       }
       if (!request.isEnded()) {

@@ -206,12 +206,7 @@ final class Exchange extends InboundCall {
 
   /** Answers with a body of bounded length. */
   void reply(int status, CharSequence contentType, Buffer body) {
-    if (!settle(status)) {
-      return;
-    }
-    if (status == TOO_MANY_REQUESTS) {
-      refuseOverload(OverloadRefusals.WAIT_MILLIS, () -> write(status, contentType, body));
-    } else {
+    if (settle(status)) {
       write(status, contentType, body);
     }
   }
@@ -287,7 +282,13 @@ final class Exchange extends InboundCall {
     if (isOpen() && (problem.status() == TOO_MANY_REQUESTS || problem.status() == 503)) {
       response.putHeader(RETRY_AFTER, RETRY_AFTER_SECONDS);
     }
-    reply(problem.status(), Problem.CONTENT_TYPE, JsonText.of(problem::write));
+    Buffer body = JsonText.of(problem::write);
+    if (problem.status() != TOO_MANY_REQUESTS) {
+      reply(problem.status(), Problem.CONTENT_TYPE, body);
+    } else if (settle(TOO_MANY_REQUESTS)) {
+      refuseOverload(
+          OverloadRefusals.WAIT_MILLIS, () -> write(TOO_MANY_REQUESTS, Problem.CONTENT_TYPE, body));
+    }
   }
 
   /**
