@@ -47,6 +47,8 @@ public record Setting(String origin, String value, boolean given) {
       Pattern.compile("(.*?)\\s*([KMG]iB?)?", Pattern.CASE_INSENSITIVE);
   private static final String BYTE_UNITS = "KMG";
   private static final long DURATION_NUMBER_MAX = 999_999_999;
+  private static final Pattern DURATION_PART =
+      Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m|h)");
   private static final Map<String, Long> TIME_UNITS =
       Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
 
@@ -126,16 +128,16 @@ public record Setting(String origin, String value, boolean given) {
     if (number >= 0 && number <= DURATION_NUMBER_MAX) {
       return number * plainMillis;
     }
-    if (!value.matches("([0-9]{1,9}(\\.[0-9]{1,9})?(ms|s|m|h))+")) {
-      return -1;
-    }
     BigDecimal millis = BigDecimal.ZERO;
-    for (String part : value.split("(?<=[a-z])(?=[0-9])")) {
-      String digits = part.replaceFirst("[a-z]+", "");
-      long unit = TIME_UNITS.get(part.substring(digits.length()));
-      millis = millis.add(new BigDecimal(digits).multiply(BigDecimal.valueOf(unit)));
+    for (String text : value.split("(?<=[a-z])(?=[0-9])")) {
+      Matcher part = DURATION_PART.matcher(text);
+      if (!part.matches()) {
+        return -1;
+      }
+      BigDecimal unit = BigDecimal.valueOf(TIME_UNITS.get(part.group(2)));
+      millis = millis.add(new BigDecimal(part.group(1)).multiply(unit));
     }
-    return millis.longValue();
+    return millis.min(BigDecimal.valueOf(Long.MAX_VALUE)).longValue();
   }
 
   /** A number from 0 to 1. */

@@ -186,6 +186,15 @@ class MemberConfigTest {
   }
 
   @Test
+  void aDurationMayHaveAnyNumberOfParts() throws Exception {
+    assertThat(config("auto-compaction-retention", "1s".repeat(20_000)).autoCompaction())
+        .isEqualTo(periodic(Duration.ofSeconds(20_000)));
+    String wrapsToMinutes = "512409557h".repeat(10_000) + "6031h"; // Just above 2^64 ms.
+    assertThatThrownBy(() -> config("auto-compaction-retention", wrapsToMinutes))
+        .hasMessageContaining("must be a duration");
+  }
+
+  @Test
   void wordsAreTakenInAnyCase() throws Exception {
     MemberConfig config =
         config(

@@ -12,6 +12,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Protobuf messages as JSON, in the form of etcd's gateway: fields have the names of {@code
@@ -23,6 +24,10 @@ final class ProtoJson {
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+  // The text quotes the request. A repeated group would take a frame of the stack for each dot in
+  // it, and a start after each dot would take quadratic time.
+  private static final Pattern CLASS_NAME =
+      Pattern.compile("(?<![\\w.])[a-z][a-z0-9.]*+(?<=\\.)[A-Z]\\w*+: ");
 
   private ProtoJson() {}
 
@@ -63,7 +68,7 @@ final class ProtoJson {
   }
 
   private static String withoutClassNames(String message) {
-    return message.replaceAll("\\b([a-z][a-z0-9]*\\.)+[A-Z]\\w*: ", "");
+    return CLASS_NAME.matcher(message).replaceAll("");
   }
 
   /**

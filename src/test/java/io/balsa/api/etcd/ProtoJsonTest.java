@@ -76,4 +76,13 @@ class ProtoJsonTest {
         .isInstanceOf(InvalidProtocolBufferException.class)
         .hasMessage(text);
   }
+
+  @Test
+  void refusesMalformedTextWithThousandsOfDots() {
+    String json = "{\"" + "a.".repeat(20_000) + "\" 1}";
+
+    assertThatThrownBy(() -> ProtoJson.read(PutRequest.getDefaultInstance(), json))
+        .isInstanceOf(InvalidProtocolBufferException.class)
+        .hasMessageStartingWith("Expected ':'");
+  }
 }
