@@ -52,6 +52,7 @@ final class ArchiveCommand implements Callable<Integer> {
       Path classes = directory.resolve("classes");
       listClasses(jar, classes, directory);
       dump(jar, classes, part);
+      ClassArchive.stamp(part, jar);
       try (FileChannel file = FileChannel.open(part)) {
         file.force(true); // A JVM crashes if half of its archive is missing.
       }
