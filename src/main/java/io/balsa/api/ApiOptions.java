@@ -67,6 +67,11 @@ public record ApiOptions(
           idleMillis,
           requestMillis);
     }
+
+    /** How long a {@link WriteBacklog} leaves its connection unread: 0.1 s by default. */
+    long unreadMillis() {
+      return requestMillis / 70;
+    }
   }
 
   /**

@@ -22,6 +22,7 @@ public final class ClientConnection {
   private long idleSinceNanos = System.nanoTime();
   private boolean isPinged; // And has not answered.
   private long pingedNanos;
+  private WriteBacklog backlog; // Null until the first write over HTTP/2.
   private Credentials certified; // Null until first asked for.
 
   ClientConnection(HttpConnection connection, long number) {
@@ -56,6 +57,14 @@ public final class ClientConnection {
   void leaveRequest(InFlightLimits limits) {
     limits.leaveRequest();
     requests--;
+  }
+
+  /** The open writes of a connection of HTTP/2. */
+  WriteBacklog backlog(EventLoopState loop) {
+    if (backlog == null) {
+      backlog = WriteBacklog.install(connection, loop);
+    }
+    return backlog;
   }
 
   /**

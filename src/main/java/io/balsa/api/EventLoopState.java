@@ -10,6 +10,7 @@ public record EventLoopState(
     ReplicaClient replica,
     InFlightLimits limits,
     OverloadRefusals refusals,
+    OpenStreams streams,
     SlowClientTimeouts slowClients) {
   /** The state of an event loop without calls. Must be called on that event loop. */
   public static EventLoopState of(Vertx vertx, ApiOptions options, ReplicaClient replica) {
@@ -25,6 +26,7 @@ public record EventLoopState(
             options.inFlight().maxHeldBytes() / 2,
             System::nanoTime,
             (millis, step) -> vertx.setTimer(millis, none -> step.run())),
+        new OpenStreams(options.inFlight()),
         new SlowClientTimeouts(vertx, options.timeouts().idleMillis()));
   }
 }

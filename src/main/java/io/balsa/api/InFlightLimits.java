@@ -118,14 +118,13 @@ public final class InFlightLimits {
   /**
    * Counts bytes of an answer that is in memory until {@link #releaseAnswer}. They may be half as
    * many as those of {@link #hold}, beside them. One answer always has room.
+   *
+   * @return false if there is no room
    */
-  public void holdAnswer(long bytes) {
-    if (!hasRoomForAnswer(bytes, heldBytesMax / 2)) {
-      throw new ProblemException(
-          Problem.tooManyRequests(
-              answerBytes + " bytes of answers wait for clients that read them"));
-    }
-    answerBytes += bytes;
+  public boolean tryHoldAnswer(long bytes) {
+    boolean hasRoom = hasRoomForAnswer(bytes, heldBytesMax / 2);
+    answerBytes += hasRoom ? bytes : 0;
+    return hasRoom;
   }
 
   /** Whether {@link #whenRoomForAnswer} would not have to wait. */

@@ -1,5 +1,8 @@
 package io.balsa.api;
 
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.mvcc.auth.Credentials;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -38,6 +41,7 @@ public abstract class InboundCall {
   private long slowBytes; // Included in heldBytes: the rest of the request has yet to arrive.
   private boolean receiving; // Under the timeout for slow clients.
   private long receivingSinceNanos;
+  private boolean isWrite;
   private boolean invited; // The client was sent 100 (Continue).
   private Buffer body; // Null if there are no unread bytes.
   private boolean bodyCopied; // The buffer is our own, so that more can be appended.
@@ -94,6 +98,22 @@ public abstract class InboundCall {
     }
     state = State.WATCH;
     release(heldBytes);
+  }
+
+  /** Asks the replica, in the turn of this client. A refusal is a reply like others. */
+  protected final Future<Reply> askReplica(Request asked, long timeoutMillis, Credentials by) {
+    if (asked instanceof Request.Write && !isWrite && !isClosed()) {
+      isWrite = true;
+      if (request.version() == HttpVersion.HTTP_2) {
+        client.backlog(loop).add();
+      }
+    }
+    return loop.replica().call(asked, timeoutMillis, by, client.number());
+  }
+
+  /** Whether the replica was asked to write keys: then only the replica may refuse the call. */
+  protected final boolean isWrite() {
+    return isWrite;
   }
 
   /** Holds bytes of the request until the call is closed. */
@@ -176,6 +196,9 @@ public abstract class InboundCall {
       client.leaveRequest(loop.limits());
     } else if (state == State.WATCH) {
       loop.limits().leaveWatch();
+    }
+    if (isWrite && request.version() == HttpVersion.HTTP_2) {
+      client.backlog(loop).remove();
     }
     state = State.CLOSED;
     body = null;
@@ -285,6 +308,27 @@ public abstract class InboundCall {
                 refusal.run();
               }
             });
+  }
+
+  /**
+   * Ends the response with an answer that holds no bytes of the {@link InFlightLimits}. A
+   * connection of HTTP/1.1 serves its next request after that.
+   *
+   * @param answer null for none
+   * @return completes when the socket has taken it
+   */
+  protected final Future<Void> endWith(Buffer answer) {
+    if (answer != null) {
+      loop.streams().answering(request, answer.length());
+    }
+    if (!response.writeQueueFull()) {
+      return endNow(answer);
+    }
+    return Future.future(taken -> response.drainHandler(none -> endNow(answer).onComplete(taken)));
+  }
+
+  private Future<Void> endNow(Buffer answer) {
+    return answer == null ? response.end() : response.end(answer);
   }
 
   /**

@@ -17,6 +17,10 @@
  *
  * <p>Until its request is complete, a call is under the {@link io.balsa.api.SlowClientTimeouts}.
  *
+ * <p>While clients compete, a connection with many open writes is not read ({@link
+ * io.balsa.api.WriteBacklog}). What is left of a closed call of HTTP/2 counts among the {@link
+ * io.balsa.api.OpenStreams}.
+ *
  * <p>Start with {@link io.balsa.api.InboundCall}, then {@code io.balsa.api.http}.
  */
 package io.balsa.api;

@@ -48,6 +48,7 @@ public final class ReplicaClient {
   private final Map<Long, Handler<WatchEvent>> watches = new HashMap<>();
   private List<Call> turn = new ArrayList<>();
   private Answers.Header header;
+  private int writeShare = Answers.ANY_NUMBER;
   private long nextNumber;
 
   /**
@@ -150,6 +151,11 @@ public final class ReplicaClient {
     return header;
   }
 
+  /** The {@link Answers#writeShare} of the newest replies. */
+  public int writeShare() {
+    return writeShare;
+  }
+
   /** Tells the replica that nobody waits here any more. */
   public Future<Void> close() {
     Addresses.send(vertx, replica, new ReplicaInput.ClientGone(answers));
@@ -171,6 +177,7 @@ public final class ReplicaClient {
 
   private void take(Answers batch) {
     header = batch.header();
+    writeShare = batch.writeShare();
     for (Answers.Answer answer : batch.answers()) {
       Promise<Reply> promise = waiting.remove(answer.number());
       if (promise != null) {

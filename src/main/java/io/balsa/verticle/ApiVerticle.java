@@ -2,7 +2,6 @@ package io.balsa.verticle;
 
 import io.balsa.api.ApiOptions;
 import io.balsa.api.EventLoopState;
-import io.balsa.api.SlowClientTimeouts;
 import io.balsa.api.etcd.EtcdApi;
 import io.balsa.api.http.HttpApi;
 import io.balsa.bus.Addresses;
@@ -57,7 +56,7 @@ public final class ApiVerticle extends VerticleBase {
   private final DescriptorReserve descriptors;
   private final List<HttpServer> servers = new ArrayList<>();
   private ReplicaClient replica;
-  private SlowClientTimeouts slowClients;
+  private EventLoopState loop;
   private HttpApi http;
   private EtcdApi etcd;
 
@@ -76,8 +75,7 @@ public final class ApiVerticle extends VerticleBase {
   public Future<?> start() {
     PassThroughCodec.register(vertx);
     replica = new ReplicaClient(vertx, addresses);
-    EventLoopState loop = EventLoopState.of(vertx, options, replica);
-    slowClients = loop.slowClients();
+    loop = EventLoopState.of(vertx, options, replica);
     http = new HttpApi(loop);
     etcd = new EtcdApi(loop);
     List<Future<HttpServer>> listening = new ArrayList<>();
@@ -101,7 +99,7 @@ public final class ApiVerticle extends VerticleBase {
   public Future<?> stop() {
     http.stop();
     etcd.stop();
-    slowClients.stop();
+    loop.slowClients().stop();
     List<Future<Void>> closing = new ArrayList<>();
     for (HttpServer server : servers) {
       closing.add(server.shutdown(options.timeouts().drainMillis(), TimeUnit.MILLISECONDS));
@@ -137,7 +135,8 @@ public final class ApiVerticle extends VerticleBase {
     AuthorityRepair.install(connection);
     LastRequests.install(connection);
     flushTogether(connection);
-    slowClients.of(connection);
+    loop.streams().watch(connection);
+    loop.slowClients().of(connection);
   }
 
   /**

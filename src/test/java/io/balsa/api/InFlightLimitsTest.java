@@ -1,9 +1,7 @@
 package io.balsa.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.protocol.ProblemException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,16 +35,16 @@ class InFlightLimitsTest {
     limits.releaseAnswer(1_000);
     assertThat(admitted).containsExactly("longest", "next");
     limits.releaseAnswer(1);
-    limits.holdAnswer(1_000);
+    assertThat(limits.tryHoldAnswer(1_000)).isTrue();
   }
 
   @Test
   void anAnswerThatCannotWaitIsRefusedWhereTheRoomIsUsedUp() {
     wait("first", 100);
-    limits.holdAnswer(100);
-    assertThatThrownBy(() -> limits.holdAnswer(1)).isInstanceOf(ProblemException.class);
+    assertThat(limits.tryHoldAnswer(100)).isTrue();
+    assertThat(limits.tryHoldAnswer(1)).isFalse();
     limits.releaseAnswer(100);
-    limits.holdAnswer(1);
+    assertThat(limits.tryHoldAnswer(1)).isTrue();
   }
 
   @Test

@@ -154,8 +154,7 @@ abstract class EtcdCall extends InboundCall {
   }
 
   private void ask(Request asked, Credentials by, Consumer<Reply> then) {
-    loop.replica()
-        .call(asked, timeoutMillis(), by, client().number())
+    askReplica(asked, timeoutMillis(), by)
         .onSuccess(
             reply -> {
               if (!isClosed()) {

@@ -4,7 +4,6 @@ import io.balsa.api.EventLoopState;
 import io.balsa.data.ProtoWriter;
 import io.balsa.protocol.GrpcCode;
 import io.balsa.protocol.Problem;
-import io.balsa.protocol.ProblemException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -25,7 +24,6 @@ final class GrpcCall extends UnaryCall {
   private static final CharSequence TIMEOUT = HttpHeaders.createOptimized("grpc-timeout");
   private static final long NO_TIMEOUT = Long.MAX_VALUE;
   static final CharSequence OK = HttpHeaders.createOptimized("0");
-  static final int LONG_ANSWER_BYTES = 16 << 10;
 
   private final ShortAnswers answers;
   private final GrpcMetrics.Method metrics;
@@ -154,25 +152,12 @@ final class GrpcCall extends UnaryCall {
     } else {
       append(frame, message);
     }
-    int length = frame.length();
-    boolean isLong = length >= LONG_ANSWER_BYTES;
-    if (isLong) {
-      try {
-        loop.limits().holdAnswer(length);
-      } catch (ProblemException e) {
-        write(Errors.of(e));
-        return;
-      }
-    }
-    answered(GrpcCode.OK, length);
-    response.putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE).putTrailer(STATUS, OK);
-    if (isLong) {
-      endWhenTaken(frame, () -> loop.limits().releaseAnswer(length));
-    } else if (response.writeQueueFull()) {
-      response.drainHandler(none -> response.end(frame));
-    } else {
-      response.end(frame);
-    }
+    endOrRefuse(
+        frame,
+        () -> {
+          answered(GrpcCode.OK, frame.length());
+          response.putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE).putTrailer(STATUS, OK);
+        });
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.balsa.data.ProtoWriter;
 import io.balsa.protocol.GrpcCode;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
@@ -64,9 +65,13 @@ final class JsonCall extends UnaryCall {
 
   @Override
   void write(ProtoWriter message) {
-    response
-        .putHeader(HttpHeaders.CONTENT_TYPE, JSON)
-        .end(ProtoJson.write(route.response(), message));
+    Buffer json = Buffer.buffer(ProtoJson.write(route.response(), message));
+    endOrRefuse(
+        json,
+        () ->
+            response
+                .putHeader(HttpHeaders.CONTENT_TYPE, JSON)
+                .putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(json.length())));
   }
 
   @Override

@@ -64,7 +64,7 @@ final class KvService {
           if (!Errors.is(reply, Refusal.ANSWER_TOO_LARGE)) {
             Reply.Done done = Errors.expect(Reply.Done.class, reply);
             ProtoWriter answer = KvResponse.of(call.header(), done.revision(), done.result());
-            if (answer.size() < GrpcCall.LONG_ANSWER_BYTES
+            if (answer.size() < UnaryCall.LONG_ANSWER_BYTES
                 || call.loop().limits().hasRoomForAnswer(answer.size())) {
               call.reply(answer);
               return;

@@ -20,6 +20,8 @@ import io.vertx.core.http.HttpVersion;
  * ends with one answer, or with the last of several parts, or with an error.
  */
 abstract class UnaryCall extends EtcdCall {
+  static final int LONG_ANSWER_BYTES = 16 << 10;
+
   private final UnaryMethod method;
   private Runnable atEnd = () -> {};
 
@@ -70,6 +72,26 @@ abstract class UnaryCall extends EtcdCall {
   /** How long a refusal may wait, and still reach the client in time. */
   long refusalMillisMax() {
     return OverloadRefusals.WAIT_MILLIS;
+  }
+
+  /**
+   * Ends the response with an answer. A long one is held until the socket has taken it. Without
+   * room for that a read is refused; a write is not, because it was applied.
+   *
+   * @param head sets the headers of a success
+   */
+  final void endOrRefuse(Buffer answer, Runnable head) {
+    int length = answer.length();
+    boolean isLong = length >= LONG_ANSWER_BYTES;
+    if (isLong && loop.limits().tryHoldAnswer(length)) {
+      head.run();
+      endWhenTaken(answer, () -> loop.limits().releaseAnswer(length));
+    } else if (isLong && !isWrite()) {
+      write(Errors.overload());
+    } else {
+      head.run();
+      endWith(answer);
+    }
   }
 
   // ---- For methods

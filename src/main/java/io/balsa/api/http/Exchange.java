@@ -54,7 +54,7 @@ final class Exchange extends InboundCall {
   private final long startNanos = System.nanoTime();
   private Once once; // Null without an idempotency key.
   private boolean called; // The replica may have done what was asked.
-  private Future<Void> answered; // Null until the whole answer is handed to the connection.
+  private Future<Void> answered; // Null until there is a whole answer.
   private boolean refusedTooMuch; // The rest of a refused body is not read any more.
 
   /**
@@ -185,8 +185,7 @@ final class Exchange extends InboundCall {
   /** Asks the replica; a refusal becomes the answer, a reply goes to {@code then}. */
   <T extends Reply> void call(Request asked, long timeoutMillis, Class<T> kind, Consumer<T> then) {
     called = true;
-    loop.replica()
-        .call(asked, timeoutMillis, credentials(), client().number())
+    askReplica(asked, timeoutMillis, credentials())
         .onSuccess(
             reply ->
                 run(
@@ -213,7 +212,7 @@ final class Exchange extends InboundCall {
 
   private void write(int status, CharSequence contentType, Buffer body) {
     head(status, contentType, body);
-    end(method() == HttpMethod.HEAD ? null : body);
+    endShort(method() == HttpMethod.HEAD ? null : body);
   }
 
   /**
@@ -250,21 +249,12 @@ final class Exchange extends InboundCall {
   void reply(int status) {
     if (settle(status)) {
       response.setStatusCode(status);
-      end(null);
+      endShort(null);
     }
   }
 
-  /** Ends with a short answer. The connection serves its next request after that. */
-  private void end(Buffer body) {
-    if (response.writeQueueFull()) {
-      response.drainHandler(none -> endNow(body));
-    } else {
-      endNow(body);
-    }
-  }
-
-  private void endNow(Buffer body) {
-    answered = body == null ? response.end() : response.end(body);
+  private void endShort(Buffer body) {
+    answered = endWith(body);
     if (refusedTooMuch) {
       resetOnceAnswered();
     }

@@ -42,11 +42,12 @@ final class AnswerBatches {
         address, none -> new Batch(new ArrayList<>(), new ArrayList<>()));
   }
 
-  void send(Answers.Header header, Outbox out) {
+  void send(Answers.Header header, int writeShare, Outbox out) {
     if (!batches.isEmpty()) {
       batches.forEach(
           (address, batch) ->
-              out.toClient(address, new Answers(header, batch.answers(), batch.events())));
+              out.toClient(
+                  address, new Answers(header, batch.answers(), batch.events(), writeShare)));
       batches.clear();
     }
   }

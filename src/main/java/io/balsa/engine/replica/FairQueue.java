@@ -23,6 +23,9 @@ final class FairQueue<T> {
   private static final class Line<T> {
     private final ArrayDeque<T> items = new ArrayDeque<>(4); // Not taken yet.
     private int open;
+    // Since the last look. A busy client has few open too, for a moment after many answers.
+    private int peak;
+    private boolean hasAdded;
   }
 
   private final Map<Client, Line<T>> lines = new HashMap<>();
@@ -33,7 +36,6 @@ final class FairQueue<T> {
   private Line<T> turn; // Null between turns.
   private int turnItems; // Taken in it.
   private int open;
-  private boolean isUneven;
 
   boolean isEmpty() {
     return turn == null && few.isEmpty() && others.isEmpty();
@@ -51,20 +53,29 @@ final class FairQueue<T> {
   }
 
   /**
-   * Whether, since this was asked last, a client with few open items has added one while the
-   * clients had many on average.
+   * Whether, since this was asked last, clients with many open items had most of them, and a client
+   * that had few all the time has added one. Must be asked regularly: clients are remembered until
+   * then.
    */
   boolean wasUneven() {
-    boolean was = isUneven;
-    isUneven = false;
-    return was;
+    boolean hasFew = false;
+    long surplusOfMany = 0;
+    for (Line<T> line : lines.values()) {
+      hasFew |= line.hasAdded && line.peak <= FEW;
+      surplusOfMany += line.peak > MANY ? line.peak : -line.peak;
+      line.peak = line.open;
+      line.hasAdded = false;
+    }
+    lines.values().removeIf(line -> line.open == 0);
+    return hasFew && surplusOfMany > 0;
   }
 
   void add(Client client, T item) {
     Line<T> line = lines.computeIfAbsent(client, none -> new Line<>());
     line.open++;
     open++;
-    isUneven |= line.open <= FEW && open > MANY * lines.size();
+    line.peak = Math.max(line.peak, line.open);
+    line.hasAdded = true;
     line.items.add(item);
     if (line.items.size() == 1) { // It is not the one whose turn it is: that has more.
       giveTurn(line);
@@ -113,10 +124,6 @@ final class FairQueue<T> {
   /** An item of the client is done with, which was taken. */
   void close(Client client) {
     open--;
-    Line<T> line = lines.get(client);
-    line.open--;
-    if (line.open == 0) {
-      lines.remove(client);
-    }
+    lines.get(client).open--;
   }
 }

@@ -159,13 +159,17 @@ final class Proposals {
     return waiting.openOf(client);
   }
 
+  /** As {@link io.balsa.engine.request.Answers#writeShare}. */
+  int writeShare() {
+    return sent.writeShare();
+  }
+
   /** Whether {@link #send} has something to send. */
   boolean canSend() {
     return !own.isEmpty() || (sent.hasRoom() && !(again.isEmpty() && waiting.isEmpty()));
   }
 
   void add(Pending pending) {
-
     bytes += pending.bytes();
     waiting.add(pending.caller.client(), pending);
   }
@@ -331,7 +335,6 @@ final class Proposals {
   }
 
   private Pending finished(Pending pending) {
-
     bytes -= pending.bytes();
     waiting.close(pending.caller.client());
     return pending;

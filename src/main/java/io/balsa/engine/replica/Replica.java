@@ -197,7 +197,7 @@ public final class Replica {
     ranges.step(state.nowNanos);
     watches.poll(state.machine.store().revision());
     applier.tellPeers();
-    answers.send(header(), out);
+    answers.send(header(), proposals.writeShare(), out);
     giveValuesBack();
     fetchValues(isSettled && !applier.isWaiting());
     applier.tellRemoved(); // Last: who asked for it has been answered.

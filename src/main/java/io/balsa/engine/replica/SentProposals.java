@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.engine.request.Answers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,11 @@ final class SentProposals {
   /** Whether another proposal may be sent now. */
   boolean hasRoom() {
     return mayProbe || !isFull;
+  }
+
+  /** So many of one client fill all places, and those that become free next. */
+  int writeShare() {
+    return isShared() ? sharedMax + sharedMax / 2 : Answers.ANY_NUMBER;
   }
 
   private boolean isShared() {

@@ -120,7 +120,7 @@ class OverloadTest {
     assertThat(server.replica.largestBatch).isLessThanOrEqualTo(100); // Each has 190 bytes.
   }
 
-  private static String[] head(String method, String path, String type) {
+  static String[] head(String method, String path, String type) {
     return new String[] {
       ":method", method, ":scheme", "http", ":path", path, ":authority", "a", "content-type", type
     };

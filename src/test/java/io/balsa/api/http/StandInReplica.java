@@ -44,6 +44,7 @@ public final class StandInReplica extends VerticleBase {
   public volatile Function<Request, Reply> override = request -> null;
 
   volatile boolean silent;
+  volatile int writeShare = Answers.ANY_NUMBER;
   volatile int largestBatch; // Of the calls that came in one message.
   volatile List<String> notReady = List.of();
 
@@ -54,6 +55,7 @@ public final class StandInReplica extends VerticleBase {
   private final List<Reply.Member> members = new ArrayList<>(List.of(SELF));
   private final Map<Long, Owner> opened = new LinkedHashMap<>();
   private final List<Map.Entry<Owner, Long>> asked = new ArrayList<>(); // How far they are.
+  private final List<Runnable> withheld = new ArrayList<>(); // Answers while it was silent.
   private long nextLease = 0x7000;
   volatile long quotaBytes = 2L << 30;
 
@@ -141,9 +143,10 @@ public final class StandInReplica extends VerticleBase {
       for (Call call : calls.calls()) {
         clients.add(call.client());
         requests.add(call.request());
-        Reply reply = silent ? null : answer(owner, call.request());
-        if (reply != null) {
-          answer(owner, new Answers.Answer(call.number(), reply));
+        if (silent) {
+          withheld.add(() -> serve(owner, call));
+        } else {
+          serve(owner, call);
         }
       }
     } else if (input instanceof ReplicaInput.ClientGone gone) {
@@ -152,6 +155,25 @@ public final class StandInReplica extends VerticleBase {
     deliver();
     tellAsked();
     flush();
+  }
+
+  private void serve(Owner owner, Call call) {
+    Reply reply = answer(owner, call.request());
+    if (reply != null) {
+      answer(owner, new Answers.Answer(call.number(), reply));
+    }
+  }
+
+  /** Ends its silence, and serves what was asked meanwhile. */
+  Future<Void> speak() {
+    return onLoop(
+        () -> {
+          silent = false;
+          withheld.forEach(Runnable::run);
+          withheld.clear();
+          flush();
+          return null;
+        });
   }
 
   private Reply answer(Owner owner, Request request) {
@@ -363,7 +385,12 @@ public final class StandInReplica extends VerticleBase {
   }
 
   private void flush() {
-    out.forEach((address, answers) -> Addresses.send(vertx, address, answers));
+    out.forEach(
+        (address, answers) ->
+            Addresses.send(
+                vertx,
+                address,
+                new Answers(answers.header(), answers.answers(), answers.events(), writeShare)));
     out.clear();
   }
 

@@ -69,10 +69,24 @@ class FairQueueTest {
     assertThat(queue.wasUneven()).as("since it was asked last").isFalse();
 
     take(1_001).forEach(item -> queue.close(item.client()));
+    queue.wasUneven();
     for (int i = 1; i <= 100; i++) {
       add(client(i), 10);
     }
     assertThat(queue.wasUneven()).as("many clients, each with few").isFalse();
+  }
+
+  @Test
+  void aBusyClientThatGotAllItsAnswersAtOnceHasNotFew() {
+    for (int i = 1; i <= 8; i++) {
+      add(client(i), 125);
+    }
+    queue.wasUneven();
+
+    queue.pollIf(item -> item.client().equals(client(1))).forEach(item -> queue.close(client(1)));
+    add(client(1), 125);
+
+    assertThat(queue.wasUneven()).isFalse();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.auth.Credentials;
@@ -64,6 +65,38 @@ class ReplicaTurnsTest {
     commitProposed();
 
     assertThat(solo.replies.get(quiet)).isInstanceOf(Reply.Done.class);
+  }
+
+  @Test
+  void answersNameAShareOfWritesOnlyWhileClientsCompete() {
+    compete();
+    assertThat(writeShare()).isEqualTo(192);
+
+    solo.ticks(20);
+    assertThat(writeShare()).isEqualTo(Answers.ANY_NUMBER);
+  }
+
+  @Test
+  void aClientThatKeepsToItsShareStillCompetes() {
+    compete();
+    for (int i = 0; i < 200; i++) {
+      ask(BUSY, 192);
+      for (int quiet = QUIET; quiet < QUIET + 8; quiet++) {
+        ask(quiet, 8);
+      }
+      for (int round = 0; round < 3; round++) {
+        commitProposed();
+      }
+      solo.ticks(1);
+
+      assertThat(solo.sent.get(solo.sent.size() - 1).writeShare()).isLessThan(Answers.ANY_NUMBER);
+    }
+  }
+
+  private int writeShare() {
+    ask(QUIET, 1);
+    commitProposed();
+    return solo.sent.get(solo.sent.size() - 1).writeShare();
   }
 
   @Test
