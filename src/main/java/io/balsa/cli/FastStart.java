@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gives a server that was started with {@code java -jar balsa.jar} its {@link JvmOptions}, which a
- * running JVM cannot take. The process replaces its program by the same JVM with these options, and
- * keeps its id. This costs a tenth of the CPU time of a start, and saves a third or more.
+ * Gives a server or a load that was started with {@code java -jar balsa.jar} its {@link
+ * JvmOptions}, which a running JVM cannot take. The process replaces its program by the same JVM
+ * with these options, and keeps its id. This costs a tenth of the CPU time of a start, and saves a
+ * third or more.
  *
  * <p>Only on Linux, and with a HotSpot JVM.
  */
@@ -21,7 +22,8 @@ public final class FastStart {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
   private static final String JVM = "/proc/self/exe";
   private static final String DEV = "dev";
-  private static final List<String> SERVERS = List.of("server", DEV);
+  private static final String BENCH = "bench";
+  private static final List<String> COMMANDS = List.of("server", DEV, BENCH);
   private static final String JNA_DIRECTORY = "jna.tmpdir";
   private static final String JNA_LIBRARIES = "jna.platform.library.path";
   private static final List<String> OPTION_VARIABLES =
@@ -32,7 +34,7 @@ public final class FastStart {
   /** Returns if there is nothing to gain, or if the program cannot be replaced. */
   public static void apply(String[] arguments, Map<String, String> environment) {
     if (arguments.length == 0
-        || !SERVERS.contains(arguments[0])
+        || !COMMANDS.contains(arguments[0])
         || !Files.exists(COMMAND_LINE)
         || !System.getProperty("java.vm.name").endsWith("Server VM")) {
       return;
@@ -62,7 +64,10 @@ public final class FastStart {
     List<String> chosen = new ArrayList<>(command.subList(1, jar));
     OPTION_VARIABLES.forEach(name -> chosen.add(environment.getOrDefault(name, "")));
     List<String> faster = new ArrayList<>(command);
-    boolean isChanged = faster.addAll(1, options.missing(chosen, command.get(jar + 2).equals(DEV)));
+    String name = command.get(jar + 2);
+    // The second compiler of a short load would take a processor from the store that it measures.
+    boolean isBrief = name.equals(DEV) || (name.equals(BENCH) && options.isSmall());
+    boolean isChanged = faster.addAll(1, options.missing(chosen, isBrief));
     return isChanged ? Optional.of(faster) : Optional.empty();
   }
 

@@ -55,15 +55,19 @@ record JvmOptions(Optional<Path> archive, int processors, long heapBytes) {
     if (archive.isPresent() && !hasAny(chosen, ARCHIVE)) {
       options.addAll(List.of("-XX:SharedArchiveFile=" + archive.get(), "-Xlog:cds*=off"));
     }
-    boolean isSmall = processors <= FEW_PROCESSORS;
-    if ((isBrief || isSmall) && !hasAny(chosen, COMPILERS)) {
+    if ((isBrief || isSmall()) && !hasAny(chosen, COMPILERS)) {
       options.addAll(isBrief ? List.of(FIRST_COMPILER) : LESS_INLINING);
       options.addAll(GENERATOR_INTERPRETED);
     }
-    if (isSmall && heapBytes >= HEAP_BYTES_MIN && !hasAny(chosen, COLLECTOR)) {
+    if (isSmall() && heapBytes >= HEAP_BYTES_MIN && !hasAny(chosen, COLLECTOR)) {
       options.addAll(SHORT_PAUSES);
     }
     return options;
+  }
+
+  /** Whether the machine has few processors. */
+  boolean isSmall() {
+    return processors <= FEW_PROCESSORS;
   }
 
   private static boolean hasAny(List<String> chosen, List<String> parts) {

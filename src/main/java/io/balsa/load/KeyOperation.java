@@ -49,7 +49,8 @@ final class KeyOperation implements Operation {
 
   /** A key by its number, all of one length. */
   static Bytes key(int number) {
-    return Bytes.utf8(LoadPlan.PREFIX + "%08d".formatted(number));
+    // Eight digits. A format would take a tenth of the time of a request.
+    return Bytes.utf8(LoadPlan.PREFIX + Integer.toString(100_000_000 + number).substring(1));
   }
 
   private byte[] range(Bytes key) {

@@ -52,6 +52,14 @@ class FastStartTest {
   }
 
   @Test
+  void aLoadHasTheFirstCompilerOnlyOnFewProcessors() {
+    String first = "-XX:TieredStopAtLevel=1";
+    assertThat(faster(2, Map.of(), "java", "-jar", "balsa.jar", "bench", "put")).contains(first);
+    assertThat(faster(4, Map.of(), "java", "-jar", "balsa.jar", "bench", "put"))
+        .doesNotContain(first);
+  }
+
+  @Test
   void onFewProcessorsTheSecondCompilerInlinesLessUnlessTheOperatorChose() {
     String less = "-XX:FreqInlineSize=100";
     assertThat(faster(2, Map.of(), "java", "-jar", "balsa.jar", "server")).contains(less);
