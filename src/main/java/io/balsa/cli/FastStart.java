@@ -40,7 +40,6 @@ public final class FastStart {
       return;
     }
     try {
-
       String[] running = Files.readString(COMMAND_LINE, Charset.defaultCharset()).split("\0", -1);
       List<String> command = List.of(running).subList(0, running.length - 1);
       JvmOptions options =
