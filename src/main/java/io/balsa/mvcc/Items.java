@@ -5,6 +5,7 @@ import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.KeyValue;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Makes of versions what clients see, and keeps in mind whether a value was missing: then all that
@@ -89,6 +90,12 @@ final class Items {
 
   KeyValue item(Version put) {
     return item(put, value(put));
+  }
+
+  /** The item of a put; empty if its value is not in memory, which is then being fetched. */
+  Optional<KeyValue> load(Version put) {
+    Bytes value = put.length == 0 ? Bytes.EMPTY : values.find(put.place, put.length);
+    return value == null ? Optional.empty() : Optional.of(item(put, value));
   }
 
   static KeyValue itemWithoutValue(Version put) {

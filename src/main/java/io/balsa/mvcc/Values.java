@@ -26,6 +26,7 @@ public interface Values {
    * missing.
    *
    * @param length of the value
+   * @throws CorruptValueException if it cannot be had
    */
   Bytes find(long place, int length);
 }

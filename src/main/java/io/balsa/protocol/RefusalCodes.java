@@ -21,6 +21,7 @@ public record RefusalCodes(int http, String kind, String title, GrpcCode grpc) {
           TOO_MANY_OPERATIONS,
           NESTED_TOO_DEEP,
           ANSWER_TOO_LARGE,
+          TOO_MUCH_WORK,
           AUTHENTICATION_FAILED,
           INVALID_MANAGEMENT,
           USER_EMPTY,
@@ -56,6 +57,8 @@ public record RefusalCodes(int http, String kind, String title, GrpcCode grpc) {
           codes(409, "conflict", "change not possible now", GrpcCode.FAILED_PRECONDITION);
       case ANSWER_FORGOTTEN ->
           codes(409, "answer-forgotten", "answer not remembered", GrpcCode.FAILED_PRECONDITION);
+      case ANSWER_LOST ->
+          codes(409, "answer-lost", "applied without an answer", GrpcCode.FAILED_PRECONDITION);
       case COMPACTED -> codes(410, "compacted", "revision compacted", GrpcCode.OUT_OF_RANGE);
       case PRECONDITION_FAILED ->
           codes(412, "precondition-failed", "precondition failed", GrpcCode.FAILED_PRECONDITION);
@@ -67,6 +70,8 @@ public record RefusalCodes(int http, String kind, String title, GrpcCode grpc) {
               GrpcCode.INVALID_ARGUMENT);
       case TOO_MANY_REQUESTS ->
           codes(429, "too-many-requests", "too many requests", GrpcCode.RESOURCE_EXHAUSTED);
+      case VALUE_CORRUPT -> codes(503, "value-corrupt", "value corrupt", GrpcCode.DATA_LOSS);
+      case DIVERGED -> codes(503, "diverged", "member diverged", GrpcCode.UNAVAILABLE);
       case NO_LEADER -> codes(503, "no-leader", "no leader", GrpcCode.UNAVAILABLE);
       case STOPPING -> codes(503, "stopping", "member stopping", GrpcCode.UNAVAILABLE);
       case TIMEOUT -> codes(504, "timeout", "no answer in time", GrpcCode.UNAVAILABLE);

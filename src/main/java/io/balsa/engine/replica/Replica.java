@@ -47,17 +47,15 @@ public final class Replica {
   private final LeaderDuties duties;
   private final StateReader reader;
   private final Applier applier;
-  private final Snapshots snapshots;
+  private final StateFiles files;
   private final StatusReport status;
   private final Hashes hashes;
   private final Backups backups;
   private final PinnedRanges ranges;
   private final StoredValues values;
-  private final ValueSweep valueSweep;
+
   private final StalledReads stalled;
 
-  private Installation installation; // Null unless a snapshot of the leader is being restored.
-  private long installations;
   private long publishedNanos;
   private boolean published; // In the present term.
   private boolean introduced; // In this run: what the log says otherwise since is meant so.
@@ -88,7 +86,7 @@ public final class Replica {
     this.hashes = new Hashes(answers);
     this.values = recovery.values();
     values.handOver(out::toValues);
-    this.valueSweep = new ValueSweep(values, state.machine);
+
     this.stalled = new StalledReads(options.readsMax, values::isCrowded);
     this.proposals = new Proposals(self, firstNumber, random);
     this.reads = new Reads(random.nextLong());
@@ -99,7 +97,7 @@ public final class Replica {
             options.clusterId, state, values.options().answerBytesMax(), duties::leases);
     Tokens tokens = new Tokens();
     this.applier = new Applier(state, proposals, duties, tokens, reader);
-    this.snapshots = new Snapshots(state, values);
+    this.files = new StateFiles(state, values, this::installed);
     this.status = new StatusReport(state, values);
     this.backups = new Backups(options.clusterId);
     this.ranges =
@@ -137,35 +135,8 @@ public final class Replica {
       raftChanged(changed.view());
     } else if (input instanceof ReplicaInput.Refused refused) {
       refused(refused);
-    } else if (input instanceof ReplicaInput.Io io) {
-      if (installation == null || !installation.awaits(io.answer())) {
-        snapshots.answered(io.answer());
-      } else {
-        StateMachine restored = installation.accept(io.answer());
-        if (restored != null) {
-          installed(restored);
-        }
-      }
-    } else if (input instanceof ReplicaInput.Values io) {
-      values.answered(io.answer());
-      snapshots.answered(io.answer());
-      if (installation != null) {
-        installation.readOn();
-      }
     } else if (input instanceof ReplicaInput.DiskWaited waited) {
       state.slow.diskWaited(waited.nanos(), nowNanos);
-    } else if (input instanceof ReplicaInput.SnapshotsKept kept) {
-      valueSweep.keptSnapshots(kept.oldest());
-    } else if (input instanceof ReplicaInput.Install install) {
-      // The state may hold it already: what is applied is never given up for something older.
-      if (install.snapshot().last().index() > appliedIndex()) {
-        snapshots.abandon();
-        // Negative tickets differ from those of this member's own snapshots.
-        installation = new Installation(install.snapshot(), --installations, values, out);
-        valueSweep.abandon();
-      }
-    } else if (input instanceof ReplicaInput.SnapshotLost) {
-      snapshots.replaceNewest();
     } else if (input instanceof ReplicaInput.Looked looked) {
       state.surroundings = looked.surroundings();
     } else if (input instanceof ReplicaInput.ClientGone gone) {
@@ -173,8 +144,10 @@ public final class Replica {
       backups.closeAll(gone.answerTo());
       ranges.closeAll(gone.answerTo());
       answers.forget(gone.answerTo());
-    } else {
+    } else if (input instanceof ReplicaInput.Stop) {
       stop();
+    } else {
+      files.handle(input);
     }
   }
 
@@ -187,9 +160,9 @@ public final class Replica {
     requests.serveReads();
     if (!stopped) {
       propose();
-      if (!applier.isWithinBatch() && !isInstalling()) {
-        snapshots.maybeTake(valueSweep.wantsSnapshot(appliedIndex()));
-      }
+    }
+    if (!applier.isWithinBatch()) {
+      files.maybeTakeSnapshot();
     }
     sweeping = state.machine.store().compactStep(SWEEP_VERSIONS);
     judgeWatches();
@@ -220,10 +193,7 @@ public final class Replica {
   }
 
   private void giveValuesBack() {
-    if (!stopped && !isInstalling()) {
-      valueSweep.step(state.machine, snapshots.isTaking());
-    }
-    valueSweep.delete(
+    files.reclaim(
         Math.min(
             Math.min(watches.nextRevision(), ranges.oldestRevision()),
             Math.min(hashes.oldestRevision(), backups.oldestRevision())));
@@ -249,18 +219,16 @@ public final class Replica {
         || (hashes.hasWork() && (isHere || !hashes.isWaiting()))
         || (watches.hasWork() && (isHere || !watches.isWaiting()))
         || (isHere && stalled.hasWork())
-        || valueSweep.hasWork()
+        || files.hasWork()
         || ranges.hasWork()
         || canApply();
   }
 
-  private boolean isInstalling() {
-    return installation != null;
-  }
-
   /** Entries wait while a snapshot is installed, because they follow it. */
   private boolean canApply() {
-    return applier.hasWork() && !isInstalling() && !(applier.isWaiting() && values.isFetching());
+    return applier.hasWork()
+        && !files.isInstalling()
+        && !(applier.isWaiting() && values.isFetching());
   }
 
   /** The index of the last entry applied. */
@@ -269,7 +237,7 @@ public final class Replica {
   }
 
   private Reply.MemberStatus status() {
-    return status.of(proposals.size(), watches, isInstalling(), stopped);
+    return status.of(proposals.size(), watches, files.isInstalling(), stopped);
   }
 
   // ---- Consensus
@@ -346,7 +314,7 @@ public final class Replica {
 
   /** Continues with the state of an installed snapshot. */
   private void installed(StateMachine restored) {
-    installation = null;
+
     counts.snapshotsInstalled++;
     state.machine = restored;
     watches.moveTo(restored.store());
@@ -372,8 +340,7 @@ public final class Replica {
   private void tick() {
     long now = state.nowNanos;
     proposals.tick(now);
-    snapshots.tick();
-    valueSweep.tick();
+    files.tick();
     state.history.tick(now, this::status);
     for (Proposals.Pending late : proposals.takeIf(pending -> pending.isLate(now))) {
       counts.proposalsFailed++;
@@ -430,8 +397,7 @@ public final class Replica {
   private void stop() {
     stopped = true;
     duties.stop();
-    snapshots.abandon();
-    valueSweep.abandon();
+    files.stop();
     proposals.dropOwn();
     for (Proposals.Pending pending : proposals.takeIf(each -> true)) {
       answers.answer(

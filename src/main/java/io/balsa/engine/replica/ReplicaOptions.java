@@ -2,11 +2,14 @@ package io.balsa.engine.replica;
 
 import io.balsa.data.Checks;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.MemoryBudget;
 
 /** What a replica is started with: the defaults of the service, unless set otherwise. */
 public final class ReplicaOptions {
   final long clusterId;
   final MemberInfo self; // As this member wants to be known.
+
+  MemoryBudget budget = new MemoryBudget(2L << 30);
 
   // Of what waits at once; more is refused.
   int pendingMax = 40_000; // Proposals of clients. A client that is alone may use half of it.
@@ -100,6 +103,12 @@ public final class ReplicaOptions {
   public ReplicaOptions withApplyEntriesMax(int entries) {
     Checks.argument(entries > 0, "applyEntriesMax must be positive: %d", entries);
     applyEntriesMax = entries;
+    return this;
+  }
+
+  /** Sets the memory that the member may use. */
+  public ReplicaOptions withBudget(MemoryBudget budget) {
+    this.budget = budget;
     return this;
   }
 }

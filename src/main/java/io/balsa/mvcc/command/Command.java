@@ -4,6 +4,14 @@ import java.util.List;
 
 /** What goes through the log to the key-value state machine. */
 public sealed interface Command {
+  /** Whether it may store more. All others are accepted when the disk is full. */
+  default boolean isGrowing() {
+    if (this instanceof Write write) {
+      return Ops.hasPut(write.op());
+    }
+    return this instanceof WriteOnce write ? Ops.hasPut(write.op()) : this instanceof LeaseGrant;
+  }
+
   /** A put, deletion or transaction. */
   record Write(Op op) implements Command {}
 

@@ -64,6 +64,15 @@ public final class Ops {
     return Optional.ofNullable(violation);
   }
 
+  /** Whether some path of {@code op} puts a key. */
+  public static boolean hasPut(Op op) {
+    if (op instanceof Txn txn) {
+      return txn.then().stream().anyMatch(Ops::hasPut)
+          || txn.otherwise().stream().anyMatch(Ops::hasPut);
+    }
+    return op instanceof Put;
+  }
+
   /** Whether no path of {@code op} writes, so that it needs no entry in the log. */
   public static boolean isReadOnly(Op op) {
     if (op instanceof Txn txn) {

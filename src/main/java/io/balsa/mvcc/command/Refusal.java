@@ -21,6 +21,10 @@ public enum Refusal {
   NESTED_TOO_DEEP("too many operations in txn request"),
   /** The answer does not fit into the memory that is reserved for one. */
   ANSWER_TOO_LARGE(null),
+  /** The write was applied, but its answer cannot be given: too large, or no longer readable. */
+  ANSWER_LOST(null),
+  /** The conditions or kept values of a write would hold up all other writes for too long. */
+  TOO_MUCH_WORK(null),
   /** A key is put twice, or put and deleted, on one path of a transaction. */
   DUPLICATE_KEY("duplicate key given in txn request"),
   /** A put that keeps the value or the lease, of a key that does not exist. */
@@ -75,6 +79,10 @@ public enum Refusal {
   SPACE_EXCEEDED("mvcc: database space exceeded"),
   /** The disk is full. */
   DISK_FULL("mvcc: database space exceeded"),
+  /** A value is corrupt on this member's disk and could not be fetched from another member. */
+  VALUE_CORRUPT(null),
+  /** This member's state differs from that of the majority: it serves nothing. */
+  DIVERGED("corrupt cluster"),
   /** No leader was known until the deadline. */
   NO_LEADER("request timed out"),
   /** The deadline passed after the request had reached a log, or may have. */

@@ -1,0 +1,59 @@
+package io.balsa.engine;
+
+import io.balsa.data.Checks;
+
+/**
+ * The heap that one member may use, and the share of each user of it. The shares add up to less
+ * than the whole: the rest is for the JVM, the libraries and garbage.
+ *
+ * @param bytes the whole budget
+ */
+public record MemoryBudget(long bytes) {
+  private static final long MIB = 1 << 20;
+  private static final int SHARED_PERCENT = 85;
+
+  public MemoryBudget {
+    Checks.argument(bytes > 0, "memory budget must be positive: %d", bytes);
+  }
+
+  /** Keys, history, leases and sessions, with room to delete every key: all that is left. */
+  public long indexBytes() {
+    long others =
+        cacheBytes() + transitBytes() + logBytes() + requestBytes() + answerBytes() + watchBytes();
+    return percent(SHARED_PERCENT) - others;
+  }
+
+  /** The cache of values. */
+  public long cacheBytes() {
+    return Math.min(percent(8), 384 * MIB);
+  }
+
+  /** Values on their way from and to the disk. */
+  public long transitBytes() {
+    return Math.min(percent(6), 64 * MIB);
+  }
+
+  /** Log entries in memory. */
+  public long logBytes() {
+    return Math.min(percent(8), 128 * MIB);
+  }
+
+  /** Open calls with their bodies, and proposals that are not applied yet. */
+  public long requestBytes() {
+    return Math.min(percent(12), 128 * MIB);
+  }
+
+  /** Answers, from their first item until the socket has taken them. */
+  public long answerBytes() {
+    return percent(8);
+  }
+
+  /** Open watches and their undelivered events. */
+  public long watchBytes() {
+    return Math.min(percent(13), 128 * MIB);
+  }
+
+  private long percent(int percent) {
+    return bytes / 100 * percent;
+  }
+}

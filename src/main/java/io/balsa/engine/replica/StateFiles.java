@@ -1,0 +1,106 @@
+package io.balsa.engine.replica;
+
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.disk.StoredValues;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the state on the disk: takes snapshots, installs those of the leader, and frees the space
+ * of dead values.
+ */
+final class StateFiles {
+  private final ReplicaState state;
+  private final StoredValues values;
+  private final Snapshots snapshots;
+  private final ValueSweep sweep;
+  private final Consumer<StateMachine> installed;
+
+  private Installation installation; // Null unless a snapshot of the leader is being restored.
+  private long installations;
+  private boolean stopped;
+
+  /**
+   * Begins with the files of the present state.
+   *
+   * @param installed takes the state of an installed snapshot
+   */
+  StateFiles(ReplicaState state, StoredValues values, Consumer<StateMachine> installed) {
+    this.state = state;
+    this.values = values;
+    this.installed = installed;
+    this.snapshots = new Snapshots(state, values);
+    this.sweep = new ValueSweep(values, state.machine);
+  }
+
+  /** Takes an input that concerns snapshots or values. */
+  void handle(ReplicaInput input) {
+    if (input instanceof ReplicaInput.Io io) {
+      if (installation == null || !installation.awaits(io.answer())) {
+        snapshots.answered(io.answer());
+      } else {
+        StateMachine restored = installation.accept(io.answer());
+        if (restored != null) {
+          installation = null;
+          installed.accept(restored);
+        }
+      }
+    } else if (input instanceof ReplicaInput.Values io) {
+      values.answered(io.answer());
+      snapshots.answered(io.answer());
+      if (installation != null) {
+        installation.readOn();
+      }
+    } else if (input instanceof ReplicaInput.SnapshotsKept kept) {
+      sweep.keptSnapshots(kept.oldest());
+    } else if (input instanceof ReplicaInput.Install install) {
+      // The state may hold it already: what is applied is never given up for something older.
+      if (install.snapshot().last().index() > state.machine.applied().index()) {
+        snapshots.abandon();
+        // Negative tickets differ from those of this member's own snapshots.
+        installation = new Installation(install.snapshot(), --installations, values, state.out);
+        sweep.abandon();
+      }
+    } else if (input instanceof ReplicaInput.SnapshotLost) {
+      snapshots.replaceNewest();
+    }
+  }
+
+  /** Begins a snapshot if one is due. Only between two batches of entries. */
+  void maybeTakeSnapshot() {
+    if (!stopped && !isInstalling()) {
+      snapshots.maybeTake(sweep.wantsSnapshot(state.machine.applied().index()));
+    }
+  }
+
+  /**
+   * Does a step towards freeing the space of dead values. Only between two entries.
+   *
+   * @param revisionNeeded as {@link ValueSweep#delete}
+   */
+  void reclaim(long revisionNeeded) {
+    if (!stopped && !isInstalling()) {
+      sweep.step(state.machine, snapshots.isTaking());
+    }
+    sweep.delete(revisionNeeded);
+  }
+
+  /** Whether {@link #reclaim} can do something without new input. */
+  boolean hasWork() {
+    return sweep.hasWork();
+  }
+
+  boolean isInstalling() {
+    return installation != null;
+  }
+
+  void tick() {
+    snapshots.tick();
+    sweep.tick();
+  }
+
+  void stop() {
+    stopped = true;
+    snapshots.abandon();
+    sweep.abandon();
+  }
+}
