@@ -172,6 +172,11 @@ final class Admission {
   }
 
   private Reply add(ClientRequest asked, Command command, WriteKind kind) {
+    if (state.view.diskFull() && command.isGrowing()) {
+      return new Reply.Refused(
+          Refusal.DISK_FULL,
+          "this member's disk is full: delete keys and compact, or enlarge the disk");
+    }
     Reply refusal = overload(asked.caller().client());
     if (refusal != null) {
       return refusal; // Under overload, nothing is encoded.
@@ -217,9 +222,7 @@ final class Admission {
           Refusal.TOO_MANY_REQUESTS,
           "requests of %d bytes are waiting, no more are taken".formatted(proposals.bytes()));
     }
-    return state.view.diskFull()
-        ? new Reply.Refused(Refusal.DISK_FULL, "this member's disk is full")
-        : null;
+    return null;
   }
 
   static Reply noMember(String idOrName) {
