@@ -57,6 +57,7 @@ final class StatusReport {
         store.revision(),
         store.compactRevision(),
         state.machine.stateHash(),
+        new Reply.Agreement(2, 0, List.of(), false),
         view.progress(),
         view.wal(),
         size,

@@ -189,6 +189,7 @@ public sealed interface Reply {
       long revision,
       long compactRevision,
       long stateHash,
+      Agreement agreement,
       List<Progress> progress,
       Wal wal,
       StoreSize store,
@@ -209,6 +210,29 @@ public sealed interface Reply {
       ready = List.copyOf(ready);
     }
   }
+
+  /**
+   * What the members have agreed on through the log, and where they disagree.
+   *
+   * @param clusterVersion decides what an entry means: 2 for release 0.2.0, 3 for 0.3.0
+   * @param agreedIndex the newest log index at which this member's state hash was found equal to
+   *     the majority's; 0 for none
+   * @param diverged the members, possibly this one, whose hash differs from the majority's
+   * @param undecided whether hashes differ and no majority agrees, as with two members
+   */
+  record Agreement(
+      int clusterVersion, long agreedIndex, List<Diverged> diverged, boolean undecided) {
+    public Agreement {
+      diverged = List.copyOf(diverged);
+    }
+  }
+
+  /**
+   * A member whose state hash differs from the majority's.
+   *
+   * @param sinceIndex the first log index at which the difference was seen
+   */
+  record Diverged(long member, long sinceIndex) {}
 
   /** The replication progress of a member, as its leader sees it. */
   record Progress(

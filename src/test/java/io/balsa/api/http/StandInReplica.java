@@ -295,6 +295,7 @@ public final class StandInReplica extends VerticleBase {
             store.revision(),
             store.compactRevision(),
             store.stateHash(),
+            new Reply.Agreement(3, 38, List.of(), false),
             List.of(new Reply.Progress(0xa2, "replicate", 40, 41, true, false)),
             new Reply.Wal(7, 40, 9_000, 120, 950, 4_000, 5_000, List.of(5L, 6L, 7L)),
             new Reply.StoreSize(
