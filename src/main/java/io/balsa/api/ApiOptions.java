@@ -218,4 +218,23 @@ public record ApiOptions(
         (int) Math.max(1, Math.min(inFlight.maxWatches, share / WATCH_BYTES)),
         inFlight.watchWindowBytes);
   }
+
+  /**
+   * The same with limits that fit the port's shares of the memory budget.
+   *
+   * @param requestBytes for open calls and their bodies
+   * @param answerBytes for answers that sockets have not taken
+   * @param watchBytes for open watches and their undelivered events
+   * @param loops the number of event loops that divide the shares among them
+   */
+  public ApiOptions within(long requestBytes, long answerBytes, long watchBytes, int loops) {
+    long share = requestBytes / loops;
+    return withFlightLimits(
+        (int) Math.min(inFlight.maxRequests, Math.max(REQUESTS_MIN, share / CALL_BYTES)),
+        Math.max(
+            request.maxBytes * HELD_REQUESTS_MIN,
+            Math.min(inFlight.maxHeldBytes, 2 * answerBytes / loops)),
+        (int) Math.max(1, Math.min(inFlight.maxWatches, watchBytes / loops / CALL_BYTES)),
+        inFlight.watchWindowBytes);
+  }
 }

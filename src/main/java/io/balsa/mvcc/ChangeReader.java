@@ -3,6 +3,8 @@ package io.balsa.mvcc;
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
 import io.balsa.mvcc.command.Change;
+import io.balsa.mvcc.command.KeyValue;
+import java.util.Optional;
 
 /**
  * Reads what the store's revisions changed, one revision after the other, up to its newest.
@@ -71,23 +73,31 @@ public final class ChangeReader {
   }
 
   /**
-   * Whether a value was missing since this was asked last, here or elsewhere in the store: then the
-   * changes read since are worthless.
-   */
-  public boolean wasMissing() {
-    return store.items().wasMissing();
-  }
-
-  /**
-   * A change.
+   * A change; empty while one of its values is being fetched.
    *
    * @param previous whether it shall hold the item before; only those of revisions above the
    *     compact revision do, as etcd
+   * @throws CorruptValueException if one of its values cannot be had
    */
-  public Change change(int position, boolean previous) {
-    boolean known = previous && revision > store.compactRevision();
+  public Optional<Change> load(int position, boolean previous) {
     Chunk.Write found = write(position);
-    return store.items().change(found.made(), known ? previous(found) : null);
+    Version made = found.made();
+    Version before = previous && revision > store.compactRevision() ? previous(found) : null;
+    Optional<KeyValue> item =
+        made.isDeletion()
+            ? Optional.of(new KeyValue(made.key, Bytes.EMPTY, 0, made.modRevision, 0, 0))
+            : store.items().load(made);
+    if (before == null) {
+      return item.map(now -> new Change(made.isDeletion(), now, null));
+    }
+    // Also where the item is missing, so that both are fetched together.
+    Optional<KeyValue> itemBefore = store.items().load(before);
+    return item.flatMap(now -> itemBefore.map(old -> new Change(made.isDeletion(), now, old)));
+  }
+
+  /** As {@link #load}, for a store that has all its values in memory. */
+  public Change change(int position, boolean previous) {
+    return load(position, previous).orElseThrow();
   }
 
   /**

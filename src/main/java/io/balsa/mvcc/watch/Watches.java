@@ -63,6 +63,7 @@ public final class Watches {
   private List<Delivery> deliveries = new ArrayList<>();
   private long deliveredBytes;
   private int readChanges;
+  private boolean missing;
   private final List<WatchGroup> touched = new ArrayList<>();
 
   /** No watches yet. */
@@ -336,10 +337,10 @@ public final class Watches {
             return true;
           }
           changes = changes == null ? new ArrayList<>() : changes;
-          changes.add(reader.change(i, watch.previous));
+          load(reader, i, watch.previous, changes);
         }
       }
-      if (reader.wasMissing()) {
+      if (wasMissing()) {
         lookAhead(watch, reader);
         return false;
       }
@@ -360,12 +361,11 @@ public final class Watches {
       reader.next();
       for (int i = 0; i < reader.size(); i++) {
         if (watch.keys.contains(reader.key(i))) {
-          reader.change(i, watch.previous);
+          reader.load(i, watch.previous);
           bytes += reader.valueBytes(i);
         }
       }
     }
-    reader.wasMissing(); // As it may be: they are noted.
   }
 
   private void dispatch(long bytesMax) {
@@ -395,7 +395,7 @@ public final class Watches {
   private boolean dispatchTouched() {
     List<Batches> batches = new ArrayList<>(touched.size());
     touched.forEach(group -> batches.add(batches(group)));
-    boolean whole = !dispatcher.wasMissing();
+    boolean whole = !wasMissing();
     for (int i = 0; i < touched.size(); i++) {
       if (whole) {
         dispatch(touched.get(i), batches.get(i));
@@ -446,7 +446,7 @@ public final class Watches {
   private Batch batch(WatchGroup group, boolean previous) {
     List<Change> changes = new ArrayList<>(group.noted());
     for (int i = 0; i < group.noted(); i++) {
-      changes.add(dispatcher.change(group.noted(i), previous));
+      load(dispatcher, group.noted(i), previous, changes);
     }
     return new Batch(List.copyOf(changes), bytes(changes));
   }
@@ -467,5 +467,15 @@ public final class Watches {
       }
     }
     return bytes;
+  }
+
+  private void load(ChangeReader reader, int position, boolean previous, List<Change> changes) {
+    reader.load(position, previous).ifPresentOrElse(changes::add, () -> missing = true);
+  }
+
+  private boolean wasMissing() {
+    boolean was = missing;
+    missing = false;
+    return was;
   }
 }
