@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * so that work which needs many values has all of them at once.
  */
 public final class StoredValues implements Values {
-  private static final long UNWRITTEN_BYTES_MAX = 32 << 20;
+
   private static final long READ_BYTES_MAX = 16 << 20;
 
   private final ValueOptions options;
@@ -301,7 +301,7 @@ public final class StoredValues implements Values {
 
   /** Whether so much waits to be written that no more should be added for now. */
   public boolean isBehind() {
-    return unwrittenBytes > UNWRITTEN_BYTES_MAX;
+    return unwrittenBytes > options.unwrittenBytesMax();
   }
 
   /**

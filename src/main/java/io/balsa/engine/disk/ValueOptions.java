@@ -1,13 +1,14 @@
 package io.balsa.engine.disk;
 
 import io.balsa.data.Checks;
+import io.balsa.engine.MemoryBudget;
 
 /**
  * How a member keeps the values of its store.
  *
- * @param recentBytesMax what those that are kept in memory may take: at least 1 MiB, or 0 for none
- * @param fetchedBytesMax of values that were read from the disk for work under way, or are about to
- *     be: more work waits then
+ * @param recentBytesMax of the cache of small values: at least 1 MiB, or 0 for none. The cache of
+ *     large values takes half as much again
+ * @param transitBytes for the write buffer, and in equal parts for fetched and unwritten values
  * @param answerBytesMax what an answer may take that is put together in memory; larger ones are
  *     refused
  * @param segmentBytes after which a segment is complete
@@ -16,36 +17,51 @@ import io.balsa.data.Checks;
  */
 public record ValueOptions(
     long recentBytesMax,
-    long fetchedBytesMax,
+    long transitBytes,
     long answerBytesMax,
     int segmentBytes,
     int bufferBytes,
     long deadBytesMin) {
-  private static final long RECENT_BYTES_MIN = 4 << 20;
-  private static final long RECENT_BYTES_MAX = 256 << 20;
-  private static final long FETCHED_BYTES_MAX = 64 << 20;
+  private static final long TRANSIT_BYTES = (64 << 20) + (256 << 10);
+  private static final int SEGMENT_BYTES = 32 << 20;
+  private static final int BUFFER_BYTES = 256 << 10;
+  private static final long DEAD_BYTES_MIN = 64 << 20;
 
   public ValueOptions {
     Checks.argument(segmentBytes > 0, "segmentBytes must be positive: %d", segmentBytes);
     Checks.argument(deadBytesMin > 0, "deadBytesMin must be positive: %d", deadBytesMin);
   }
 
+  /** Defaults for a member with this budget. A share that is too small for a cache gives none. */
+  public static ValueOptions ofBudget(MemoryBudget budget) {
+    long recent = budget.cacheBytes() / 3 * 2;
+    return new ValueOptions(
+        recent < RecentValues.BYTES_MIN ? 0 : recent,
+        budget.transitBytes(),
+        budget.answerBytes(),
+        SEGMENT_BYTES,
+        (int) Math.min(BUFFER_BYTES, budget.transitBytes() / 8),
+        DEAD_BYTES_MIN);
+  }
+
   /** Defaults for a process with so much heap. */
   public static ValueOptions ofHeap(long heapBytes) {
-    long recent = Math.max(RECENT_BYTES_MIN, Math.min(heapBytes / 8, RECENT_BYTES_MAX));
-    ValueOptions of = of(recent);
-    return new ValueOptions(
-        recent,
-        Math.min(heapBytes / 16, FETCHED_BYTES_MAX),
-        heapBytes / 4,
-        of.segmentBytes,
-        of.bufferBytes,
-        of.deadBytesMin);
+    return ofBudget(new MemoryBudget(heapBytes));
   }
 
   /** Defaults, with answers of any size. */
   public static ValueOptions of(long recentBytesMax) {
     return new ValueOptions(
-        recentBytesMax, FETCHED_BYTES_MAX, Long.MAX_VALUE, 32 << 20, 256 << 10, 64 << 20);
+        recentBytesMax, TRANSIT_BYTES, Long.MAX_VALUE, SEGMENT_BYTES, BUFFER_BYTES, DEAD_BYTES_MIN);
+  }
+
+  /** Of values that were read from the disk for work under way, or are about to be. */
+  public long fetchedBytesMax() {
+    return Math.max(0, transitBytes - bufferBytes) / 2;
+  }
+
+  /** Of values that were handed to the keeper and are not written yet. */
+  public long unwrittenBytesMax() {
+    return fetchedBytesMax();
   }
 }

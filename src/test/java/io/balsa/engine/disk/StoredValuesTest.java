@@ -257,8 +257,8 @@ class StoredValuesTest {
 
   @Test
   void tellsWhenTooMuchWasFetched() throws StorageException {
-    List<Long> old = addOld(65, MIB);
-    findsAll(old.subList(0, 64));
+    List<Long> old = addOld(33, MIB);
+    findsAll(old.subList(0, 32));
     assertThat(values.isCrowded()).isFalse();
 
     findsAll(old);
