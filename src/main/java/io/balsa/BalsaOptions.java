@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * The settings of an embedded member. They have the names of the server's flags in camel case, and
- * the same defaults. Null stands for the default. A wrong value is refused when the member starts,
- * with a message that names the option.
+ * the same defaults, except for the memory budget. Null stands for the default. A wrong value is
+ * refused when the member starts, with a message that names the option.
  */
 @DataObject
 public class BalsaOptions {
@@ -191,6 +191,14 @@ public class BalsaOptions {
   /** The size of the old revisions to keep. */
   public BalsaOptions setHistoryBytes(long historyBytes) {
     return put(Flag.HISTORY_BYTES, historyBytes);
+  }
+
+  /**
+   * The heap that this member may use, for keys, cache, log, requests and watches together. By
+   * default a quarter of the JVM's heap, which suits up to three members beside an application.
+   */
+  public BalsaOptions setMemoryBudgetBytes(long memoryBudgetBytes) {
+    return put(Flag.MEMORY_BUDGET_BYTES, memoryBudgetBytes);
   }
 
   /** Whether old revisions are kept by age, {@code periodic}, or by number, {@code revision}. */

@@ -65,22 +65,23 @@ final class DevCommand implements Callable<Integer> {
       members.add(
           MemberConfig.of(
               Settings.of(
-                  Map.of(
-                      Flag.NAME,
-                      name(i),
-                      Flag.DATA_DIR,
-                      dataDir + "/" + name(i),
-                      Flag.LISTEN_CLIENT_URLS,
-                      URL + clientPorts.get(i),
-                      Flag.LISTEN_PEER_URLS,
-                      URL + (clientPorts.get(i) + 1),
-                      Flag.INITIAL_CLUSTER,
-                      cluster,
-                      Flag.INITIAL_CLUSTER_TOKEN,
-                      "balsa-dev",
-                      Flag.LOG_LEVEL,
-                      logLevel),
-                  Map.of())));
+                      Map.of(
+                          Flag.NAME,
+                          name(i),
+                          Flag.DATA_DIR,
+                          dataDir + "/" + name(i),
+                          Flag.LISTEN_CLIENT_URLS,
+                          URL + clientPorts.get(i),
+                          Flag.LISTEN_PEER_URLS,
+                          URL + (clientPorts.get(i) + 1),
+                          Flag.INITIAL_CLUSTER,
+                          cluster,
+                          Flag.INITIAL_CLUSTER_TOKEN,
+                          "balsa-dev",
+                          Flag.LOG_LEVEL,
+                          logLevel),
+                      Map.of())
+                  .sharingHeap(MEMBERS)));
     }
     return Launch.run(
         members,

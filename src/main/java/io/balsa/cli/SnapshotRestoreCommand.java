@@ -8,6 +8,7 @@ import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.Restoration;
 import io.balsa.verticle.Restoration.Reading;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -64,7 +65,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws BadSettingException, StorageException {
     SnapshotCommand.checkExists(file);
-    MemberConfig config = MemberConfig.of(Settings.of(FlagOptions.values(spec), Map.of()));
+    Map<Flag, String> flags = new HashMap<>(FlagOptions.values(spec));
+    flags.put(Flag.MAX_REQUEST_BYTES, "1KiB"); // A restore serves none, and needs no heap for them.
+    MemberConfig config = MemberConfig.of(Settings.of(flags, Map.of()));
     SnapshotCommand.print(
         spec,
         Restoration.restore(

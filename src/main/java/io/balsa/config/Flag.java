@@ -117,6 +117,11 @@ public enum Flag {
       "4294967295", "N", "Largest number of calls at once on one HTTP/2 connection of a client"),
   /** {@link MemberConfig.Limits#historyBytes}. */
   HISTORY_BYTES("256MiB", "BYTES", "Size of the old revisions to keep"),
+  /** {@link MemberConfig#budget}. */
+  MEMORY_BUDGET_BYTES(
+      null,
+      "BYTES",
+      "Heap that this member may use for keys, cache, log, requests and watches together. Default: the whole heap"),
   /** {@link MemberConfig#autoCompaction}. */
   AUTO_COMPACTION_MODE(
       "periodic", "MODE", "Keep old revisions by age (periodic) or by number (revision)"),

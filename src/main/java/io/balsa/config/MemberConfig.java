@@ -4,6 +4,7 @@ import io.balsa.api.SignedTokens;
 import io.balsa.api.WebAccess;
 import io.balsa.data.Endpoint;
 import io.balsa.discovery.HazelcastOptions;
+import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.replica.ReplicaOptions.AutoCompaction;
 import io.balsa.net.PemFiles;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  *     founders' names but no URLs, and need not have this member
  * @param isNew whether the founders create the cluster; false to join an existing one. Ignored
  *     unless the data directory is empty
+ * @param budget no larger than the heap, and large enough for the largest request
  * @param clientTls present if a client URL is https
  * @param peerTls present if the peer URL is https
  * @param web limits on requests from browsers
@@ -51,6 +53,7 @@ public record MemberConfig(
     boolean isNew,
     Timing timing,
     Limits limits,
+    MemoryBudget budget,
     AutoCompaction autoCompaction,
     boolean preVote,
     EventBus eventBus,
@@ -188,6 +191,7 @@ public record MemberConfig(
     boolean byHazelcast =
         settings.get(Flag.DISCOVERY).oneOf(DiscoveryWay.class) == DiscoveryWay.HAZELCAST;
     checkDiscovery(settings, byHazelcast);
+    Limits limits = limits(settings);
     return new MemberConfig(
         name.value(),
         settings.get(Flag.DATA_DIR).directory(),
@@ -206,7 +210,8 @@ public record MemberConfig(
             : Optional.empty(),
         settings.get(Flag.INITIAL_CLUSTER_STATE).oneOf(ClusterState.class) == ClusterState.NEW,
         timing(settings),
-        limits(settings),
+        limits,
+        BudgetSetting.budget(settings, Runtime.getRuntime().maxMemory(), limits.requestBytesMax()),
         autoCompaction(settings),
         settings.get(Flag.PRE_VOTE).bool(),
         settings.get(Flag.EVENT_BUS).oneOf(EventBus.class),

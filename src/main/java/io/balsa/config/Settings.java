@@ -12,9 +12,13 @@ import java.util.TreeSet;
  * defaults.
  */
 public final class Settings {
+  // Three members in one JVM leave the application more than a quarter of its heap.
+  private static final int EMBEDDED_HEAP_PARTS = 4;
+
   private final Map<Flag, Setting> given = new EnumMap<>(Flag.class);
   private final Set<String> unknownVariables = new TreeSet<>();
   private List<String> ignoredKeys = List.of();
+  private int heapParts = 1;
 
   private Settings() {}
 
@@ -73,7 +77,17 @@ public final class Settings {
     Settings settings = new Settings();
     options.forEach(
         (flag, value) -> settings.given.put(flag, new Setting(flag.property(), value, true)));
-    return settings;
+    return settings.sharingHeap(EMBEDDED_HEAP_PARTS);
+  }
+
+  /** Makes the default memory budget one of so many equal parts of the heap. */
+  public Settings sharingHeap(int parts) {
+    heapParts = parts;
+    return this;
+  }
+
+  int heapParts() {
+    return heapParts;
   }
 
   /**

@@ -7,13 +7,29 @@ import io.balsa.data.Checks;
  * than the whole: the rest is for the JVM, the libraries and garbage.
  *
  * @param bytes the whole budget
+ * @param largestRequestBytes each share that a request passes through has room for this, at the
+ *     index's expense
  */
-public record MemoryBudget(long bytes) {
+public record MemoryBudget(long bytes, long largestRequestBytes) {
+  /** A budget must be this many times the largest request. The index then has about a tenth. */
+  public static final int REQUESTS_MIN = 16;
+
   private static final long MIB = 1 << 20;
   private static final int SHARED_PERCENT = 85;
 
   public MemoryBudget {
     Checks.argument(bytes > 0, "memory budget must be positive: %d", bytes);
+    Checks.argument(
+        largestRequestBytes <= bytes / REQUESTS_MIN,
+        "memory budget must be at least %d times the largest request of %d bytes: %d",
+        REQUESTS_MIN,
+        largestRequestBytes,
+        bytes);
+  }
+
+  /** A budget for requests that are small beside it. */
+  public MemoryBudget(long bytes) {
+    this(bytes, 0);
   }
 
   /** Keys, history, leases and sessions, with room to delete every key: all that is left. */
@@ -30,17 +46,17 @@ public record MemoryBudget(long bytes) {
 
   /** Values on their way from and to the disk. */
   public long transitBytes() {
-    return Math.min(percent(6), 64 * MIB);
+    return Math.max(largestRequestBytes, Math.min(percent(6), 64 * MIB));
   }
 
-  /** Log entries in memory. */
+  /** Log entries in memory, also those on their way to other members. */
   public long logBytes() {
-    return Math.min(percent(8), 128 * MIB);
+    return Math.max(2 * largestRequestBytes, Math.min(percent(8), 128 * MIB));
   }
 
   /** Open calls with their bodies, and proposals that are not applied yet. */
   public long requestBytes() {
-    return Math.min(percent(12), 128 * MIB);
+    return Math.max(4 * largestRequestBytes, Math.min(percent(12), 128 * MIB));
   }
 
   /** Answers, from their first item until the socket has taken them. */

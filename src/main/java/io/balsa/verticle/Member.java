@@ -291,7 +291,7 @@ public final class Member {
           .tornTail()
           .ifPresent(torn -> LOG.warn("torn tail of the log cut off: {}", torn));
       store.recovered().report().quarantined().forEach(why -> LOG.warn("{}", why));
-      ValueOptions values = ValueOptions.ofHeap(Runtime.getRuntime().maxMemory());
+      ValueOptions values = ValueOptions.ofBudget(config.budget());
       List<MemberInfo> founders = config.initialCluster().members();
       boolean isFounder =
           config.isNew()

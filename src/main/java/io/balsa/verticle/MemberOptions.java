@@ -5,6 +5,7 @@ import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Version;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.replica.ReplicaOptions;
 import io.balsa.storage.Identity;
@@ -15,10 +16,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 
-/**
- * Derives the options of each part of a member from its configuration and from the size of the
- * heap.
- */
+/** Derives the options of each part of a member from its configuration and its memory budget. */
 record MemberOptions(MemberConfig config, Identity identity) {
   // Log entries kept behind a snapshot for members that lag a little.
   private static final long CATCH_UP_ENTRIES_MAX = 5_000;
@@ -76,12 +74,13 @@ record MemberOptions(MemberConfig config, Identity identity) {
             logBytes(),
             config.timing().electionMillis(),
             config.autoCompaction())
+        .withBudget(config.budget())
         .withSlowRequestMillis(config.timing().slowRequestMillis());
   }
 
   /** A leader keeps twice as much in memory for members that lag, also in a small heap. */
-  private static long logBytes() {
-    long share = Runtime.getRuntime().maxMemory() / 8;
+  private long logBytes() {
+    long share = config.budget().bytes() / 8;
     return Math.max(LOG_BYTES_MIN, Math.min(share, LOG_BYTES_MAX));
   }
 
@@ -93,9 +92,12 @@ record MemberOptions(MemberConfig config, Identity identity) {
         .withSignedTokens(config.signedTokens().orElse(null));
   }
 
-  /** For each of {@code instances} client ports that share the heap. */
+  /**
+   * For each of {@code instances} client ports. They get half of each share, the replica the rest.
+   */
   ApiOptions api(MemberTls tls, int instances) {
     MemberConfig.Limits limits = config.limits();
+    MemoryBudget budget = config.budget();
     return ApiOptions.of(
             config.listenClientUrls(), tls.client(), Version.TEXT, metrics(limits.quotaBytes()))
         .withRequestLimits(
@@ -104,7 +106,11 @@ record MemberOptions(MemberConfig config, Identity identity) {
         .withMaxStreams(limits.streamsMax())
         .withSignedTokens(config.signedTokens().orElse(null))
         .withWebAccess(config.web().advertisedAs(config.advertiseClientUrls()))
-        .within(Runtime.getRuntime().maxMemory(), instances);
+        .within(
+            budget.requestBytes() / 2,
+            budget.answerBytes() / 2,
+            budget.watchBytes() / 2,
+            instances);
   }
 
   static PrometheusMeterRegistry metrics(long quotaBytes) {

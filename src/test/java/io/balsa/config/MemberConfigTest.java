@@ -348,6 +348,7 @@ class MemberConfigTest {
         bad("warning-unary-request-duration", "must be a duration", "", "-1", "11m", "soon"),
         bad("max-concurrent-streams", "must be a whole number of calls", "0", "4294967296"),
         bad("max-txn-ops", "must be a whole number of operations", "", "0", "100001", "many"),
+        bad("memory-budget-bytes", "must be a number of bytes", "", "1", "-1", "half"),
         bad("history-bytes", "must be a number of bytes", "", "1", "2TiB", "256 M iB"),
         bad("auto-compaction-mode", "must be one of periodic, revision", "", "off"),
         bad("auto-compaction-retention", "must be a duration", "", "-1", "1d", "x", "1.h"),

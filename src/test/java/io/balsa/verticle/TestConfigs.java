@@ -8,6 +8,7 @@ import io.balsa.config.MemberConfig;
 import io.balsa.config.ProcessConfig;
 import io.balsa.data.Endpoint;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.replica.ReplicaOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,6 +93,7 @@ public final class TestConfigs {
         true,
         timing,
         limits,
+        new MemoryBudget(Runtime.getRuntime().maxMemory(), limits.requestBytesMax()),
         ReplicaOptions.AutoCompaction.NONE,
         true,
         eventBus,
