@@ -91,6 +91,12 @@ public sealed interface RaftInput {
   /** Whether the disk is too full for new proposals; those under way still have room. */
   record DiskSpace(boolean full) implements RaftInput {}
 
+  /**
+   * This member's state differs from the majority's. Until the process ends, the member votes and
+   * stores the log, but hands leadership over and sends no snapshot to another member.
+   */
+  record Diverged() implements RaftInput {}
+
   /** A peer reports that the log has removed this member. */
   record Removed() implements RaftInput {}
 

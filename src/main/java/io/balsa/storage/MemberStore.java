@@ -409,6 +409,11 @@ public final class MemberStore implements AutoCloseable {
     wal.release(Math.min(firstIndexNeeded, fallbackIndex() + 1));
   }
 
+  /** The snapshots that have a file, by index. */
+  public List<EntryId> snapshots() throws StorageException {
+    return snapshots.list();
+  }
+
   /** The index of the oldest snapshot that the member may start from, 0 for none. */
   public long oldestStart() {
     return starts.isEmpty() ? 0 : starts.getFirst().index();

@@ -11,9 +11,9 @@ import java.util.function.LongPredicate;
 /**
  * Chooses the voter that a leader hands leadership to.
  *
- * <p>A leader whose disk is useless offers leadership to the other voters in turn. A voter whose
- * own disk is useless ignores the offer. If all of them do, leadership stays, and the offers start
- * again after a pause.
+ * <p>A leader that is unfit (its disk is full or stalled, or its state has diverged) offers
+ * leadership to the other voters in turn. A voter that is unfit too ignores the offer. If all of
+ * them do, leadership stays, and the offers start again after a pause.
  */
 final class Handover {
   private static final long PAUSE_ELECTION_TIMEOUTS = 10;
@@ -21,7 +21,7 @@ final class Handover {
   private final long self;
   private final long pauseTicks;
   private final LongPredicate isActive;
-  // Members already offered leadership because this member's disk is useless.
+  // Members already offered leadership because this member is unfit.
   private final Set<Long> offered = new TreeSet<>();
   private long offeredAt;
 
@@ -53,7 +53,7 @@ final class Handover {
     return !offered.isEmpty();
   }
 
-  /** The disk is usable again, or this member does not lead any more. */
+  /** This member is fit again, or does not lead any more. */
   void end() {
     offered.clear();
   }

@@ -66,6 +66,7 @@ public final class RaftLoop {
   private DiskUse diskUse = DiskUse.UNKNOWN;
   private boolean viewChanged = true;
   private boolean leading;
+  private boolean diverged;
 
   /**
    * Starts as a follower.
@@ -153,6 +154,10 @@ public final class RaftLoop {
       }
     } else if (input instanceof RaftInput.DiskSpace space) {
       diskSpace(space.full());
+    } else if (input instanceof RaftInput.Diverged) {
+      diverged = true;
+
+      maybeMoveLeadership();
     } else if (input instanceof RaftInput.DiskReport report) {
       wal = report.wal();
       diskUse = report.use();
@@ -179,7 +184,7 @@ public final class RaftLoop {
       out.toDisk(new DiskInput.Report());
     }
     maybeMoveLeadership();
-    if (succession.isTurn(node.status(), ticks) && !isDiskUseless()) {
+    if (succession.isTurn(node.status(), ticks) && unfitToLead() == null) {
       node.campaign();
     }
     if (removedAt >= 0 && ticks - removedAt == options.electionTicks()) {
@@ -196,23 +201,26 @@ public final class RaftLoop {
     return stalledTicks() >= options.electionTicks();
   }
 
-  /** Whether a leader with this disk would be of no use for writes. */
-  private boolean isDiskUseless() {
-    return diskFull || isStalled();
+  /** Why this member should not lead; null if it may. */
+  private String unfitToLead() {
+    if (diverged) {
+      return "state diverged";
+    }
+    if (diskFull) {
+      return "disk full";
+    }
+    return isStalled() ? "disk stalled" : null;
   }
 
-  /** Offers leadership to another voter while this leader's disk is useless. */
+  /** Offers leadership to another voter while this leader is unfit. */
   private void maybeMoveLeadership() {
-    if (!node.isLeader() || !isDiskUseless()) {
+    if (!node.isLeader() || unfitToLead() == null) {
       handover.end();
     } else if (!isHandingOver()) {
       long target = handover.next(node.status(), ticks);
       if (target != Message.NOBODY) {
         logger.warn(
-            "disk {}, leadership moves ticks={} to={}",
-            diskFull ? "full" : "stalled",
-            stalledTicks(),
-            hex(target));
+            "{}, leadership moves ticks={} to={}", unfitToLead(), stalledTicks(), hex(target));
         node.transferLeader(target);
       }
     }
@@ -243,10 +251,8 @@ public final class RaftLoop {
 
   /** Whether to treat the message as lost by the network; consensus repeats what matters. */
   private boolean mustDrop(Message message) {
-    if (message instanceof Message.TimeoutNow && isDiskUseless()) {
-      logger.info(
-          "leadership declined from={} reason=the disk is full or stalled here too",
-          hex(message.from()));
+    if (message instanceof Message.TimeoutNow && unfitToLead() != null) {
+      logger.info("leadership declined from={} reason={}", hex(message.from()), unfitToLead());
       return true;
     }
     if (message instanceof Message.AppendRequest append
@@ -313,7 +319,7 @@ public final class RaftLoop {
         logger.warn("disk full: writes are refused until there is space");
       } else {
         logger.info("disk has space again: writes are taken");
-        if (handover.isUnderWay() && isHandingOver()) {
+        if (handover.isUnderWay() && isHandingOver() && !diverged) {
           node.transferLeader(options.memberId()); // Withdraws the offer.
         }
       }
@@ -378,7 +384,11 @@ public final class RaftLoop {
         withheld = withheld.isEmpty() ? new ArrayList<>() : withheld;
         withheld.add(vote);
       } else if (message instanceof Message.InstallSnapshot install) {
-        catchUp.send(install);
+        if (diverged) {
+          node.reportSnapshot(install.to(), false);
+        } else {
+          catchUp.send(install);
+        }
       } else {
         outgoing.add(message);
       }
