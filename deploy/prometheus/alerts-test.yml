@@ -53,6 +53,12 @@ tests:
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="over-quota"}
         values: 0x80
+      - series: balsa_hash_diverged_index{job="balsa",instance="n1"}
+        values: 0x80
+      - series: balsa_hash_undecided{job="balsa",instance="n1"}
+        values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="heap-full"}
+        values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="heap-small"}
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="certificate-ends"}
@@ -119,6 +125,15 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaStoreFull
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaMemberDiverged
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaHashesDiffer
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaHeapFull
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaHeapSmall
@@ -284,6 +299,12 @@ tests:
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n2",warning="over-quota"}
         values: 0x3 1x1 0x5 1x60
+      - series: balsa_hash_diverged_index{job="balsa",instance="n2"}
+        values: 0x11 41200345x60
+      - series: balsa_hash_undecided{job="balsa",instance="n2"}
+        values: 0x11 1x60
+      - series: balsa_warning{job="balsa",instance="n2",warning="heap-full"}
+        values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n2",warning="heap-small"}
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n2",warning="certificate-ends"}
@@ -339,10 +360,34 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, instance: n2, warning: heap-small}
             exp_annotations:
-              summary: the keys fill most of the heap of n2
+              summary: the index of n2 uses more than 80% of its memory limit
               description: >-
-                Raise -Xmx on all members, or delete keys, before a member runs out
-                of memory.
+                Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
+      - eval_time: 10m
+        alertname: BalsaHeapFull
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, instance: n2, warning: heap-full}
+            exp_annotations:
+              summary: n2 refuses puts because the index has reached its memory limit
+              description: >-
+                Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
+      - eval_time: 10m
+        alertname: BalsaMemberDiverged
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, instance: n2}
+            exp_annotations:
+              summary: the state of n2 differs from the majority's since index 41200345
+              description: >-
+                It refuses clients. Remove it from the cluster, empty its data directory and add it as a new
+                member; "balsa doctor" prints the commands.
+      - eval_time: 10m
+        alertname: BalsaHashesDiffer
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa}
+            exp_annotations:
+              summary: the members' state hashes differ, and no majority agrees on one
+              description: >-
+                Clients may get different answers from different members. "balsa doctor" prints the steps.
       - eval_time: 2m
         alertname: BalsaCertificateEnds
         exp_alerts: []

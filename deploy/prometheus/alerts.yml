@@ -97,6 +97,24 @@ groups:
           summary: "member {{ $labels.member }} is {{ $value | humanize }} entries behind"
           description: >-
             Its disk or its network is slower than those of the others; "balsa status" shows its name.
+      - alert: BalsaMemberDiverged
+        expr: balsa_hash_diverged_index > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            the state of {{ $labels.instance }} differs from the majority's since index {{ printf "%.0f" $value }}
+          description: >-
+            It refuses clients. Remove it from the cluster, empty its data directory and add it as a new
+            member; "balsa doctor" prints the commands.
+      - alert: BalsaHashesDiffer
+        expr: max by (job) (balsa_hash_undecided) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: the members' state hashes differ, and no majority agrees on one
+          description: >-
+            Clients may get different answers from different members. "balsa doctor" prints the steps.
       - alert: BalsaDiskFull
         expr: balsa_warning{warning="disk-full"} == 1
         for: 1m
@@ -142,10 +160,18 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the keys fill most of the heap of {{ $labels.instance }}"
+          summary: "the index of {{ $labels.instance }} uses more than 80% of its memory limit"
           description: >-
-            Raise -Xmx on all members, or delete keys, before a member runs out of
-            memory.
+            Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
+      - alert: BalsaHeapFull
+        expr: balsa_warning{warning="heap-full"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} refuses puts because the index has reached its memory limit"
+          description: >-
+            Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
       - alert: BalsaCertificateEnds
         expr: balsa_warning{warning="certificate-ends"} == 1
         for: 5m

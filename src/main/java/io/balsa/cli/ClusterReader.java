@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.data.Endpoint;
 import io.balsa.doctor.ClusterFacts;
+import io.balsa.doctor.ClusterFacts.Hashes;
 import io.balsa.doctor.ClusterFacts.Link;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Progress;
@@ -174,11 +175,23 @@ final class ClusterReader {
             "links",
             each ->
                 new Link(each.getString("id"), each.getString("url"), each.getString("trouble"))),
+        hashes(status.getJsonObject("hashes")),
         list(
             status,
             "warnings",
             each -> new Warning(each.getString("name"), each.getString("detail"))),
         notReady);
+  }
+
+  private static Hashes hashes(JsonObject hashes) {
+    if (hashes == null) { // Of a release that does not compare them.
+      return Hashes.EQUAL;
+    }
+    Map<String, Long> diverged = new LinkedHashMap<>();
+    for (JsonObject each : list(hashes, "diverged", each -> each)) {
+      diverged.put(each.getString("id"), each.getLong("sinceIndex"));
+    }
+    return new Hashes(diverged, hashes.getBoolean("undecided"));
   }
 
   private static Member member(JsonObject member) {

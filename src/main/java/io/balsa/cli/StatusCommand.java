@@ -129,6 +129,7 @@ final class StatusCommand implements Callable<Integer> {
             "KEYS",
             "BYTES",
             "IN USE",
+            "INDEX",
             "VERSION");
     List<String> troubles = new ArrayList<>();
     for (Object item : cluster.getJsonArray("members")) {
@@ -147,9 +148,13 @@ final class StatusCommand implements Callable<Integer> {
           store.getValue("keys", "-"),
           store.getValue("bytes", "-"),
           store.getValue("inUseBytes", "-"),
+          indexUse(status),
           status.getValue("version", "-"));
       if (member.containsKey("error")) {
         troubles.add(member.getString("name") + ": " + member.getString("error"));
+      }
+      for (Object warning : status.getJsonArray("warnings", new JsonArray())) {
+        troubles.add(member.getString("name") + ": " + ((JsonObject) warning).getString("detail"));
       }
     }
     var out = spec.commandLine().getOut();
@@ -157,6 +162,18 @@ final class StatusCommand implements Callable<Integer> {
     table.lines().forEach(out::println);
     troubles.forEach(out::println);
     out.flush();
+  }
+
+  /** How much of its memory limit the index uses. Earlier releases have no limit. */
+  private static String indexUse(JsonObject status) {
+    JsonObject memory = status.getJsonObject("memory", new JsonObject());
+    long limitBytes = memory.getLong("indexLimitBytes", 0L);
+    return limitBytes == 0
+        ? "-"
+        : memory.getJsonObject("shares").getJsonObject("index").getLong("usedBytes")
+                * 100
+                / limitBytes
+            + "%";
   }
 
   static String role(JsonObject member, String leader) {

@@ -18,6 +18,7 @@ public final class ClusterDoctor {
           PeerChecks::expiredCertificates,
           MajorityCheck::lostMajority,
           PeerChecks::unreachable,
+          DivergenceCheck::diverged,
           SilenceChecks::silentMembers,
           ConditionChecks::warnings,
           ConditionChecks::clocks,

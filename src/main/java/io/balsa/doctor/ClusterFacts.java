@@ -1,6 +1,7 @@
 package io.balsa.doctor;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -59,6 +60,7 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
       long quotaBytes,
       List<Progress> progress,
       List<Link> links,
+      Hashes hashes,
       List<Warning> warnings,
       List<String> notReady) {
     public Report {
@@ -78,6 +80,21 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
    * @param trouble why it is not connected; empty if it is
    */
   public record Link(String id, String url, String trouble) {}
+
+  /**
+   * What a member knows from the comparison of state hashes.
+   *
+   * @param diverged the index since which a member differs from the majority, by its id
+   * @param undecided whether hashes differ and no majority agrees on one
+   */
+  public record Hashes(Map<String, Long> diverged, boolean undecided) {
+    /** No difference is known. */
+    public static final Hashes EQUAL = new Hashes(Map.of(), false);
+
+    public Hashes {
+      diverged = Map.copyOf(diverged);
+    }
+  }
 
   /** A problem that a member sees itself. */
   public record Warning(String name, String detail) {}

@@ -27,6 +27,8 @@ final class ConditionChecks {
   private static final long CLOCK_MILLIS_MAX = 5_000;
   private static final long ENTRIES_BEHIND_MAX = 10_000;
   private static final String NO_VOTER = "the member is not a voter"; // A learner may stay one.
+  private static final String MORE_HEAP =
+      "Delete keys and compact, or start one member after the other with a larger heap (-Xmx of Java) and, where it is set, a larger --memory-budget-bytes";
 
   private ConditionChecks() {}
 
@@ -69,8 +71,9 @@ final class ConditionChecks {
               names,
               "Delete keys, or start one member after the other with --quota-backend-bytes "
                   + 2 * members.get(0).quotaBytes());
-      case "heap-small" ->
-          finding(NOTICE, warning, names, "Start it with a larger heap: -Xmx of Java");
+      case "heap-full" -> finding(failed, warning, names, MORE_HEAP);
+      case "heap-small" -> finding(NOTICE, warning, names, MORE_HEAP);
+      case "diverged" -> Optional.empty(); // DivergenceCheck has the steps.
       case "fsync-slow" ->
           finding(
               NOTICE, warning, names, "Use a faster or less busy disk for " + dataDirs(members));

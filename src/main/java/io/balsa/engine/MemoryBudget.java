@@ -64,9 +64,14 @@ public record MemoryBudget(long bytes, long largestRequestBytes) {
     return percent(8);
   }
 
-  /** Open watches and their undelivered events. */
+  /**
+   * Open watches and their undelivered events. A small budget favours the index; from 256 MiB on
+   * this share grows quickly, until at 512 MiB it holds 100,000 watches on 10,000 streams.
+   */
   public long watchBytes() {
-    return Math.min(percent(13), 128 * MIB);
+    long smallBytes = Math.max(256 * MIB, REQUESTS_MIN * largestRequestBytes);
+    long growing = percent(12) + Math.max(0, bytes - smallBytes) / 100 * 35;
+    return Math.min(growing, Math.max(128 * MIB, percent(5)));
   }
 
   private long percent(int percent) {

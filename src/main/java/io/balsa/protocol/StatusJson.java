@@ -20,6 +20,7 @@ public final class StatusJson {
     json.number("revision", status.revision());
     json.number("compactRevision", status.compactRevision());
     json.text("stateHash", String.format("%016x", status.stateHash()));
+    agreement(json, status.agreement());
     json.array("members");
     for (Reply.Progress progress : status.progress()) {
       json.object();
@@ -51,6 +52,7 @@ public final class StatusJson {
     json.number("indexBytes", status.memory().indexBytes());
     json.number("valueBytes", status.memory().valueBytes());
     json.number("heapBytes", status.surroundings().heapBytes());
+    budget(json, status.memory());
     json.endObject();
     surroundings(json, status.surroundings());
     json.array("warnings");
@@ -74,6 +76,35 @@ public final class StatusJson {
     json.object(name);
     json.id("id", member.id());
     json.text("name", member.name());
+    json.endObject();
+  }
+
+  private static void agreement(JsonText json, Reply.Agreement agreement) {
+    json.number("clusterVersion", agreement.clusterVersion());
+    json.object("hashes");
+    json.number("agreedIndex", agreement.agreedIndex());
+    json.array("diverged");
+    for (Reply.Diverged diverged : agreement.diverged()) {
+      json.object();
+      json.id("id", diverged.member());
+      json.number("sinceIndex", diverged.sinceIndex());
+      json.endObject();
+    }
+    json.endArray();
+    json.flag("undecided", agreement.undecided());
+    json.endObject();
+  }
+
+  private static void budget(JsonText json, Reply.Memory memory) {
+    json.number("budgetBytes", memory.budgetBytes());
+    json.number("indexLimitBytes", memory.indexBytesMax());
+    json.object("shares");
+    for (Reply.Share share : memory.shares()) {
+      json.object(share.name());
+      json.number("limitBytes", share.limitBytes());
+      share.usedBytes().ifPresent(bytes -> json.number("usedBytes", bytes));
+      json.endObject();
+    }
     json.endObject();
   }
 

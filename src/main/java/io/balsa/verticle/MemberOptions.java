@@ -85,10 +85,18 @@ record MemberOptions(MemberConfig config, Identity identity) {
   }
 
   EventBusOptions eventBus() {
-    return EventBusOptions.of(
+    EventBusOptions standard =
+        EventBusOptions.of(
             config.eventBus() == MemberConfig.EventBus.CLUSTERED,
             config.limits().requestBytesMax(),
-            config.timing().requestMillis())
+            config.timing().requestMillis());
+    return standard
+        .withLimits(
+            standard.requestsMax(),
+            Math.min(standard.heldBytesMax(), config.budget().requestBytes() / 2),
+            standard.watchesMax(),
+            standard.stallMillis(),
+            standard.drainMillis())
         .withSignedTokens(config.signedTokens().orElse(null));
   }
 

@@ -9,6 +9,7 @@ import io.balsa.doctor.Finding.Severity;
 import io.balsa.doctor.Finding.Step;
 import io.balsa.doctor.SickCluster.Process;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -210,5 +211,37 @@ class ClusterDoctorTest {
 
     assertThat(cluster.findings().get(0).steps().get(1).text()).endsWith(" 'n'\\''$(id)'");
     assertThat(Commands.word("it's")).isEqualTo("'it'\\''s'");
+  }
+
+  @Test
+  void aDivergedMemberIsOneFindingWithTheStepsThatReplaceIt() {
+    for (String name : List.of("n1", "n2", "n3")) {
+      cluster.process(name).hashes = new ClusterFacts.Hashes(Map.of("n1id", 412L), false);
+      cluster.process(name).warnings = List.of(new Warning("diverged", "the state of n1 differs"));
+    }
+    cluster.process("n1").notReady = List.of("this member's state differs");
+
+    assertThat(cluster.findings()).hasSize(1);
+    assertThat(cluster.worst())
+        .isEqualTo(
+            "CRITICAL diverged: n1 has diverged: its state differs from the majority's since index 412, and it refuses clients");
+    String access = " --endpoints http://n2:2379 --cacert 'my ca.pem' n1";
+    assertThat(cluster.findings().get(0).steps())
+        .extracting(Step::text)
+        .containsExactly(
+            "Stop n1",
+            "java -jar balsa.jar member remove" + access,
+            "mv -T --backup=numbered /data/n1/member /data/n1/member.old",
+            "java -jar balsa.jar member add" + access + " http://n1:2380",
+            "Start n1 with --initial-cluster-state existing",
+            "java -jar balsa.jar member promote --wait" + access);
+  }
+
+  @Test
+  void blamesNoMemberWhereNoMajorityAgrees() {
+    cluster.process("n2").hashes = new ClusterFacts.Hashes(Map.of(), true);
+
+    assertThat(cluster.worst()).startsWith("CRITICAL diverged: The members have diverged");
+    assertThat(cluster.findings().get(0).steps()).noneMatch(Step::isCommand);
   }
 }

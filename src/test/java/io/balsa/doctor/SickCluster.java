@@ -43,6 +43,7 @@ final class SickCluster {
     Optional<Long> clockAheadMillis = Optional.of(-300L);
     List<Progress> progress = List.of();
     List<Link> links = List.of();
+    ClusterFacts.Hashes hashes = ClusterFacts.Hashes.EQUAL;
     List<Warning> warnings = List.of();
     List<String> notReady = List.of();
 
@@ -68,6 +69,7 @@ final class SickCluster {
           1 << 20,
           progress,
           links,
+          hashes,
           warnings,
           notReady);
     }

@@ -20,6 +20,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.MemberStatus;
 import io.balsa.engine.request.Request;
 import io.balsa.protocol.GrpcCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -28,9 +29,10 @@ import java.util.function.Consumer;
  * The service {@code etcdserverpb.Maintenance}. All methods but MoveLeader are about the member
  * that gets the call.
  *
- * <p>An alarm is not a state of its own: NOSPACE is active while the quota has no room for a write
- * as large as the largest so far. Disarming it succeeds and changes nothing. There is nothing to
- * defragment either, and no older version that could take over the data.
+ * <p>An alarm is not a state of its own: NOSPACE is active while the quota or the index has no room
+ * for a write as large as the largest so far, and CORRUPT while a member's state differs. Disarming
+ * one succeeds and changes nothing. There is nothing to defragment either, and no older version
+ * that could take over the data.
  */
 final class MaintenanceService {
   private static final String NAME = "/etcdserverpb.Maintenance/";
@@ -88,13 +90,22 @@ final class MaintenanceService {
   }
 
   private static List<AlarmMember> alarms(MemberStatus status) {
-    return status.store().isOverQuota()
-        ? List.of(
-            AlarmMember.newBuilder()
-                .setMemberID(status.self().id())
-                .setAlarm(AlarmType.NOSPACE)
-                .build())
-        : List.of();
+    List<AlarmMember> alarms = new ArrayList<>();
+    if (status.lacksSpace()) {
+      alarms.add(alarmOf(status.self().id(), AlarmType.NOSPACE));
+    }
+    status
+        .agreement()
+        .diverged()
+        .forEach(each -> alarms.add(alarmOf(each.member(), AlarmType.CORRUPT)));
+    if (status.agreement().undecided()) {
+      alarms.add(alarmOf(0, AlarmType.CORRUPT)); // As etcd, where it cannot tell which member.
+    }
+    return alarms;
+  }
+
+  private static AlarmMember alarmOf(long member, AlarmType kind) {
+    return AlarmMember.newBuilder().setMemberID(member).setAlarm(kind).build();
   }
 
   private void alarm(UnaryCall call, AlarmRequest request) {

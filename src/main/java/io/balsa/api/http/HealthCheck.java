@@ -17,16 +17,16 @@ record HealthCheck(String name, Function<MemberStatus, List<String>> reasons) {
 
   static final List<HealthCheck> READY =
       List.of(
-          // A member that finds damage which it cannot repair ends, or does not start.
-          new HealthCheck("data_corruption", status -> List.of()),
+          new HealthCheck("data_corruption", MemberStatus::corruption),
           SERIALIZABLE_READ,
           new HealthCheck("linearizable_read", status -> ready(status, false)),
           new HealthCheck("non_learner", status -> ready(status, true)));
 
-  /** What only {@code /readyz} minds: that the member has no vote, or all the rest. */
+  /** The reasons that no other check has: that the member has no vote, or all the rest. */
   private static List<String> ready(MemberStatus status, boolean isAboutVote) {
     return status.ready().stream()
         .filter(reason -> !status.live().contains(reason))
+        .filter(reason -> !status.corruption().contains(reason))
         .filter(reason -> reason.equals(MemberStatus.NO_VOTER) == isAboutVote)
         .toList();
   }

@@ -1,11 +1,14 @@
 package io.balsa.api.http;
 
 import io.balsa.api.EtcdVersion;
+import io.balsa.engine.request.Reply.Agreement;
 import io.balsa.engine.request.Reply.Certificate;
 import io.balsa.engine.request.Reply.Counters;
 import io.balsa.engine.request.Reply.Link;
 import io.balsa.engine.request.Reply.MemberStatus;
+import io.balsa.engine.request.Reply.Memory;
 import io.balsa.engine.request.Reply.Progress;
+import io.balsa.engine.request.Reply.Share;
 import io.balsa.engine.request.Reply.Wal;
 import io.balsa.engine.request.Reply.Warning;
 import io.balsa.protocol.HexId;
@@ -55,7 +58,9 @@ final class MemberMetrics {
     page.gauge("balsa_answers", "Whether the replica answered this scrape", status != null);
     if (status != null) {
       page.consensus(status, version);
+      page.agreement(status);
       page.store(status);
+      page.memory(status.memory());
       page.wal(status.wal());
       page.counters(status.counters());
       page.surroundings(status);
@@ -179,11 +184,53 @@ final class MemberMetrics {
     gauge(
         "balsa_disk_free_bytes", "Bytes left on the disk for the data", status.disk().freeBytes());
     gauge("balsa_disk_full", "Whether writes are refused for lack of space", status.disk().full());
+  }
+
+  private void agreement(MemberStatus status) {
+    Agreement agreement = status.agreement();
+    gauge(
+        "balsa_cluster_version",
+        "Version that the members have agreed on through the log",
+        agreement.clusterVersion());
+    gauge(
+        "balsa_hash_agreed_index",
+        "Last index at which this member's state hash was found equal to the majority's",
+        agreement.agreedIndex());
+    gauge(
+        "balsa_hash_diverged_index",
+        "Index since which this member's state hash differs from the majority's; 0 if it does not",
+        agreement.divergedIndex(status.self().id()));
+    gauge(
+        "balsa_hash_undecided",
+        "Whether state hashes differ and no majority agrees on one",
+        agreement.undecided());
+  }
+
+  private void memory(Memory memory) {
     gauge(
         "balsa_memory_index_bytes",
         "Heap bytes of the store without its values",
-        status.memory().indexBytes());
-    gauge("balsa_memory_value_bytes", "Heap bytes of cached values", status.memory().valueBytes());
+        memory.indexBytes());
+    gauge("balsa_memory_value_bytes", "Heap bytes of cached values", memory.valueBytes());
+    gauge("balsa_memory_budget_bytes", "Heap bytes that this member may use", memory.budgetBytes());
+    gauge(
+        "balsa_memory_index_limit_bytes",
+        "Smallest index share among the members; beyond it puts are refused",
+        memory.indexBytesMax());
+    GaugeSnapshot.Builder limits =
+        GaugeSnapshot.builder()
+            .name("balsa_memory_share_limit_bytes")
+            .help("Size of this share of the memory budget");
+    GaugeSnapshot.Builder uses =
+        GaugeSnapshot.builder()
+            .name("balsa_memory_share_used_bytes")
+            .help("Bytes in use of this share of the memory budget");
+    for (Share share : memory.shares()) {
+      limits.dataPoint(point(share.limitBytes(), "share", share.name()));
+      share.usedBytes().ifPresent(bytes -> uses.dataPoint(point(bytes, "share", share.name())));
+    }
+    metrics.add(limits.build());
+    metrics.add(uses.build());
     ResidentMemory.bytes()
         .ifPresent(
             bytes -> gauge("process_resident_memory_bytes", "Resident memory in bytes", bytes));

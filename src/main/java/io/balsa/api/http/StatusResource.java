@@ -94,7 +94,9 @@ final class StatusResource {
     text(exchange, List.of(named), exchange.probe().isVerbose());
   }
 
-  /** As etcd's: healthy is who knows a leader, takes part and has room for puts. */
+  /**
+   * As etcd's: a healthy member knows a leader, takes part, has not diverged and has room for puts.
+   */
   void health(Exchange exchange) {
     ProbeQuery probe = exchange.probe();
     ask(
@@ -114,7 +116,11 @@ final class StatusResource {
 
   private static List<String> illness(MemberStatus status, ProbeQuery probe) {
     List<String> reasons = new ArrayList<>(probe.isSerializable() ? status.live() : status.ready());
-    if (status.store().isOverQuota() && !probe.excludes("NOSPACE")) {
+    reasons.removeAll(status.corruption());
+    if (!probe.excludes("CORRUPT")) {
+      status.corruption().forEach(reason -> reasons.add("ALARM CORRUPT: " + reason));
+    }
+    if (status.lacksSpace() && !probe.excludes("NOSPACE")) {
       reasons.add("ALARM NOSPACE");
     }
     return reasons;

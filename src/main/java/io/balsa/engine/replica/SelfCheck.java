@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds problems of a member that it can see itself, most of them before they do harm. */
@@ -18,7 +19,7 @@ final class SelfCheck {
   private static final long CERTIFICATE_MILLIS_MIN = 14L * 24 * 60 * 60 * 1_000;
   private static final long CLOCK_MILLIS_MAX = 5_000;
   private static final long QUOTA_PERCENT_MAX = 80;
-  private static final long INDEX_PERCENT_MAX = 60; // Requests need the rest of the heap.
+  private static final long INDEX_PERCENT_MAX = 80;
 
   private SelfCheck() {}
 
@@ -29,6 +30,7 @@ final class SelfCheck {
    * @param names gives the name of a member
    */
   static List<Warning> warnings(
+      Reply.Agreement agreement,
       Reply.StoreSize store,
       Reply.Disk disk,
       Reply.Memory memory,
@@ -36,9 +38,10 @@ final class SelfCheck {
       Surroundings surroundings,
       LongFunction<String> names) {
     return Stream.of(
+            diverged(agreement, names),
             diskFull(disk),
             nearQuota(store),
-            heapSmall(memory.indexBytes(), surroundings.heapBytes()),
+            heapSmall(memory),
             syncSlow(syncMicros),
             certificateEnds(surroundings),
             clocksApart(surroundings, names))
@@ -46,11 +49,31 @@ final class SelfCheck {
         .toList();
   }
 
+  private static Optional<Warning> diverged(Reply.Agreement agreement, LongFunction<String> names) {
+    if (agreement.diverged().isEmpty()) {
+      return warning(
+          agreement.undecided(),
+          Warning.DIVERGED,
+          "the members' state hashes differ, and no majority agrees on one: see balsa doctor");
+    }
+    return warning(
+        true,
+        Warning.DIVERGED,
+        "%s: %s",
+        agreement.diverged().stream()
+            .map(
+                each ->
+                    "the state of %s differs from the majority's since index %d"
+                        .formatted(names.apply(each.member()), each.sinceIndex()))
+            .collect(Collectors.joining(", and ")),
+        Reply.Diverged.CURE);
+  }
+
   private static Optional<Warning> diskFull(Reply.Disk disk) {
     return warning(
         disk.full(),
         Warning.DISK_FULL,
-        "the disk is full, writes are refused: %s free",
+        "the disk is full, puts and lease grants are refused: %s free; delete keys and compact, or enlarge the disk",
         mib(disk.freeBytes()));
   }
 
@@ -70,14 +93,26 @@ final class SelfCheck {
             mib(store.quotaBytes()));
   }
 
-  private static Optional<Warning> heapSmall(long indexBytes, long heapBytes) {
-    long percent = indexBytes * 100 / Math.max(1, heapBytes);
-    return warning(
-        heapBytes > 0 && percent >= INDEX_PERCENT_MAX,
-        Warning.HEAP_SMALL,
-        "the keys take %d%% of the heap of %s",
-        percent,
-        mib(heapBytes));
+  private static Optional<Warning> heapSmall(Reply.Memory memory) {
+    long percent =
+        memory.index().usedBytes().orElseThrow() * 100 / Math.max(1, memory.indexBytesMax());
+    String limit =
+        mib(memory.indexBytesMax())
+            + (memory.indexBytesMax() < memory.index().limitBytes()
+                ? ", set by the member with the smallest memory budget"
+                : "");
+    return memory.indexFull()
+        ? warning(
+            true,
+            Warning.HEAP_FULL,
+            "the index has reached its limit of %s, puts are refused: delete keys and compact, or raise -Xmx or --memory-budget-bytes",
+            limit)
+        : warning(
+            percent >= INDEX_PERCENT_MAX,
+            Warning.HEAP_SMALL,
+            "the index uses %d%% of its limit of %s",
+            percent,
+            limit);
   }
 
   private static Optional<Warning> syncSlow(long micros) {

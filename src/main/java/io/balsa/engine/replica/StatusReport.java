@@ -1,6 +1,7 @@
 package io.balsa.engine.replica;
 
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.request.Reply;
@@ -8,6 +9,7 @@ import io.balsa.mvcc.Store;
 import io.balsa.storage.values.ValueRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Collects the status of this member. */
 final class StatusReport {
@@ -46,7 +48,8 @@ final class StatusReport {
             view.diskUse().snapshotBytes(),
             view.diskUse().freeBytes(),
             view.diskFull());
-    Reply.Memory memory = new Reply.Memory(store.indexBytes(), values.memoryBytes());
+    Reply.Memory memory = memory(store);
+    Reply.Agreement agreement = new Reply.Agreement(2, 0, List.of(), false);
     return new Reply.MemberStatus(
         state.options.clusterId,
         membership.toReply(about),
@@ -57,7 +60,7 @@ final class StatusReport {
         store.revision(),
         store.compactRevision(),
         state.machine.stateHash(),
-        new Reply.Agreement(2, 0, List.of(), false),
+        agreement,
         view.progress(),
         view.wal(),
         size,
@@ -77,6 +80,7 @@ final class StatusReport {
             state.counts.snapshotsInstalled),
         state.surroundings,
         SelfCheck.warnings(
+            agreement,
             size,
             disk,
             memory,
@@ -84,7 +88,25 @@ final class StatusReport {
             state.surroundings,
             id -> name(membership, id)),
         view.trouble(),
-        ready(isInstalling, isStopping));
+        ready(agreement, isInstalling, isStopping));
+  }
+
+  private Reply.Memory memory(Store store) {
+    MemoryBudget budget = state.options.budget;
+    return new Reply.Memory(
+        store.indexBytes(),
+        values.memoryBytes(),
+        budget.bytes(),
+        new Reply.Share("index", budget.indexBytes(), store.indexBytes()),
+        List.of(
+            new Reply.Share(
+                "values", budget.cacheBytes() + budget.transitBytes(), values.memoryBytes()),
+            new Reply.Share("log", budget.logBytes(), OptionalLong.empty()),
+            new Reply.Share("requests", budget.requestBytes(), OptionalLong.empty()),
+            new Reply.Share("answers", budget.answerBytes(), OptionalLong.empty()),
+            new Reply.Share("watches", budget.watchBytes(), OptionalLong.empty())),
+        budget.indexBytes(),
+        false);
   }
 
   private static String name(Membership membership, long id) {
@@ -92,9 +114,10 @@ final class StatusReport {
     return member == null || member.name().isEmpty() ? Long.toHexString(id) : member.name();
   }
 
-  private List<String> ready(boolean isInstalling, boolean isStopping) {
+  private List<String> ready(Reply.Agreement agreement, boolean isInstalling, boolean isStopping) {
     RaftView view = state.view;
     List<String> reasons = new ArrayList<>(view.trouble());
+    reasons.addAll(agreement.corruptionOf(state.options.self.id()));
     if (isStopping) {
       reasons.add("the member is stopping");
     }

@@ -6,6 +6,8 @@ import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** The answer of a member to a request. */
 public sealed interface Reply {
@@ -209,6 +211,16 @@ public sealed interface Reply {
       live = List.copyOf(live);
       ready = List.copyOf(ready);
     }
+
+    /** Whether puts are refused because of the quota or the index's share of memory. */
+    public boolean lacksSpace() {
+      return store.isOverQuota() || memory.indexFull();
+    }
+
+    /** Empty, or why this member's own state cannot be trusted; also among {@link #ready}. */
+    public List<String> corruption() {
+      return agreement.corruptionOf(self.id());
+    }
   }
 
   /**
@@ -225,6 +237,25 @@ public sealed interface Reply {
     public Agreement {
       diverged = List.copyOf(diverged);
     }
+
+    /** The index since which this member differs from the majority; 0 if it does not. */
+    public long divergedIndex(long member) {
+      return diverged.stream()
+          .filter(each -> each.member() == member)
+          .mapToLong(Diverged::sinceIndex)
+          .findFirst()
+          .orElse(0);
+    }
+
+    /** Empty, or what this member says of its own divergence, with the cure. */
+    public List<String> corruptionOf(long member) {
+      long index = divergedIndex(member);
+      return index == 0
+          ? List.of()
+          : List.of(
+              "this member's state differs from the majority's since index %d: %s"
+                  .formatted(index, Diverged.CURE));
+    }
   }
 
   /**
@@ -232,7 +263,11 @@ public sealed interface Reply {
    *
    * @param sinceIndex the first log index at which the difference was seen
    */
-  record Diverged(long member, long sinceIndex) {}
+  record Diverged(long member, long sinceIndex) {
+    /** The steps that heal it. */
+    public static final String CURE =
+        "remove it from the cluster, empty its data directory and add it as a new member";
+  }
 
   /** The replication progress of a member, as its leader sees it. */
   record Progress(
@@ -296,12 +331,46 @@ public sealed interface Reply {
   record Disk(long logBytes, long snapshotBytes, long freeBytes, boolean full) {}
 
   /**
-   * Heap space of a member's store, in bytes.
+   * Heap space of a member, in bytes.
    *
-   * @param indexBytes of everything but the values: keys, versions, leases
-   * @param valueBytes of the values that are at hand, most of them recent
+   * @param indexBytes of everything in the store but the values: keys, versions, leases
+   * @param valueBytes of cached values, most of them recent
+   * @param budgetBytes that the member may use
+   * @param index its share of the budget; the use includes room to delete every key
+   * @param others the other shares
+   * @param indexBytesMax the smallest index share among the members, which limits all of them
+   * @param indexFull whether writes that grow the index are refused
    */
-  record Memory(long indexBytes, long valueBytes) {}
+  record Memory(
+      long indexBytes,
+      long valueBytes,
+      long budgetBytes,
+      Share index,
+      List<Share> others,
+      long indexBytesMax,
+      boolean indexFull) {
+    public Memory {
+      others = List.copyOf(others);
+    }
+
+    /** All shares of the budget. */
+    public List<Share> shares() {
+      return Stream.concat(Stream.of(index), others.stream()).toList();
+    }
+  }
+
+  /**
+   * A share of the memory budget.
+   *
+   * @param name the same in {@code /v1/status}, in {@code /metrics} and on the live page
+   * @param usedBytes empty where the member does not count it
+   */
+  record Share(String name, long limitBytes, OptionalLong usedBytes) {
+    /** A share whose use is known. */
+    public Share(String name, long limitBytes, long usedBytes) {
+      this(name, limitBytes, OptionalLong.of(usedBytes));
+    }
+  }
 
   /**
    * What a member found around its state when it last looked, which is about once a second.
@@ -356,9 +425,11 @@ public sealed interface Reply {
    * @param detail with figures, for people
    */
   record Warning(String name, String detail) {
+    public static final String DIVERGED = "diverged";
     public static final String DISK_FULL = "disk-full";
     public static final String OVER_QUOTA = "over-quota";
     public static final String NEAR_QUOTA = "near-quota";
+    public static final String HEAP_FULL = "heap-full";
     public static final String HEAP_SMALL = "heap-small";
     public static final String FSYNC_SLOW = "fsync-slow";
     public static final String CERTIFICATE_ENDED = "certificate-ended";
@@ -368,9 +439,11 @@ public sealed interface Reply {
     /** All that there are. */
     public static final List<String> NAMES =
         List.of(
+            DIVERGED,
             DISK_FULL,
             OVER_QUOTA,
             NEAR_QUOTA,
+            HEAP_FULL,
             HEAP_SMALL,
             FSYNC_SLOW,
             CERTIFICATE_ENDED,

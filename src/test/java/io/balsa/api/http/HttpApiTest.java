@@ -126,14 +126,18 @@ class HttpApiTest {
                 + "\"appliedIndex\":40,\"revision\":1,\"compactRevision\":0,"
                 + "\"stateHash\":\""
                 + String.format("%016x", ApiServer.await(server.replica.stateHash()))
-                + "\",\"members\":[{\"id\":\"a2\",\"state\":\"replicate\",\"match\":40,\"next\":41,"
+                + "\",\"clusterVersion\":3,"
+                + "\"hashes\":{\"agreedIndex\":38,\"diverged\":[],\"undecided\":false},"
+                + "\"members\":[{\"id\":\"a2\",\"state\":\"replicate\",\"match\":40,\"next\":41,"
                 + "\"recentActive\":true,\"learner\":false}],"
                 + "\"wal\":{\"fsyncs\":7,\"entries\":40,\"bytes\":9000,"
                 + "\"fsyncMicros\":{\"p50\":120,\"p99\":950,\"max\":4000}},"
                 + "\"store\":{\"keys\":0,\"revisions\":0,\"bytes\":700,\"inUseBytes\":600,"
                 + "\"liveBytes\":0,\"quotaBytes\":2147483648},"
                 + "\"disk\":{\"logBytes\":3000,\"snapshotBytes\":200,\"freeBytes\":90000,\"full\":false},"
-                + "\"memory\":{\"indexBytes\":50,\"valueBytes\":60,\"heapBytes\":4000},"
+                + "\"memory\":{\"indexBytes\":50,\"valueBytes\":60,\"heapBytes\":4000,"
+                + "\"budgetBytes\":3900,\"indexLimitBytes\":900,\"shares\":{"
+                + "\"index\":{\"limitBytes\":1000,\"usedBytes\":70},\"answers\":{\"limitBytes\":300}}},"
                 + "\"clockMillis\":1800000000000,\"startedMillis\":1700000000000,"
                 + "\"dataDir\":\"/data/n1\",\"listenPeerUrl\":\"http://0.0.0.0:2380\","
                 + "\"certificates\":[{\"port\":\"client\",\"endsMillis\":1900000000000}],"
@@ -186,6 +190,48 @@ class HttpApiTest {
     assertThat(client.send("GET", "/health").text())
         .isEqualTo("{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}");
     assertThat(client.send("GET", "/health?exclude=NOSPACE").status()).isEqualTo(200);
+  }
+
+  @Test
+  void aFullIndexRaisesTheAlarmAndShowsInTheMetrics() {
+    server.replica.indexFull = true;
+
+    assertThat(client.send("GET", "/health").text()).contains("ALARM NOSPACE");
+    assertThat(client.send("GET", "/readyz").status()).isEqualTo(200);
+    assertThat(client.send("GET", "/metrics").text().lines())
+        .contains(
+            "balsa_memory_budget_bytes 3900.0",
+            "balsa_memory_index_limit_bytes 900.0",
+            "balsa_memory_share_limit_bytes{share=\"answers\"} 300.0",
+            "balsa_memory_share_used_bytes{share=\"index\"} 70.0");
+  }
+
+  @Test
+  void onlyTheDivergedMemberFailsItsProbesAndItNeedsNoRestart() {
+    server.replica.agreement =
+        new Reply.Agreement(3, 38, List.of(new Reply.Diverged(0xa2, 39)), false);
+    assertThat(client.send("GET", "/health").status()).isEqualTo(200);
+    assertThat(client.send("GET", "/readyz/data_corruption").status()).isEqualTo(200);
+    assertThat(client.send("GET", "/v1/status").text())
+        .contains("\"diverged\":[{\"id\":\"a2\",\"sinceIndex\":39}]");
+
+    server.replica.agreement =
+        new Reply.Agreement(3, 38, List.of(new Reply.Diverged(0xa1, 39)), false);
+
+    String reason =
+        "this member's state differs from the majority's since index 39: remove it from the cluster, empty its data directory and add it as a new member";
+    assertThat(client.send("GET", "/readyz?verbose").text().lines())
+        .containsExactly(
+            "[-]data_corruption failed: " + reason,
+            "[+]serializable_read ok",
+            "[+]linearizable_read ok",
+            "[+]non_learner ok");
+    assertThat(client.send("GET", "/health?serializable=true").text())
+        .isEqualTo("{\"health\":\"false\",\"reason\":\"ALARM CORRUPT: " + reason + "\"}");
+    assertThat(client.send("GET", "/health?exclude=CORRUPT").status()).isEqualTo(200);
+    assertThat(client.send("GET", "/livez").status()).isEqualTo(200);
+    assertThat(client.send("GET", "/metrics").text().lines())
+        .contains("balsa_cluster_version 3.0", "balsa_hash_diverged_index 39.0");
   }
 
   @Test

@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A replica of one, over the real store and the real watches: what it is asked it applies at once.
@@ -58,6 +60,8 @@ public final class StandInReplica extends VerticleBase {
   private final List<Runnable> withheld = new ArrayList<>(); // Answers while it was silent.
   private long nextLease = 0x7000;
   volatile long quotaBytes = 2L << 30;
+  volatile boolean indexFull;
+  volatile Reply.Agreement agreement = new Reply.Agreement(3, 38, List.of(), false);
 
   private record Owner(String address) {}
 
@@ -295,13 +299,20 @@ public final class StandInReplica extends VerticleBase {
             store.revision(),
             store.compactRevision(),
             store.stateHash(),
-            new Reply.Agreement(3, 38, List.of(), false),
+            agreement,
             List.of(new Reply.Progress(0xa2, "replicate", 40, 41, true, false)),
             new Reply.Wal(7, 40, 9_000, 120, 950, 4_000, 5_000, List.of(5L, 6L, 7L)),
             new Reply.StoreSize(
                 store.keys(), store.revisions(), 700, 600, store.liveBytes(), quotaBytes, 0),
             new Reply.Disk(3_000, 200, 90_000, false),
-            new Reply.Memory(50, 60),
+            new Reply.Memory(
+                50,
+                60,
+                3_900,
+                new Reply.Share("index", 1_000, 70),
+                List.of(new Reply.Share("answers", 300, OptionalLong.empty())),
+                900,
+                indexFull),
             new Reply.Counters(2, 1, 30, 4, 50, watches.size(), 6, store.leaseCount(), 7, 8, 9),
             new Reply.Surroundings(
                 1_800_000_000_000L,
@@ -313,7 +324,7 @@ public final class StandInReplica extends VerticleBase {
                 List.of(new Reply.Link(0xa2, "http://n2:2380", false, "connect failed", 1_500))),
             List.of(new Reply.Warning("near-quota", "85% of the quota are used")),
             List.of(),
-            notReady));
+            Stream.concat(agreement.corruptionOf(SELF.id()).stream(), notReady.stream()).toList()));
   }
 
   private static Reply.LeaseState state(Lease lease) {

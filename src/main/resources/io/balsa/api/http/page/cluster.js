@@ -1,6 +1,6 @@
 import { ask } from "./api.js";
 import { Charts } from "./charts.js";
-import { element, repeat, table, time } from "./elements.js";
+import { bytes, element, repeat, table, time } from "./elements.js";
 
 const POLL_MILLIS = 1000;
 const HAPPENED_MAX = 100;
@@ -10,6 +10,7 @@ export function show({ view, signal, report }) {
   const title = element("h1", { role: "status" }, "Cluster");
   const about = element("p", { class: "quiet" });
   const members = element("div");
+  const memory = element("div");
   const charts = new Charts(signal);
   const happened = new Happened();
   charts.view.append(element("div", { class: "card" }, element("h2", {}, "Elections and changes"), happened.view));
@@ -17,6 +18,7 @@ export function show({ view, signal, report }) {
     title, about,
     element("div", { class: "card" }, element("h2", {}, "Members"), members),
     charts.view,
+    element("div", { class: "card" }, element("h2", {}, "Memory budget"), memory),
   );
 
   repeat(POLL_MILLIS, signal, async () => {
@@ -34,7 +36,8 @@ export function show({ view, signal, report }) {
       happened.compare(cluster.leader, all);
       charts.add(history);
       title.textContent = headline(cluster, all);
-      about.textContent = `Cluster ${cluster.clusterId}`;
+      about.textContent = `Cluster ${cluster.clusterId}${clusterVersion(all)}`;
+      memory.replaceChildren(memoryTable(all));
       members.replaceChildren(memberTable(cluster.leader, all), ...warnings(all));
       report(null);
     } catch (problem) {
@@ -47,13 +50,50 @@ export function show({ view, signal, report }) {
   function headline(cluster, all) {
     const leader = all.find((member) => member.id === cluster.leader);
     const silent = all.filter((member) => member.status === null).map((member) => member.name);
-    title.className = leader && silent.length === 0 ? "good" : "bad";
+    const diverged = all.filter((member) => hasDiverged(member, all)).map((member) => member.name);
+    const isUndecided = all.some((member) => member.status?.hashes?.undecided);
+    title.className = leader && silent.length + diverged.length === 0 && !isUndecided ? "good" : "bad";
     return [
       leader ? `${leader.name} leads` : "No leader",
       silent.length > 0 ? `${silent.join(" and ")} ${silent.length > 1 ? "do" : "does"} not answer`
         : `all ${all.length} members answer`,
+      ...diverged.map((name) => `${name} has diverged`),
+      ...(isUndecided ? ["their states differ"] : []),
     ].join(", ");
   }
+}
+
+/** Members of earlier releases report no cluster version, no hashes and no budget. */
+function clusterVersion(all) {
+  const version = Math.max(...all.map((member) => member.status?.clusterVersion ?? 0));
+  return version > 0 ? `, cluster version ${version}` : "";
+}
+
+function hasDiverged(member, all) {
+  return all.some((other) => other.status?.hashes?.diverged.some((each) => each.id === member.id));
+}
+
+/** Use and limit of each share. The index of every member is limited by the smallest share. */
+function memoryTable(all) {
+  const names = [...new Set(all.flatMap((member) => Object.keys(member.status?.memory?.shares ?? {})))];
+  const titles = names.map((name) => name[0].toUpperCase() + name.slice(1));
+  return table("Memory budget", ["Name", "Budget", ...titles], all.map((member) => {
+    const memory = member.status?.memory;
+    return [
+      member.name || member.id,
+      memory?.shares ? bytes(memory.budgetBytes) : "–",
+      ...names.map((name) => {
+        const share = memory?.shares?.[name];
+        return share ? shareCell(name, share.usedBytes, name === "index" ? memory.indexLimitBytes : share.limitBytes) : "–";
+      }),
+    ];
+  }));
+}
+
+function shareCell(name, used, limit) {
+  return used === undefined ? element("div", { class: "share" }, `up to ${bytes(limit)}`)
+    : element("div", { class: "share" }, `${bytes(used)} of ${bytes(limit)}`,
+      element("progress", { max: limit, value: used, "aria-label": name }));
 }
 
 function memberTable(leader, all) {
@@ -61,9 +101,11 @@ function memberTable(leader, all) {
   return table("Members", ["Name", "State", "Term", "Entries behind", "Revision", "Version", "Client URL"],
     all.map((member) => {
       const { status } = member;
+      const diverged = hasDiverged(member, all);
       return [
         member.name || member.id,
-        element("span", { class: `dot ${status ? "good" : "bad"}` }, stateOf(member, leader)),
+        element("span", { class: `dot ${status && !diverged ? "good" : "bad"}` },
+          stateOf(member, leader) + (diverged ? ", has diverged" : "")),
         status?.term ?? "–",
         status ? committed - status.appliedIndex : "–",
         status?.revision ?? "–",
@@ -73,10 +115,16 @@ function memberTable(leader, all) {
     }));
 }
 
-/** What the members warn of, under the names that metrics and "balsa doctor" use too. */
+/** What the members warn of, under the names that metrics and "balsa doctor" use too; each text once. */
 function warnings(all) {
-  const lines = all.flatMap((member) => (member.status?.warnings ?? []).map((warning) =>
-    element("li", { class: "bad" }, `${member.name || member.id}: ${warning.detail} (${warning.name})`)));
+  const warners = new Map();
+  for (const member of all) {
+    for (const warning of member.status?.warnings ?? []) {
+      const text = `${warning.detail} (${warning.name})`;
+      warners.set(text, [...warners.get(text) ?? [], member.name || member.id]);
+    }
+  }
+  const lines = [...warners].map(([text, names]) => element("li", { class: "bad" }, `${names.join(", ")}: ${text}`));
   return lines.length > 0 ? [element("ul", { class: "list", "aria-label": "Warnings" }, ...lines)] : [];
 }
 

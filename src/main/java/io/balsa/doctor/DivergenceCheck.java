@@ -1,0 +1,62 @@
+package io.balsa.doctor;
+
+import static io.balsa.doctor.Finding.Certainty.CERTAIN;
+import static io.balsa.doctor.Finding.Severity.CRITICAL;
+
+import io.balsa.doctor.ClusterFacts.Member;
+import io.balsa.doctor.ClusterFacts.Report;
+import io.balsa.doctor.Finding.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Finds members whose state differs from that of the others. */
+final class DivergenceCheck {
+  private static final String NAME = "diverged";
+
+  private DivergenceCheck() {}
+
+  static List<Finding> diverged(ClusterFacts facts, Commands commands) {
+    List<Finding> findings = new ArrayList<>();
+    for (Member member : facts.members()) {
+      facts.reports().stream()
+          .map(report -> report.hashes().diverged().get(member.id()))
+          .filter(Objects::nonNull)
+          .min(Long::compare)
+          .ifPresent(index -> findings.add(ofMember(facts, commands, member, index)));
+    }
+    if (facts.reports().stream().anyMatch(report -> report.hashes().undecided())) {
+      findings.add(withoutMajority());
+    }
+    return findings;
+  }
+
+  private static Finding ofMember(
+      ClusterFacts facts, Commands commands, Member member, long index) {
+    String dataDir = facts.report(member).map(Report::dataDir).orElse("DATA-DIR");
+    List<Step> steps = new ArrayList<>();
+    steps.add(Step.todo("Stop " + member.label()));
+    steps.addAll(commands.besides(facts, member.id()).replace(member, List.of(dataDir)));
+    return new Finding(
+        CRITICAL,
+        CERTAIN,
+        NAME,
+        "%s has diverged: its state differs from the majority's since index %d, and it refuses clients"
+            .formatted(member.label(), index),
+        steps);
+  }
+
+  private static Finding withoutMajority() {
+    return new Finding(
+        CRITICAL,
+        CERTAIN,
+        NAME,
+        "The members have diverged: their state hashes differ, and no majority agrees on one",
+        List.of(
+            Step.todo("Stop the clients that write, and copy each member's data directory"),
+            Step.todo(
+                "Read the keys from each member with serializable reads, and choose the member whose data are right"),
+            Step.todo(
+                "Replace the others, one at a time: remove the member, empty its data directory and add it as a new member")));
+  }
+}
