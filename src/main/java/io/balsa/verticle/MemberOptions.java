@@ -4,6 +4,7 @@ import io.balsa.api.ApiOptions;
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Version;
+import io.balsa.engine.LogMemory;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.consensus.RaftLoopOptions;
@@ -20,14 +21,13 @@ import java.util.SplittableRandom;
 record MemberOptions(MemberConfig config, Identity identity) {
   // Log entries kept behind a snapshot for members that lag a little.
   private static final long CATCH_UP_ENTRIES_MAX = 5_000;
-  private static final long CATCH_UP_BYTES_MAX = 4 << 20; // Each young collection copies them.
   // G1 allocates larger objects separately, which is slow.
   private static final int APPEND_BYTES_MAX = 128 << 10;
   private static final int MESSAGE_BYTES_MIN = 1 << 20; // Members of all versions accept this.
   // Space in a log entry beside the value of the largest request.
   private static final int ENTRY_EXTRA_BYTES = 64 << 10;
-  private static final long LOG_BYTES_MIN = 8L << 20;
-  private static final long LOG_BYTES_MAX = 64L << 20;
+  private static final long SNAPSHOT_LOG_BYTES_MIN = 8L << 20;
+  private static final long SNAPSHOT_LOG_BYTES_MAX = 64L << 20;
 
   RaftLoopOptions raft() {
     MemberConfig.Timing timing = config.timing();
@@ -37,8 +37,7 @@ record MemberOptions(MemberConfig config, Identity identity) {
         Math.toIntExact(Math.max(1, 1000 / timing.heartbeatMillis())),
         APPEND_BYTES_MAX,
         Math.min(CATCH_UP_ENTRIES_MAX, config.limits().snapshotCount()),
-        CATCH_UP_BYTES_MAX,
-        2 * logBytes(),
+        LogMemory.of(config.budget().logBytes()),
         config.preVote());
   }
 
@@ -53,7 +52,9 @@ record MemberOptions(MemberConfig config, Identity identity) {
                 config.listenPeerUrl().port(),
                 Math.max(MESSAGE_BYTES_MIN, entryBytesMax) + entryBytesMax,
                 new SplittableRandom(new SecureRandom().nextLong()))
-            .withPeerUrls(config.advertisePeerUrls());
+            .withPeerUrls(config.advertisePeerUrls())
+            // Appends in flight, or one read from the disk, and forwarded proposals.
+            .withQueueBytes(config.budget().logBytes() / 4);
     return tls.peer().map(options::withTls).orElse(options);
   }
 
@@ -71,17 +72,17 @@ record MemberOptions(MemberConfig config, Identity identity) {
             limits.historyBytes(),
             limits.txnOpsMax(),
             limits.snapshotCount(),
-            logBytes(),
+            snapshotLogBytes(),
             config.timing().electionMillis(),
             config.autoCompaction())
         .withBudget(config.budget())
         .withSlowRequestMillis(config.timing().slowRequestMillis());
   }
 
-  /** A leader keeps twice as much in memory for members that lag, also in a small heap. */
-  private long logBytes() {
+  /** The log between two snapshots, which a start replays: less for a small member. */
+  private long snapshotLogBytes() {
     long share = config.budget().bytes() / 8;
-    return Math.max(LOG_BYTES_MIN, Math.min(share, LOG_BYTES_MAX));
+    return Math.max(SNAPSHOT_LOG_BYTES_MIN, Math.min(share, SNAPSHOT_LOG_BYTES_MAX));
   }
 
   EventBusOptions eventBus() {

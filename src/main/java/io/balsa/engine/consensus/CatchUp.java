@@ -10,44 +10,51 @@ import io.balsa.raft.tracker.ProgressState;
 import io.balsa.storage.DiskUse;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * Sends a member that has got a snapshot the later entries from the leader's disk. While a large
- * snapshot is on its way, clients may write more than the leader keeps in memory. A second snapshot
- * would be too old in the same way, and so would each one after it.
+ * Serves members that lack entries which the leader no longer has in memory: from the log on the
+ * leader's disk if that has them, else by a snapshot. Entries that clients write while a large
+ * snapshot is on its way come from the disk too. A second snapshot would be too old in the same
+ * way, and so would each one after it.
  *
- * <p>The core believes that the second snapshot is on its way. It takes the member's answers as
- * those to its own appends, and goes on by itself when they reach the entries in memory. Only
- * committed entries are read, so they are those of every leader.
+ * <p>The core believes that a snapshot is on its way. It takes the member's answers as those to its
+ * own appends, and goes on by itself when they reach the entries in memory. Only committed entries
+ * are read, so they are those of every leader.
  */
 final class CatchUp {
   private static final long LOG_BYTES_MAX = 4L << 30; // Each start reads the whole log.
 
-  /** A member that was sent a snapshot, and has been active since. */
+  /** A member that was sent a snapshot or entries from the disk, and has been active since. */
   private static final class Receiver {
-    private final long snapshotIndex;
+    private final long startIndex; // The disk keeps the log from here on.
     private boolean isFromDisk;
     private boolean isReading;
     private long sentIndex;
     private int waitTicks; // Until what was sent counts as lost.
 
-    Receiver(long snapshotIndex) {
-      this.snapshotIndex = snapshotIndex;
+    Receiver(long startIndex) {
+      this.startIndex = startIndex;
     }
   }
 
   private final RaftLoopOptions options;
   private final RawNode node;
+  private final MemberLog log;
   private final Outbox out;
   private final Consumer<Message> peers;
   private final Map<Long, Receiver> receivers = new TreeMap<>();
+  private final Set<Long> snapshotsDue = new TreeSet<>(); // The disk's log is of no use to these.
 
-  CatchUp(RaftLoopOptions options, RawNode node, Outbox out, Consumer<Message> peers) {
+  CatchUp(
+      RaftLoopOptions options, RawNode node, MemberLog log, Outbox out, Consumer<Message> peers) {
     this.options = options;
     this.node = node;
+    this.log = log;
     this.out = out;
     this.peers = peers;
   }
@@ -57,13 +64,27 @@ final class CatchUp {
     long member = install.to();
     Receiver receiver = receivers.get(member);
     Progress progress = progress(member);
-    if (receiver != null && progress != null && progress.match() >= receiver.snapshotIndex) {
+    long match = progress == null ? 0 : progress.match();
+    if (receiver == null && log.isOnDisk(match) && !snapshotsDue.contains(member)) {
+      receiver = new Receiver(match);
+      receivers.put(member, receiver);
+    }
+    if (receiver != null && match >= receiver.startIndex) {
       receiver.isFromDisk = true;
       advance(member);
-    } else {
+    } else if (log.claimSnapshot()) {
+      snapshotsDue.remove(member);
       receivers.put(member, new Receiver(install.snapshot().last().index()));
       peers.accept(install);
+    } else {
+      node.reportSnapshot(member, false); // The core asks again, until a newer one is there.
     }
+  }
+
+  /** Gives the member a snapshot, not entries from the disk, when the core next asks for one. */
+  void preferSnapshot(long member) {
+    snapshotsDue.add(member);
+    giveUp(member);
   }
 
   /** Reads the next entries for a member, if it waits for them. */
@@ -77,7 +98,7 @@ final class CatchUp {
       receiver.isFromDisk = false;
     } else if (progress.match() >= receiver.sentIndex || receiver.waitTicks == 0) {
       receiver.isReading = true;
-      out.toDisk(new DiskInput.ReadLog(member, progress.match(), options.catchUpBytes()));
+      out.toDisk(new DiskInput.ReadLog(member, progress.match(), options.memory().catchUpBytes()));
     }
   }
 
@@ -88,7 +109,7 @@ final class CatchUp {
       return;
     }
     if (entries.size() < 2 || !node.isLeader()) {
-      giveUp(member);
+      preferSnapshot(member);
       return;
     }
     receiver.isReading = false;
@@ -123,19 +144,23 @@ final class CatchUp {
   void tick(LongPredicate isActive, DiskUse disk) {
     boolean hasRoom = disk.logBytes() <= Math.min(LOG_BYTES_MAX, disk.freeBytes());
     for (long member : List.copyOf(receivers.keySet())) {
-      if (hasRoom && isActive.test(member) && progress(member) != null) {
-        Receiver receiver = receivers.get(member);
+      Receiver receiver = receivers.get(member);
+      if (!hasRoom && receiver.isFromDisk) {
+        preferSnapshot(member);
+      } else if (hasRoom && isActive.test(member) && progress(member) != null) {
         receiver.waitTicks = Math.max(0, receiver.waitTicks - 1);
         advance(member);
       } else {
         giveUp(member);
       }
     }
+    snapshotsDue.removeIf(member -> progress(member) == null);
   }
 
   private void giveUp(long member) {
-    if (receivers.remove(member).isFromDisk) {
-      node.reportSnapshot(member, false); // The core sends it again, and then it is sent.
+    Receiver receiver = receivers.remove(member);
+    if (receiver != null && receiver.isFromDisk) {
+      node.reportSnapshot(member, false); // The core asks again.
     }
   }
 
@@ -145,7 +170,7 @@ final class CatchUp {
     for (Map.Entry<Long, Receiver> each : receivers.entrySet()) {
       Progress progress = progress(each.getKey());
       if (progress != null) {
-        first = Math.min(first, Math.max(progress.match(), each.getValue().snapshotIndex));
+        first = Math.min(first, Math.max(progress.match(), each.getValue().startIndex));
       }
     }
     return first;

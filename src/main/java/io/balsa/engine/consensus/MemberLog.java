@@ -16,28 +16,30 @@ import java.util.Optional;
 
 /**
  * The durable log of this member, as the core reads it: the newest entries, and a snapshot of the
- * older ones. The snapshot is given out only if the log in memory continues it and its
- * configuration contains every member. A member that joined later would have to refuse it.
+ * older ones. When the core asks for the snapshot, {@link CatchUp} decides what the member gets.
  */
 final class MemberLog extends MemoryStorage {
+  private static final long ENTRY_OBJECTS_BYTES = 64; // Of heap, beside the encoded size.
 
   private final long keepEntries;
   private final long keepBytes;
-  private final long laggingBytes;
+  private final long heldBytesMax;
   private Snapshot snapshot;
+  private long fallbackIndex; // Of the snapshot before: the disk keeps all entries behind it.
   private ConfState configuration;
   private boolean snapshotNeeded;
   private boolean snapshotAwaited; // It was taken for a member, and not given out yet.
   private boolean snapshotDamaged;
   private long bytesSinceSnapshot;
-  private long heldBytes; // Of all entries in memory.
+  private long heldBytes; // The heap of all stored entries in memory.
 
   /** Continues what the disk holds. */
   MemberLog(Recovered recovered, Replayed replayed, RaftLoopOptions options) {
     keepEntries = options.catchUpEntries();
-    keepBytes = options.catchUpBytes();
-    laggingBytes = options.laggingBytes();
+    keepBytes = options.memory().catchUpBytes();
+    heldBytesMax = options.memory().heldBytes();
     snapshot = recovered.snapshot();
+    fallbackIndex = snapshot.last().index();
     configuration = replayed.state().confState();
     bytesSinceSnapshot = replayed.logBytes();
     if (!replayed.state().isEmpty()) {
@@ -59,6 +61,7 @@ final class MemberLog extends MemoryStorage {
       applySnapshot(batch.snapshot());
       heldBytes = 0;
       tookSnapshot(batch.snapshot());
+      fallbackIndex = snapshot.last().index();
     }
     append(batch.entries());
   }
@@ -67,19 +70,22 @@ final class MemberLog extends MemoryStorage {
   public void append(List<Entry> added) {
     if (!added.isEmpty() && added.get(0).index() <= lastIndex()) {
       long from = Math.max(firstIndex(), added.get(0).index());
-      heldBytes -= bytes(entries(from, lastIndex() + 1, Long.MAX_VALUE));
+      heldBytes -= heapBytes(entries(from, lastIndex() + 1, Long.MAX_VALUE));
     }
     super.append(added);
-    long bytes = bytes(added);
-    bytesSinceSnapshot += bytes;
-    heldBytes += bytes;
+    for (Entry entry : added) {
+      if (entry.index() >= firstIndex()) {
+        bytesSinceSnapshot += entry.encodedBytes();
+        heldBytes += ENTRY_OBJECTS_BYTES + entry.encodedBytes();
+      }
+    }
   }
 
-  /** The bytes of the entries that are still in memory. */
-  private long bytes(List<Entry> some) {
+  /** The heap that these entries take. */
+  static long heapBytes(List<Entry> entries) {
     long bytes = 0;
-    for (Entry entry : some) {
-      bytes += entry.index() < firstIndex() ? 0 : entry.encodedBytes();
+    for (Entry entry : entries) {
+      bytes += ENTRY_OBJECTS_BYTES + entry.encodedBytes();
     }
     return bytes;
   }
@@ -97,30 +103,35 @@ final class MemberLog extends MemoryStorage {
     if (taken.last().index() <= snapshot.last().index()) {
       return false;
     }
+    fallbackIndex = snapshot.last().index();
     tookSnapshot(taken);
     return true;
   }
 
   /**
    * Gives back the memory of the oldest entries once a quarter more than the limits is in memory. A
-   * member that needs one of them later gets a snapshot.
+   * member that needs one of them later gets it from the disk, or gets a snapshot.
+   *
+   * @param unstoredBytes of entries that are on their way to the disk
    */
-  void trim(RawNode node) {
+  void trim(RawNode node, long unstoredBytes) {
     long last = firstIndex() - 1;
     boolean isLong =
         lastIndex() - firstIndex() > keepEntries + keepEntries / 4
-            || heldBytes > keepBytes + keepBytes / 4;
-    if (!isLong || node.applied() <= last) {
+            || heldBytes > keepBytes + keepBytes / 4
+            || isFull(unstoredBytes);
+    long end = Math.min(node.applied(), lastIndex() - 1); // The disk does not read the last entry.
+    if (!isLong || end <= last) {
       return;
     }
     long lacking = firstLacking(node.isLeader() ? node.status().progress().values() : List.of());
-    while (last < node.applied()) { // One at a time: for a member that lags, nearly all stay.
+    while (last < end) { // One at a time: for a member that lags, nearly all stay.
       boolean isWanted = lastIndex() - last <= keepEntries && heldBytes <= keepBytes;
-      if (isWanted || (last + 1 >= lacking && heldBytes <= laggingBytes)) {
+      if ((isWanted || last + 1 >= lacking) && !isFull(unstoredBytes)) {
         break;
       }
       last++;
-      heldBytes -= entries(last, last + 1, Long.MAX_VALUE).get(0).encodedBytes();
+      heldBytes -= heapBytes(entries(last, last + 1, Long.MAX_VALUE));
     }
     compact(last);
   }
@@ -130,8 +141,7 @@ final class MemberLog extends MemoryStorage {
     if (snapshotNeeded) {
       return firstIndex(); // The lagging member continues behind the snapshot, which is taken soon.
     }
-    // The core asks again with its next message to the member. Without these entries the snapshot
-    // would be too old by then, and so would each later one while writes go on.
+    // The core asks again with its next message to the member, which continues with these entries.
     long behindSnapshot = snapshot.last().index() + 1;
     long first =
         snapshotAwaited && behindSnapshot >= firstIndex() ? behindSnapshot : Long.MAX_VALUE;
@@ -140,7 +150,8 @@ final class MemberLog extends MemoryStorage {
           switch (peer.state()) {
             case REPLICATE -> peer.match() + 1;
             case PROBE -> peer.next(); // Behind a snapshot, if one has just been delivered.
-            case SNAPSHOT -> peer.pendingSnapshot() + 1;
+            // The more is in memory, the sooner the member needs the disk no more.
+            case SNAPSHOT -> Math.max(peer.pendingSnapshot() + 1, firstIndex());
           };
       first = next < firstIndex() ? first : Math.min(first, next);
     }
@@ -168,9 +179,21 @@ final class MemberLog extends MemoryStorage {
     return true;
   }
 
-  /** Whether the entries take all the memory that they may. */
-  boolean isFull() {
-    return heldBytes > laggingBytes;
+  /**
+   * Whether the entries, with those on their way to the disk, take all the memory that they may.
+   */
+  boolean isFull(long unstoredBytes) {
+    return heldBytes + unstoredBytes > heldBytesMax;
+  }
+
+  /** The heap of the stored entries in memory. */
+  long heldBytes() {
+    return heldBytes;
+  }
+
+  /** Whether the disk has this entry and all later ones. */
+  boolean isOnDisk(long index) {
+    return index > fallbackIndex;
   }
 
   Snapshot newestSnapshot() {
@@ -204,16 +227,24 @@ final class MemberLog extends MemoryStorage {
     return true;
   }
 
-  @Override
-  public Optional<Snapshot> snapshot() {
-    if (snapshot.isEmpty() || snapshotDamaged) {
-      return Optional.empty();
-    }
-    if (snapshot.last().index() + 1 < firstIndex() || !knowsEveryMember(snapshot.confState())) {
+  /**
+   * Whether the newest snapshot may be sent to a member; if not, a newer one is asked for. It must
+   * contain every member, because one that joined later would have to refuse it. The log in memory
+   * must continue it, unless it was taken for this purpose: while writes go on, each later one
+   * could be outrun in the same way.
+   */
+  boolean claimSnapshot() {
+    boolean isRecent = snapshotAwaited || snapshot.last().index() + 1 >= firstIndex();
+    if (!isRecent || !knowsEveryMember(snapshot.confState())) {
       snapshotNeeded = true;
-      return Optional.empty();
+      return false;
     }
     snapshotAwaited = false;
-    return Optional.of(snapshot);
+    return true;
+  }
+
+  @Override
+  public Optional<Snapshot> snapshot() {
+    return snapshot.isEmpty() || snapshotDamaged ? Optional.empty() : Optional.of(snapshot);
   }
 }

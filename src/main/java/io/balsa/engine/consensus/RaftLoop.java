@@ -58,6 +58,7 @@ public final class RaftLoop {
 
   private final List<Message> outgoing = new ArrayList<>();
   private final List<ReplicaInput> forReplica = new ArrayList<>();
+  private long arrivedBytes; // Of entries from the leader since the last flush.
   private long ticks;
   private long removedAt = -1;
   private boolean hadLeader; // Since the start.
@@ -109,7 +110,7 @@ public final class RaftLoop {
     this.intake =
         new ProposalIntake(
             options.memberId(), node, handover, activity::isActive, out, outgoing::add, logger);
-    this.catchUp = new CatchUp(options, node, out, outgoing::add);
+    this.catchUp = new CatchUp(options, node, log, out, outgoing::add);
     this.commitAtStart = new CommitAtStart(random.nextLong(), options.electionTicks());
   }
 
@@ -244,6 +245,9 @@ public final class RaftLoop {
       out.toReplica(
           new ReplicaInput.Refused(refused.proposals(), refused.code(), refused.detail()));
     } else if (!mustDrop(message)) {
+      if (message instanceof Message.AppendRequest append) {
+        arrivedBytes += MemberLog.heapBytes(append.entries());
+      }
       step(message);
       catchUp.advance(message.from());
     }
@@ -255,11 +259,12 @@ public final class RaftLoop {
       logger.info("leadership declined from={} reason={}", hex(message.from()), unfitToLead());
       return true;
     }
+    long unstoredBytes = storage.entryBytes() + arrivedBytes;
     if (message instanceof Message.AppendRequest append
         && !append.entries().isEmpty()
-        && log.isFull()
-        && node.applied() < node.commit()) {
-      return true; // Entries stay in memory until they are applied, which a snapshot may hold up.
+        && log.isFull(unstoredBytes)
+        && (unstoredBytes > 0 || node.applied() < node.commit())) {
+      return true; // Entries stay in memory until they are stored and applied, which may take long.
     }
     // Answers that wait for the disk take memory, and a stalled disk keeps them for any time.
     return storage.size() >= BATCHES_MAX && !(message instanceof Message.Heartbeat);
@@ -308,7 +313,7 @@ public final class RaftLoop {
       }
     }
     applied.batch().responses().forEach(this::step);
-    log.trim(node);
+    log.trim(node, storage.entryBytes());
   }
 
   private void diskSpace(boolean full) {
@@ -341,6 +346,10 @@ public final class RaftLoop {
       }
       releaseFree();
     } while (node.hasReady());
+    arrivedBytes = 0;
+    if (log.isFull(storage.entryBytes())) {
+      log.trim(node, storage.entryBytes());
+    }
     List<Message.StorageAppend> appends = storage.handOver(ticks);
     if (!appends.isEmpty()) {
       out.toDisk(new DiskInput.Append(appends));

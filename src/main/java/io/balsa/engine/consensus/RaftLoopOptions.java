@@ -1,6 +1,7 @@
 package io.balsa.engine.consensus;
 
 import io.balsa.data.Checks;
+import io.balsa.engine.LogMemory;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.log.LogStorage;
 import java.util.random.RandomGenerator;
@@ -15,9 +16,7 @@ import java.util.random.RandomGenerator;
  * @param messageBytesMax entries in one append, in bytes; a larger entry has one to itself
  * @param catchUpEntries how many entries stay in the log behind a snapshot, so that a member that
  *     lags a little needs no snapshot
- * @param catchUpBytes how many bytes they may have together
- * @param laggingBytes how many bytes of entries a leader keeps for members that lack them, and a
- *     follower for its replica
+ * @param memory the limits on entries in memory
  * @param preVote whether members ask whether they would win before they raise their term
  */
 public record RaftLoopOptions(
@@ -26,13 +25,10 @@ public record RaftLoopOptions(
     int ticksPerSecond,
     int messageBytesMax,
     long catchUpEntries,
-    long catchUpBytes,
-    long laggingBytes,
+    LogMemory memory,
     boolean preVote) {
-  private static final long INFLIGHT_BYTES_MAX = 64L << 20;
   private static final int INFLIGHT_MESSAGES_MAX = 512;
   static final long UNCOMMITTED_BYTES_MAX = 128L << 20;
-  private static final long COMMITTED_BYTES_MAX = 16L << 20;
 
   public RaftLoopOptions {
     Checks.argument(electionTicks >= 3, "electionTicks must be 3 or more: %d", electionTicks);
@@ -41,7 +37,7 @@ public record RaftLoopOptions(
     Checks.argument(catchUpEntries >= 0, "catchUpEntries is negative: %d", catchUpEntries);
   }
 
-  /** With four times the usual bytes for members that lag. */
+  /** With four times {@code catchUpBytes} for members that lag, and ample room for the rest. */
   public RaftLoopOptions(
       long memberId,
       int electionTicks,
@@ -56,8 +52,7 @@ public record RaftLoopOptions(
         ticksPerSecond,
         messageBytesMax,
         catchUpEntries,
-        catchUpBytes,
-        4 * catchUpBytes,
+        LogMemory.of(128L << 20).keeping(catchUpBytes, 4 * catchUpBytes),
         preVote);
   }
 
@@ -68,8 +63,8 @@ public record RaftLoopOptions(
         .preVote(preVote)
         .maxMessageBytes(messageBytesMax)
         .maxInflightMessages(INFLIGHT_MESSAGES_MAX)
-        .maxInflightBytes(Math.max(INFLIGHT_BYTES_MAX, messageBytesMax))
-        .maxUncommittedBytes(UNCOMMITTED_BYTES_MAX)
-        .maxCommittedBytesPerReady(COMMITTED_BYTES_MAX);
+        .maxInflightBytes(Math.max(memory.inflightBytes(), messageBytesMax))
+        .maxUncommittedBytes(memory.uncommittedBytes())
+        .maxCommittedBytesPerReady(memory.applyingBytes());
   }
 }

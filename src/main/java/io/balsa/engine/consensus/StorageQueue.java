@@ -46,6 +46,7 @@ final class StorageQueue {
   private final long member;
   // Invariant: the first storing batches are with the disk writer, the others wait for their turn.
   private final Deque<Batch> batches = new ArrayDeque<>();
+  private long entryBytes;
   private int storing;
   private long storingSince;
   private HardState commit = HardState.EMPTY; // Not with the disk yet.
@@ -60,7 +61,13 @@ final class StorageQueue {
     return batches.size();
   }
 
+  /** The heap of the entries that are not stored yet. */
+  long entryBytes() {
+    return entryBytes;
+  }
+
   void add(Batch batch) {
+    entryBytes += MemberLog.heapBytes(batch.append().entries());
     batches.add(batch);
   }
 
@@ -124,6 +131,7 @@ final class StorageQueue {
   Batch stored(Message.StorageAppend append) {
     Batch batch = batches.remove();
     storing--;
+    entryBytes -= MemberLog.heapBytes(append.entries());
     if (append != batch.append()) {
       throw new InvariantException("raft loop: batches were stored out of order");
     }

@@ -123,7 +123,7 @@ final class Proposals {
   private final RandomGenerator random;
   private final FairQueue<Pending> waiting = new FairQueue<>();
   private final ArrayDeque<Pending> again = new ArrayDeque<>(); // Sent in vain: they are next.
-  private final SentProposals sent = new SentProposals();
+  private final SentProposals sent;
   // Refused by the present leader, which would refuse them again.
   private final ArrayDeque<Pending> held = new ArrayDeque<>();
   private final List<Bytes> own = new ArrayList<>();
@@ -132,7 +132,16 @@ final class Proposals {
   private long bytes;
   private long nextNumber;
 
+  /** Without a limit on the bytes that are sent. */
   Proposals(long self, long firstNumber, RandomGenerator random) {
+    this(self, firstNumber, Long.MAX_VALUE, random);
+  }
+
+  /**
+   * @param sentBytesMax while so much is sent and not applied, further proposals wait
+   */
+  Proposals(long self, long firstNumber, long sentBytesMax, RandomGenerator random) {
+    this.sent = new SentProposals(sentBytesMax);
     this.self = self;
     this.random = random;
     this.nextNumber = firstNumber;

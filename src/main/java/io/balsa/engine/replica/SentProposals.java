@@ -15,6 +15,8 @@ import java.util.function.Predicate;
  * requests compete with others that have many, there is a limit. It is higher by as many as are
  * applied in the least time that a proposal has taken: so many are always on their way between
  * members that are far from each other.
+ *
+ * <p>Their bytes always have a limit, because every member's log holds them in memory.
  */
 final class SentProposals {
   private static final int SHARED_MAX = 128;
@@ -25,6 +27,7 @@ final class SentProposals {
   private static final int COMPETING_MAX = 150;
 
   private final ArrayDeque<Proposals.Pending> queue = new ArrayDeque<>();
+  private final long bytesMax; // One more is sent while they hold less.
   private long bytes;
   private boolean isFull; // Until half is free: to fill each gap at once would make small batches.
   private boolean mayProbe;
@@ -35,9 +38,13 @@ final class SentProposals {
   private int applied; // Since the last tick.
   private long tickNanos;
 
+  SentProposals(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
   /** Whether another proposal may be sent now. */
   boolean hasRoom() {
-    return mayProbe || !isFull;
+    return mayProbe || (!isFull && bytes < bytesMax);
   }
 
   /** So many of one client fill all places, and those that become free next. */

@@ -112,15 +112,20 @@ public record PeerOptions(
 
   /** A copy with TLS. */
   public PeerOptions withTls(Tls own) {
-    return with(peerUrls, Optional.of(own));
+    return with(peerUrls, Optional.of(own), queueBytesMax);
   }
 
   /** A copy with URLs of this member for the others. */
   public PeerOptions withPeerUrls(List<String> own) {
-    return with(own, tls);
+    return with(own, tls, queueBytesMax);
   }
 
-  private PeerOptions with(List<String> ownUrls, Optional<Tls> ownTls) {
+  /** A copy whose queues hold so many bytes beside two of the largest messages. */
+  public PeerOptions withQueueBytes(long bytes) {
+    return with(peerUrls, tls, bytes + 2L * messageBytesMax);
+  }
+
+  private PeerOptions with(List<String> ownUrls, Optional<Tls> ownTls, long queueBytes) {
     return new PeerOptions(
         memberId,
         name,
@@ -129,7 +134,7 @@ public record PeerOptions(
         port,
         ownUrls,
         ownTls,
-        queueBytesMax,
+        queueBytes,
         batchBytesMax,
         messageBytesMax,
         chunkBytes,

@@ -729,19 +729,24 @@ class RaftLoopTest {
   }
 
   private void commitTwentyLargeEntriesAndTakeASnapshot(long lastIndex) {
+    commitTwentyLargeEntries(lastIndex);
+    give(new RaftInput.SnapshotTaken(snapshotAt(lastIndex)));
+  }
+
+  private void commitTwentyLargeEntries(long lastIndex) {
     Entry proposal =
         Entry.proposal(EntryType.NORMAL, Envelope.seal(1, 1, large(1, 1).get(0).data()));
     give(new RaftInput.Propose(2, Collections.nCopies(20, proposal)));
     store();
     fromPeer(new Message.AppendResponse(2, 1, 2, lastIndex, false, EntryId.ZERO));
     apply();
-    give(new RaftInput.SnapshotTaken(snapshotAt(lastIndex)));
   }
 
   /** Member 3 has received the snapshot at 22, and the leader has gone on to 42 meanwhile. */
   private void outrunASnapshot() {
     lead();
     give(new RaftInput.Unreachable(3));
+    give(new RaftInput.SnapshotTaken(snapshotAt(2))); // With the next, the disk releases entry 2.
     commitTwentyLargeEntriesAndTakeASnapshot(22);
     fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
     assertThat(out.take(out.sent, Message.InstallSnapshot.class)).hasSize(1);
@@ -816,6 +821,53 @@ class RaftLoopTest {
 
     assertThat(out.take(out.disk, DiskInput.Release.class).get(0).firstIndexNeeded())
         .isGreaterThan(42);
+  }
+
+  @Test
+  void aMemberThatLagsBeyondTheMemoryGetsEntriesFromTheDiskAndNoSnapshot() {
+    lead();
+    give(new RaftInput.Unreachable(3));
+    commitTwentyLargeEntriesAndTakeASnapshot(22);
+
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
+
+    assertThat(readsFromDisk()).containsExactly(2L);
+    assertThat(out.take(out.sent, Message.InstallSnapshot.class)).isEmpty();
+  }
+
+  @Test
+  void aSnapshotThatWasTakenForAMemberIsSentThoughTheMemoryNoLongerContinuesIt() {
+    lead();
+    give(new RaftInput.Unreachable(3));
+    commitTwentyLargeEntriesAndTakeASnapshot(22);
+    commitTwentyLargeEntriesAndTakeASnapshot(42);
+    commitTwentyLargeEntries(62);
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
+    assertThat(out.take(out.sent, Message.InstallSnapshot.class)).isEmpty();
+
+    commitTwentyLargeEntries(82); // While the snapshot is written.
+    give(new RaftInput.SnapshotTaken(snapshotAt(62)));
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
+
+    assertThat(out.take(out.sent, Message.InstallSnapshot.class))
+        .containsExactly(new Message.InstallSnapshot(1, 3, 2, snapshotAt(62)));
+  }
+
+  @Test
+  void aFollowerTakesNoMoreEntriesWhileItsDiskIsFarBehind() {
+    List<Message> appends = new ArrayList<>();
+    for (long index = 2; index <= 40; index++) {
+      EntryId previous = new EntryId(index == 2 ? 1 : 2, index - 1);
+      appends.add(new Message.AppendRequest(2, 1, 2, previous, large(index, index), 1));
+    }
+
+    give(new RaftInput.FromPeer(appends.subList(0, 5)));
+    give(new RaftInput.FromPeer(appends.subList(5, 39)));
+    store();
+
+    assertThat(append().batches().get(0).entries())
+        .as("up to 4 MiB in all")
+        .isEqualTo(large(7, 12));
   }
 
   @Test
