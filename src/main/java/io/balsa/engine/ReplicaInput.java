@@ -50,6 +50,16 @@ public sealed interface ReplicaInput {
   /** The state of consensus changed, or a second has passed. */
   record RaftChanged(RaftView view) implements ReplicaInput {}
 
+  /**
+   * A snapshot from another member is durable, with its values in these new segments. Consensus may
+   * never have it installed.
+   */
+  record SnapshotReceived(long index, List<Long> segments) implements ReplicaInput {
+    public SnapshotReceived {
+      segments = List.copyOf(segments);
+    }
+  }
+
   /** A snapshot from the leader is durable and marked in the log: restore it. */
   record Install(Snapshot snapshot) implements ReplicaInput {}
 

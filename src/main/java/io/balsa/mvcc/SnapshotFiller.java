@@ -14,15 +14,22 @@ import java.util.List;
  * What comes out is the content of format 1, the same bytes on every member.
  *
  * <p>The caller gives a slice to {@link #begin}, and takes filled ones from {@link #next} until it
- * {@link #isDone}. One thread only.
+ * {@link #isDone}. One thread only. {@link #withPlaces} takes the values out again.
  */
 public final class SnapshotFiller {
   private static final int PUTS_MAX = 4096;
+  private static final int NO_VALUE = -1;
 
   /** Reads values. */
   public interface Source<E extends Exception> {
     /** The values at these places, in their order; null if they are not at hand. */
     List<Bytes> read(long[] places, int[] lengths) throws E;
+  }
+
+  /** Keeps values. */
+  public interface Sink<E extends Exception> {
+    /** Keeps a value that is not empty, and returns its place. */
+    long add(Bytes value) throws E;
   }
 
   private final ByteWriter filled = new ByteWriter(0); // Kept, for it is as large each time.
@@ -41,16 +48,57 @@ public final class SnapshotFiller {
   public void begin(Bytes next) throws MalformedException {
     slice = next;
     at = 0;
-    if (next.length() > 1 && next.at(0) == StoreSnapshot.HEADER) {
-      long format = new ByteReader(next.slice(1, next.length() - 1)).varint();
+    if (hasHeader(next)) {
+      long format = format(next);
       filledBefore = format == StoreSnapshot.FORMAT_FILLED;
       if (!filledBefore && format != StoreSnapshot.FORMAT) {
         throw new OtherVersionException(format, StoreSnapshot.FORMAT);
       }
-      byte[] head = next.toArray();
-      head[1] = StoreSnapshot.FORMAT_FILLED; // Either is one byte long.
-      slice = Bytes.wrap(head);
+      slice = withFormat(next, StoreSnapshot.FORMAT_FILLED);
     }
+  }
+
+  private static boolean hasHeader(Bytes slice) {
+    return slice.length() > 1 && slice.at(0) == StoreSnapshot.HEADER;
+  }
+
+  private static long format(Bytes first) throws MalformedException {
+    return new ByteReader(first.slice(1, first.length() - 1)).varint();
+  }
+
+  private static Bytes withFormat(Bytes first, int format) {
+    byte[] changed = first.toArray();
+    changed[1] = (byte) format; // Either is one byte long.
+    return Bytes.wrap(changed);
+  }
+
+  /**
+   * Gives the values of a filled slice to {@code sink}, and returns the slice with their places.
+   *
+   * @throws MalformedException if it is not a filled slice
+   */
+  public static <E extends Exception> Bytes withPlaces(Bytes slice, Sink<E> sink)
+      throws MalformedException, E {
+    if (hasHeader(slice) && format(slice) != StoreSnapshot.FORMAT_FILLED) {
+      throw new OtherVersionException(format(slice), StoreSnapshot.FORMAT_FILLED);
+    }
+    ByteReader reader = new ByteReader(slice);
+    ByteWriter placed = new ByteWriter(256);
+    int from = 0; // What lies before is written.
+    while (reader.remaining() > 0) {
+      int numbersBehind = passToValue(reader);
+      if (numbersBehind != NO_VALUE) {
+        placed.raw(slice.slice(from, slice.length() - reader.remaining() - from));
+        int length = reader.count(1);
+        Bytes value = slice.slice(slice.length() - reader.remaining(), length);
+        placed.varint(length).varint(length == 0 ? Values.NOWHERE : sink.add(value));
+        reader.skip(length);
+        from = slice.length() - reader.remaining();
+        passNumbers(reader, numbersBehind);
+      }
+    }
+    Bytes whole = placed.raw(slice.slice(from, slice.length() - from)).finish();
+    return hasHeader(slice) ? withFormat(whole, StoreSnapshot.FORMAT) : whole;
   }
 
   /** Whether all of the slice was filled. */
@@ -108,14 +156,21 @@ public final class SnapshotFiller {
     puts = 0;
     long bytes = 0;
     while (reader.remaining() > 0 && bytes < bytesMax && puts < PUTS_MAX) {
-      int before = puts;
-      pass(reader);
-      bytes += puts > before ? lengths[before] : 0;
+      int numbersBehind = passToValue(reader);
+      if (numbersBehind != NO_VALUE) {
+        bytes += passPlace(reader);
+        passNumbers(reader, numbersBehind);
+      }
     }
     at = slice.length() - reader.remaining();
   }
 
-  private void pass(ByteReader reader) throws MalformedException {
+  /**
+   * Passes over the next record, but stops at its value if it has one.
+   *
+   * @return how many numbers follow that value, or {@link #NO_VALUE}
+   */
+  private static int passToValue(ByteReader reader) throws MalformedException {
     int kind = reader.u8();
     switch (kind) {
       case StoreSnapshot.HEADER -> {
@@ -135,12 +190,19 @@ public final class SnapshotFiller {
           StoreSnapshot.DELETE,
           StoreSnapshot.DELETE_LAST ->
           reader.skip(reader.count(1));
-      case StoreSnapshot.ITEM -> passPut(reader, 4);
-      case StoreSnapshot.COMPACTED_GONE -> passPut(reader, 3);
-      case StoreSnapshot.PUT, StoreSnapshot.PUT_LAST -> passPut(reader, 1);
+      case StoreSnapshot.ITEM -> {
+        return passKey(reader, 4);
+      }
+      case StoreSnapshot.COMPACTED_GONE -> {
+        return passKey(reader, 3);
+      }
+      case StoreSnapshot.PUT, StoreSnapshot.PUT_LAST -> {
+        return passKey(reader, 1);
+      }
       case StoreSnapshot.END -> passNumbers(reader, 2);
       default -> throw new MalformedException("snapshot: unknown record " + kind);
     }
+    return NO_VALUE;
   }
 
   private static void passNumbers(ByteReader reader, int count) throws MalformedException {
@@ -149,8 +211,13 @@ public final class SnapshotFiller {
     }
   }
 
-  private void passPut(ByteReader reader, int numbersBehind) throws MalformedException {
+  private static int passKey(ByteReader reader, int numbersBehind) throws MalformedException {
     reader.skip(reader.count(1));
+    return numbersBehind;
+  }
+
+  /** Notes where a value lies; returns its length. */
+  private int passPlace(ByteReader reader) throws MalformedException {
     starts[puts] = slice.length() - reader.remaining();
     long length = reader.varint();
     places[puts] = reader.varint();
@@ -159,7 +226,6 @@ public final class SnapshotFiller {
     }
     lengths[puts] = (int) length;
     ends[puts] = slice.length() - reader.remaining();
-    puts++;
-    passNumbers(reader, numbersBehind);
+    return lengths[puts++];
   }
 }

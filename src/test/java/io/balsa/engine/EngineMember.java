@@ -1,5 +1,6 @@
 package io.balsa.engine;
 
+import io.balsa.data.Bytes;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
@@ -10,6 +11,7 @@ import io.balsa.engine.replica.Replica;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Leadership;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
@@ -27,6 +29,7 @@ import java.util.Random;
 /** The engine of one member over a simulated disk, one step at a time. */
 final class EngineMember implements Outbox {
   static final Path DIRECTORY = Path.of("/balsa");
+  static final int PART_BYTES = 100_000;
   private static final int ELECTION_TICKS = 10;
 
   /** The parts of a member, each with its own queue of inputs. */
@@ -54,6 +57,7 @@ final class EngineMember implements Outbox {
   RaftView view;
   Leadership leadership;
   PeerInput.Members told;
+  SnapshotIo snapshotAnswer; // The last one for the transport.
 
   EngineMember(
       EngineCluster cluster,
@@ -152,8 +156,12 @@ final class EngineMember implements Outbox {
   /** A message has arrived from the network. */
   void deliver(Message message, EngineMember sender) throws StorageException {
     if (message instanceof Message.InstallSnapshot install) {
-      boolean delivered = copySnapshot(install, sender);
-      sender.toRaft(new RaftInput.SnapshotSent(id, delivered));
+      boolean delivered = false;
+      try {
+        delivered = copySnapshot(install, sender);
+      } finally {
+        sender.toRaft(new RaftInput.SnapshotSent(id, delivered));
+      }
       if (!delivered) {
         return;
       }
@@ -161,13 +169,32 @@ final class EngineMember implements Outbox {
     toRaft(new RaftInput.FromPeer(List.of(message)));
   }
 
-  private boolean copySnapshot(Message.InstallSnapshot install, EngineMember sender) {
+  private boolean copySnapshot(Message.InstallSnapshot install, EngineMember sender)
+      throws StorageException {
+    Bytes content;
     try {
-      SnapshotCopy.copy(sender.store, sender.id, install.snapshot(), store);
-      return true;
+      content = SnapshotCopy.content(sender.store, install.snapshot());
     } catch (StorageException e) {
       return false;
     }
+    int at = 0;
+    while (at < content.length()
+        && receive(sender.id, install.snapshot(), content, at)
+            instanceof SnapshotIo.Written written) {
+      at = (int) written.nextOffset();
+    }
+    return at == content.length();
+  }
+
+  /** Gives the disk writer one part of a snapshot, as the transport does. */
+  SnapshotIo receive(long sender, Snapshot snapshot, Bytes content, int at)
+      throws StorageException {
+    int length = Math.min(PART_BYTES, content.length() - at);
+    boolean end = at + length == content.length();
+    disk.handle(
+        new DiskInput.WriteSnapshot(
+            "transport", 0, sender, snapshot, at, content.slice(at, length), end));
+    return snapshotAnswer;
   }
 
   @Override
@@ -200,7 +227,7 @@ final class EngineMember implements Outbox {
 
   @Override
   public void toSnapshotUser(String address, SnapshotIo answer) {
-    throw new AssertionError("nobody but the replica asks here: " + address);
+    snapshotAnswer = answer;
   }
 
   @Override

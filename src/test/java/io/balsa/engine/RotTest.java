@@ -269,7 +269,7 @@ class RotTest {
       throws IOException {
     member.crash(1);
     SimulatedFileSystem files = member.files;
-    for (Path directory : List.of(WAL, SNAPSHOTS)) {
+    for (Path directory : List.of(WAL, SNAPSHOTS, ROOT.resolve("member/values"))) {
       for (String name : files.list(directory)) {
         files.delete(directory.resolve(name));
       }

@@ -1,6 +1,7 @@
 package io.balsa.engine.disk;
 
 import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
@@ -64,5 +65,18 @@ public final class ContentFrames {
       throw new OtherVersionException(version, FORMAT_VERSION_OF_PLACES);
     }
     return version;
+  }
+
+  /** Whether a header begins with value segments; if not, the values are inline. */
+  static boolean namesSegments(Bytes header) {
+    return !header.isEmpty() && header.at(0) == FORMAT_VERSION_OF_PLACES;
+  }
+
+  /** Puts value segments, with their lengths, before a header that names none. */
+  public static Bytes withSegments(Bytes header, SortedMap<Long, Long> segments) {
+    ByteWriter writer = new ByteWriter(header.length() + 256);
+    writer.u8(FORMAT_VERSION_OF_PLACES).varint(segments.size());
+    segments.forEach((segment, length) -> writer.varint(segment).varint(length));
+    return writer.raw(header).finish();
   }
 }

@@ -15,7 +15,8 @@ public final class FirstKeeper {
   private ValueIo.Written written;
 
   public FirstKeeper(ValueFiles files, ValueOptions options) throws StorageException {
-    values = new StoredValues(files.segments(), options, this::take);
+    files.restoreBroken();
+    values = new StoredValues(files.segments(), files::newSegment, options, this::take);
     keeper = new ValueKeeper(files, null, this::answered);
   }
 

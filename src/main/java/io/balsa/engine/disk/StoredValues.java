@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * The values of a member's store. Recent ones are in memory; the {@link ValueKeeper} reads the
@@ -29,6 +31,7 @@ public final class StoredValues implements Values {
   private static final long READ_BYTES_MAX = 16 << 20;
 
   private final ValueOptions options;
+  private final LongSupplier newSegment;
   private final RecentValues recent;
   private final LargeValues large;
   private Consumer<ValueInput> keeper;
@@ -57,22 +60,37 @@ public final class StoredValues implements Values {
   private long expectedBytes; // Of values that were missing and have not come yet.
   private Map<Long, Bytes> used = new HashMap<>(); // Of these, since the last settled().
 
+  /** For files in which nobody else begins segments. */
+  public StoredValues(
+      SortedMap<Long, Long> segments, ValueOptions options, Consumer<ValueInput> keeper) {
+    this(
+        segments,
+        new AtomicLong(segments.isEmpty() ? 0 : segments.lastKey())::incrementAndGet,
+        options,
+        keeper);
+  }
+
   /**
    * Continues behind the values that are there, in a new segment. Those count as dead until they
    * are named: see {@link #adopt}.
    *
    * @param segments those in the files, with their lengths
+   * @param newSegment gives ascending numbers that no segment has
    * @param keeper takes what is to be written and read; may answer before it returns
    */
   public StoredValues(
-      SortedMap<Long, Long> segments, ValueOptions options, Consumer<ValueInput> keeper) {
+      SortedMap<Long, Long> segments,
+      LongSupplier newSegment,
+      ValueOptions options,
+      Consumer<ValueInput> keeper) {
     this.options = options;
+    this.newSegment = newSegment;
     this.buffer = new byte[options.bufferBytes()];
     this.retired.putAll(segments);
     this.recent = new RecentValues(options.recentBytesMax());
     this.large = new LargeValues(options.recentBytesMax() / 2);
     this.keeper = keeper;
-    this.segment = segments.isEmpty() ? 1 : segments.lastKey() + 1;
+    this.segment = newSegment.getAsLong();
     this.written = ValueRecord.place(segment, 0);
     this.bytesEver = bytes(segments);
   }
@@ -86,6 +104,12 @@ public final class StoredValues implements Values {
   public void adopt(SortedMap<Long, Long> named) {
     complete.putAll(named);
     retired.keySet().removeAll(named.keySet());
+  }
+
+  /** The state of a received snapshot has its values in these segments, which are new here. */
+  public void adoptReceived(SortedMap<Long, Long> named) {
+    complete.putAll(named);
+    bytesEver += bytes(named);
   }
 
   public ValueOptions options() {
@@ -110,10 +134,7 @@ public final class StoredValues implements Values {
   public long add(Bytes value) {
     int size = ValueRecord.sizeOf(value.length());
     if (end > 0 && end + size > options.segmentBytes()) {
-      flush();
-      complete.put(segment, end);
-      segment++;
-      end = 0;
+      completeSegment();
     } else if (buffered + size > options.bufferBytes()) {
       flush();
     }
@@ -121,9 +142,7 @@ public final class StoredValues implements Values {
     end += size;
     bytesEver += size;
     if (size > options.bufferBytes()) {
-      byte[] record = new byte[size];
-      ValueRecord.put(record, 0, place, value);
-      write(place, Bytes.wrap(record));
+      write(place, ValueRecord.of(place, value));
     } else {
       ValueRecord.put(buffer, buffered, place, value);
       buffered += size;
@@ -138,7 +157,7 @@ public final class StoredValues implements Values {
   public Bytes find(long place, int length) {
     Bytes value = findRecent(place, length);
     if (value == null) {
-      value = place < written ? findFetched(place) : findUnwritten(place, length);
+      value = isWritten(place) ? findFetched(place) : findUnwritten(place, length);
     } else if (missing) {
       keepAtHand(place, value);
       used.put(place, value);
@@ -150,6 +169,16 @@ public final class StoredValues implements Values {
           value.length() == length, "values: found and expected length", value.length(), length);
     }
     return value;
+  }
+
+  /** The segments of a received snapshot are written, but may lie beyond {@link #written}. */
+  private boolean isWritten(long place) {
+    if (place < written) {
+      return true;
+    }
+    long in = ValueRecord.segment(place);
+    Long write = unwritten.floorKey(place);
+    return in != segment && (write == null || ValueRecord.segment(write) != in);
   }
 
   private void keepAtHand(long place, Bytes value) {
@@ -280,6 +309,16 @@ public final class StoredValues implements Values {
   }
 
   // ---- Writing
+
+  /** Begins a new segment, so that the one being written can be retired. */
+  public void completeSegment() {
+    if (end > 0) {
+      flush();
+      complete.put(segment, end);
+      segment = newSegment.getAsLong();
+      end = 0;
+    }
+  }
 
   /** Hands over what is in the write buffer. */
   public void flush() {

@@ -27,8 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ValueKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ValueKeeper.class);
-  // A force holds up the log's, the longer the more there is to write.
-  private static final long UNFORCED_BYTES_MAX = 8 << 20;
 
   private final ValueFiles files;
   private final SnapshotExports exports;
@@ -159,7 +157,7 @@ public final class ValueKeeper {
       int bytes = write.records().length();
       answers.accept(new ValueIo.Written(write.segment(), write.offset() + bytes));
       unforcedBytes += bytes;
-      if (unforcedBytes >= UNFORCED_BYTES_MAX) {
+      if (unforcedBytes >= ValueFiles.UNFORCED_BYTES_MAX) {
         files.force();
         unforcedBytes = 0;
       }

@@ -23,7 +23,7 @@ public record ValueOptions(
     int bufferBytes,
     long deadBytesMin) {
   private static final long TRANSIT_BYTES = (64 << 20) + (256 << 10);
-  private static final int SEGMENT_BYTES = 32 << 20;
+  static final int SEGMENT_BYTES = 32 << 20;
   private static final int BUFFER_BYTES = 256 << 10;
   private static final long DEAD_BYTES_MIN = 64 << 20;
 
@@ -42,11 +42,6 @@ public record ValueOptions(
         SEGMENT_BYTES,
         (int) Math.min(BUFFER_BYTES, budget.transitBytes() / 8),
         DEAD_BYTES_MIN);
-  }
-
-  /** Defaults for a process with so much heap. */
-  public static ValueOptions ofHeap(long heapBytes) {
-    return ofBudget(new MemoryBudget(heapBytes));
   }
 
   /** Defaults, with answers of any size. */

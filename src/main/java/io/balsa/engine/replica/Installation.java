@@ -8,7 +8,7 @@ import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.raft.message.Snapshot;
 
-/** Restores a state from a durable snapshot, a part at a time. */
+/** Restores a state from a received snapshot, a part at a time. Its values are in place already. */
 final class Installation {
   // Before the JVM has compiled what takes a part, more would block the event loop for long.
   private static final int PART_BYTES = 128 * 1024;
@@ -18,8 +18,6 @@ final class Installation {
   private final long ticket;
   private final StoredValues values;
   private final Outbox out;
-  private long next;
-  private boolean reading;
 
   Installation(Snapshot snapshot, long ticket, StoredValues values, Outbox out) {
     this.snapshot = snapshot;
@@ -27,16 +25,10 @@ final class Installation {
     this.ticket = ticket;
     this.values = values;
     this.out = out;
-    readOn();
+    read(0);
   }
 
-  /** Reads the next part, unless the values of those before have yet to be written. */
-  void readOn() {
-    if (reading || values.isBehind()) {
-      return;
-    }
-    reading = true;
-    long offset = next;
+  private void read(long offset) {
     out.toDisk(
         new DiskInput.ReadSnapshot(DiskInput.REPLICA, ticket, snapshot.last(), offset, PART_BYTES));
   }
@@ -55,16 +47,17 @@ final class Installation {
     if (!(answer instanceof SnapshotIo.Part part)) {
       throw failed(((SnapshotIo.Failed) answer).reason());
     }
-    reading = false;
+    if (!part.end()) { // The disk reads the next part while this one is taken.
+      read(part.offset() + part.data().length());
+    }
     try {
-      next = part.offset() + part.data().length();
-      if (!part.end()) {
-        readOn(); // The disk reads the next part while this one is taken.
-      }
-      values.cacheAdded(false);
       loader.accept(part.data());
-      values.cacheAdded(true);
-      return part.end() ? loader.finish() : null;
+      if (!part.end()) {
+        return null;
+      }
+      StateMachine state = loader.finish();
+      values.adoptReceived(loader.segments());
+      return state;
     } catch (MalformedException e) {
       throw failed(e.getMessage());
     }

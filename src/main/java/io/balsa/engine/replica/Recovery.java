@@ -8,6 +8,7 @@ import io.balsa.engine.Replayed;
 import io.balsa.engine.disk.FirstKeeper;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.disk.ValueTidying;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.raft.message.ConfState;
@@ -51,16 +52,21 @@ public record Recovery(
   private static final long RECENT_BYTES_MIN = 1 << 20;
 
   /**
-   * Reads the state from an open store. Waits for the disk.
+   * Reads the state from an open store, after {@link ValueTidying}. Waits for the disk.
    *
    * @param options how its values are kept
    * @throws StorageException if the snapshot or the log cannot be read
    */
   public static Recovery of(MemberStore store, ValueOptions options) throws StorageException {
+    try {
+      ValueTidying.beforeStart(store);
+    } catch (MalformedException e) {
+      throw unreadable(store.recovered().snapshot(), e);
+    }
     return of(store, new FirstKeeper(store.values(), options));
   }
 
-  /** The same with values that are kept there. */
+  /** Reads the state without changing the store; its values are kept there. */
   static Recovery of(MemberStore store, FirstKeeper keeper) throws StorageException {
     Snapshot snapshot = store.recovered().snapshot();
     if (snapshot.isEmpty()) {
@@ -81,16 +87,19 @@ public record Recovery(
       mustBeThere(loader.segments(), keeper.values().retiredSegments());
       keeper.values().adopt(loader.segments());
       return replay(store, state, keeper);
-    } catch (OtherVersionException e) {
-      throw new StorageException(
-          "storage: snapshot at index %d: %s".formatted(snapshot.last().index(), e.getMessage()));
     } catch (MalformedException e) {
-      throw new DamagedException(
-          "storage: snapshot at index %d cannot be read: %s"
-              .formatted(snapshot.last().index(), e.getMessage()),
-          "snapshot",
-          0);
+      throw unreadable(snapshot, e);
     }
+  }
+
+  private static StorageException unreadable(Snapshot snapshot, MalformedException e) {
+    long index = snapshot.last().index();
+    return e instanceof OtherVersionException
+        ? new StorageException("storage: snapshot at index %d: %s".formatted(index, e.getMessage()))
+        : new DamagedException(
+            "storage: snapshot at index %d cannot be read: %s".formatted(index, e.getMessage()),
+            "snapshot",
+            0);
   }
 
   private static Recovery replay(MemberStore store, StateMachine state, FirstKeeper keeper)

@@ -1,7 +1,12 @@
 package io.balsa.engine.replica;
 
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.ValueInput;
 import io.balsa.engine.disk.StoredValues;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -15,6 +20,8 @@ final class StateFiles {
   private final ValueSweep sweep;
   private final Consumer<StateMachine> installed;
 
+  // The segments of received snapshots that are not installed, by index.
+  private final SortedMap<Long, List<Long>> received = new TreeMap<>();
   private Installation installation; // Null unless a snapshot of the leader is being restored.
   private long installations;
   private boolean stopped;
@@ -41,17 +48,21 @@ final class StateFiles {
         StateMachine restored = installation.accept(io.answer());
         if (restored != null) {
           installation = null;
+          received.remove(restored.applied().index());
           installed.accept(restored);
         }
       }
     } else if (input instanceof ReplicaInput.Values io) {
       values.answered(io.answer());
       snapshots.answered(io.answer());
-      if (installation != null) {
-        installation.readOn();
-      }
+
     } else if (input instanceof ReplicaInput.SnapshotsKept kept) {
       sweep.keptSnapshots(kept.oldest());
+      discardReceived(kept.oldest());
+    } else if (input instanceof ReplicaInput.SnapshotReceived snapshot) {
+      received
+          .computeIfAbsent(snapshot.index(), index -> new ArrayList<>())
+          .addAll(snapshot.segments());
     } else if (input instanceof ReplicaInput.Install install) {
       // The state may hold it already: what is applied is never given up for something older.
       if (install.snapshot().last().index() > state.machine.applied().index()) {
@@ -63,6 +74,13 @@ final class StateFiles {
     } else if (input instanceof ReplicaInput.SnapshotLost) {
       snapshots.replaceNewest();
     }
+  }
+
+  /** Frees the segments of snapshots that were never installed, and whose files are gone. */
+  private void discardReceived(long oldestKept) {
+    SortedMap<Long, List<Long>> gone = received.headMap(oldestKept);
+    gone.values().forEach(segments -> state.out.toValues(new ValueInput.Delete(segments)));
+    gone.clear();
   }
 
   /** Begins a snapshot if one is due. Only between two batches of entries. */

@@ -14,12 +14,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
@@ -32,6 +34,10 @@ import java.util.regex.Pattern;
  * A full disk is not a failure: see {@link DiskFullException}.
  */
 public final class ValueFiles implements AutoCloseable {
+  /** Writers force after so many bytes: a longer force would hold up the syncs of the log. */
+  public static final long UNFORCED_BYTES_MAX = 8 << 20;
+
+  private static final String BROKEN = ".broken";
   private static final Pattern NAME = Pattern.compile("0{8}[0-7][0-9a-f]{7}\\.values");
   // What lies between two values is read with them if it is not more: it costs less than a call.
   private static final int GAP_BYTES_MAX = 4 << 10;
@@ -44,6 +50,7 @@ public final class ValueFiles implements AutoCloseable {
   private final Path directory;
   private final SpaceReserve reserve;
   private final OpenSegments openSegments;
+  private final AtomicLong lastSegment = new AtomicLong(); // The highest one found or given out.
   // No more than threads have ever read at once.
   private final Queue<RecordReader> idleReaders = new ConcurrentLinkedQueue<>();
 
@@ -111,12 +118,21 @@ public final class ValueFiles implements AutoCloseable {
           }
         }
       }
+      lastSegment.accumulateAndGet(lengths.isEmpty() ? 0 : lengths.lastKey(), Math::max);
       return lengths;
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
     } catch (IOException e) {
       throw new StorageException("values: cannot list " + directory, e);
     }
+  }
+
+  /**
+   * The number for a new segment: above all that {@link #segments} has found, which must have been
+   * called, and all that were given out. Does not wait.
+   */
+  public long newSegment() {
+    return lastSegment.incrementAndGet();
   }
 
   /**
@@ -346,6 +362,42 @@ public final class ValueFiles implements AutoCloseable {
     } catch (IOException e) {
       throw new StorageException("values: cannot delete " + nameOf(segment), e);
     }
+  }
+
+  /** Deletes segments that nothing names. One that cannot be deleted stays until the next start. */
+  public void discard(Collection<Long> segments) {
+    for (long segment : segments) {
+      try {
+        delete(segment);
+      } catch (StorageException e) {
+        // It takes room, and does no other harm.
+      }
+    }
+  }
+
+  /**
+   * Gives their names back to the segments that release 0.2.0 renamed to {@code .broken} for one
+   * corrupt value.
+   */
+  public void restoreBroken() throws StorageException {
+    try {
+      List<String> names = files.list(directory);
+      for (String name : names) {
+        String plain = name.replace(BROKEN, "");
+        if (isSegment(plain) && !names.contains(plain)) {
+          files.renameDurably(directory.resolve(name), directory.resolve(plain));
+        }
+      }
+    } catch (NoDescriptorException e) {
+      throw new DiskFullException(e);
+    } catch (IOException e) {
+      throw new StorageException("values: cannot rename the .broken segments in " + directory, e);
+    }
+  }
+
+  /** Whether a write or sync has failed, so that everything but reading is refused. */
+  public synchronized boolean hasFailed() {
+    return failure != null;
   }
 
   /** Whether a file of this name holds values. */

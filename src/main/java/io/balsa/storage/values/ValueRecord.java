@@ -37,6 +37,13 @@ public final class ValueRecord {
     INTS.set(target, at, checksum(place, target, at + HEADER_BYTES, value.length()));
   }
 
+  /** The record of a value that will lie at {@code place}. */
+  public static Bytes of(long place, Bytes value) {
+    byte[] record = new byte[sizeOf(value.length())];
+    put(record, 0, place, value);
+    return Bytes.wrap(record);
+  }
+
   /**
    * The place of the record that begins {@code offset} bytes after the start of a segment.
    *
