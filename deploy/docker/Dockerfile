@@ -1,4 +1,4 @@
-# docker build -f deploy/docker/Dockerfile -t balsa:0.2.0 .
+# docker build -f deploy/docker/Dockerfile -t balsa:0.3.0 .
 FROM maven:3.9.9-eclipse-temurin-17 AS build
 WORKDIR /build
 COPY pom.xml LICENSE ./
@@ -9,7 +9,7 @@ RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -Dmaven.test.skip=true packa
     && deploy/docker/layout.sh target/balsa.jar /layout
 
 FROM eclipse-temurin:17.0.15_6-jre-jammy
-ARG VERSION=0.2.0
+ARG VERSION=0.3.0
 LABEL org.opencontainers.image.title="Balsa" \
       org.opencontainers.image.description="A strongly consistent replicated key-value store" \
       org.opencontainers.image.version="${VERSION}" \

@@ -2,7 +2,7 @@
 name: balsa
 
 x-member: &member
-  image: balsa:0.2.0
+  image: balsa:0.3.0
   build:
     context: ../..
     dockerfile: deploy/docker/Dockerfile
