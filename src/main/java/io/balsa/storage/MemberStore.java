@@ -409,6 +409,11 @@ public final class MemberStore implements AutoCloseable {
     wal.release(Math.min(firstIndexNeeded, fallbackIndex() + 1));
   }
 
+  /** Whether a snapshot has its file. */
+  public boolean hasSnapshot(EntryId last) throws StorageException {
+    return snapshots.contains(last);
+  }
+
   /** The snapshots that have a file, by index. */
   public List<EntryId> snapshots() throws StorageException {
     return snapshots.list();

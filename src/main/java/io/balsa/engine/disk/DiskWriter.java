@@ -35,6 +35,7 @@ public final class DiskWriter implements AutoCloseable {
 
   private final MemberStore store;
   private final Outbox out;
+  private final SnapshotImports imports;
   private final ScratchFile leaseTimes;
   private final ScratchFile leaderLoss;
   // Did not fit on the disk; repeated with each report.
@@ -50,6 +51,7 @@ public final class DiskWriter implements AutoCloseable {
   public DiskWriter(MemberStore store, Outbox out) {
     this.store = store;
     this.out = out;
+    this.imports = new SnapshotImports(store, out);
     this.leaseTimes = store.scratch(DiskInput.KeepLeaseTimes.FILE);
     this.leaderLoss = store.scratch(DiskInput.KeepLeaderLoss.FILE);
   }
@@ -74,7 +76,11 @@ public final class DiskWriter implements AutoCloseable {
     } else if (input instanceof DiskInput.ReadLog read) {
       out.toRaft(new RaftInput.LogRead(read.member(), entries(read)));
     } else if (input instanceof DiskInput.WriteSnapshot write) {
-      write(write);
+      if (write.replyTo().equals(DiskInput.REPLICA)) {
+        write(write);
+      } else {
+        imports.write(write);
+      }
     } else if (input instanceof DiskInput.Release release) {
       release(release);
     } else if (input instanceof DiskInput.KeepLeaseTimes times) {
@@ -107,6 +113,7 @@ public final class DiskWriter implements AutoCloseable {
   }
 
   private void report() throws StorageException {
+    imports.tick();
     if (withoutRoom != null) {
       append(withoutRoom);
     }
@@ -179,7 +186,7 @@ public final class DiskWriter implements AutoCloseable {
     } catch (StorageException e) {
       answer = new SnapshotIo.Failed(write.ticket(), e.getMessage());
     }
-    answer(write.replyTo(), answer);
+    out.toReplica(new ReplicaInput.Io(answer));
   }
 
   private List<Entry> entries(DiskInput.ReadLog read) {
@@ -197,14 +204,6 @@ public final class DiskWriter implements AutoCloseable {
       file.write(content);
     } catch (StorageException e) { // The file is optional; a failing disk shows in the log.
       LOG.debug("scratch file not written reason={}", e.getMessage());
-    }
-  }
-
-  private void answer(String replyTo, SnapshotIo answer) {
-    if (replyTo.equals(DiskInput.REPLICA)) {
-      out.toReplica(new ReplicaInput.Io(answer));
-    } else {
-      out.toSnapshotUser(replyTo, answer);
     }
   }
 
