@@ -1,5 +1,7 @@
 package io.balsa.engine;
 
+import io.balsa.data.Bytes;
+import io.balsa.mvcc.PlaceSearch;
 import io.balsa.raft.message.Message;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,20 @@ public sealed interface PeerInput {
   record Hints(Map<String, List<String>> peerUrls) implements PeerInput {
     public Hints {
       peerUrls = Map.copyOf(peerUrls);
+    }
+  }
+
+  /** Ask a member for the values of these puts. A {@link ReplicaInput.Borrowed} always follows. */
+  record Borrow(long member, List<PlaceSearch.Put> puts) implements PeerInput {
+    public Borrow {
+      puts = List.copyOf(puts);
+    }
+  }
+
+  /** The values of a {@link ReplicaInput.Lend}, in order; empty where this member has none. */
+  record Lent(long ticket, List<Bytes> values) implements PeerInput {
+    public Lent {
+      values = List.copyOf(values);
     }
   }
 }

@@ -1,7 +1,9 @@
 package io.balsa.engine;
 
+import io.balsa.data.Bytes;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.PlaceSearch;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import java.util.List;
@@ -78,6 +80,27 @@ public sealed interface ReplicaInput {
 
   /** The value keeper has written, read or forced values. */
   record Values(ValueIo answer) implements ReplicaInput {}
+
+  /** Another member asks for the values of these puts; the answer is {@link PeerInput.Lent}. */
+  record Lend(long ticket, List<PlaceSearch.Put> puts) implements ReplicaInput {
+    public Lend {
+      puts = List.copyOf(puts);
+    }
+  }
+
+  /**
+   * The outcome of a {@link PeerInput.Borrow}.
+   *
+   * @param values in the order of the puts, empty where the member has none; no values at all if it
+   *     did not answer
+   */
+  record Borrowed(long member, List<PlaceSearch.Put> puts, List<Bytes> values)
+      implements ReplicaInput {
+    public Borrowed {
+      puts = List.copyOf(puts);
+      values = List.copyOf(values);
+    }
+  }
 
   /** The member has looked at its surroundings. */
   record Looked(Reply.Surroundings surroundings) implements ReplicaInput {}

@@ -13,7 +13,8 @@ public sealed interface ValueInput {
   record Write(long segment, long offset, Bytes records) implements ValueInput {}
 
   /**
-   * Read the values at these places, all of them written; the answer is {@link ValueIo.Found}.
+   * Read the values at these places, all of them written; the answer is {@link ValueIo.Found}, and
+   * a {@link ValueIo.Corrupt} for each that it leaves out.
    *
    * @param places in ascending order; nobody may change the array
    * @param lengths of the values, in the same order; nobody may change the array
@@ -43,4 +44,20 @@ public sealed interface ValueInput {
       segments = List.copyOf(segments);
     }
   }
+
+  /**
+   * Write these values over their corrupt records, durably; the answer is {@link ValueIo.Found}.
+   */
+  record Repair(long ticket, long[] places, List<Bytes> values) implements ValueInput {
+    public Repair {
+      values = List.copyOf(values);
+    }
+  }
+
+  /**
+   * Read values for another member; the answer is {@link PeerInput.Lent}.
+   *
+   * @param places 0 for one that this member does not have
+   */
+  record Lend(long ticket, long[] places, int[] lengths) implements ValueInput {}
 }

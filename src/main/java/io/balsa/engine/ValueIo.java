@@ -11,7 +11,7 @@ public sealed interface ValueIo {
   /**
    * The values of the request with this ticket.
    *
-   * @param places as in the question; nobody may change the array
+   * @param places as in the question, without corrupt ones; nobody may change the array
    * @param values in the order of the places
    */
   record Found(long ticket, long[] places, List<Bytes> values) implements ValueIo {
@@ -25,4 +25,11 @@ public sealed interface ValueIo {
 
   /** The force of this ticket was not done. Nothing is lost: it may be asked for again. */
   record Failed(long ticket, String reason) implements ValueIo {}
+
+  /**
+   * A value was read, for whatever purpose, and is not what was written.
+   *
+   * @param reason names file and byte
+   */
+  record Corrupt(long place, int length, String reason) implements ValueIo {}
 }

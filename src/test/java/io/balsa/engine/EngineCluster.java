@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Whole engines that talk over a network in memory, in one thread and one order that a seed
@@ -43,6 +44,7 @@ final class EngineCluster {
   ValueOptions valueOptions = ValueOptions.of(0);
   private final List<MemberInfo> founders = new ArrayList<>();
   private final List<Sent> network = new ArrayList<>();
+  private final List<Consumer<List<Bytes>>> loans = new ArrayList<>(); // By ticket.
   private final Set<Long> cutOff = new HashSet<>();
   private final Map<Long, Reply> replies = new TreeMap<>();
   private final List<WatchEvent> events = new ArrayList<>();
@@ -126,6 +128,23 @@ final class EngineCluster {
     } else if (message instanceof Message.InstallSnapshot) {
       from.toRaft(new RaftInput.SnapshotSent(message.to(), false));
     }
+  }
+
+  /** Asks a member for values, as the transport does. */
+  void borrow(EngineMember from, PeerInput.Borrow borrow) {
+    Consumer<List<Bytes>> answer =
+        values -> from.toReplica(new ReplicaInput.Borrowed(borrow.member(), borrow.puts(), values));
+    EngineMember lender = members.get(borrow.member());
+    if (lender == null || !lender.alive || cutOff.contains(from.id) || cutOff.contains(lender.id)) {
+      answer.accept(List.of());
+    } else {
+      loans.add(answer);
+      lender.toReplica(new ReplicaInput.Lend(loans.size() - 1, borrow.puts()));
+    }
+  }
+
+  void lent(PeerInput.Lent lent) {
+    loans.get((int) lent.ticket()).accept(lent.values());
   }
 
   /** Nothing goes to or from this member. */

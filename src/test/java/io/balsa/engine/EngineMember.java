@@ -139,6 +139,10 @@ final class EngineMember implements Outbox {
       case PEERS -> {
         if (input instanceof PeerInput.Send send) {
           send.messages().forEach(message -> cluster.send(this, message));
+        } else if (input instanceof PeerInput.Borrow borrow) {
+          cluster.borrow(this, borrow);
+        } else if (input instanceof PeerInput.Lent lent) {
+          cluster.lent(lent);
         } else {
           told = (PeerInput.Members) input;
         }

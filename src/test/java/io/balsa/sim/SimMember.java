@@ -21,6 +21,7 @@ import io.balsa.engine.replica.ReplicaOptions;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Request;
+import io.balsa.mvcc.CorruptValueException;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Message.StorageAppend;
@@ -559,13 +560,13 @@ final class SimMember implements Outbox {
       }
     } catch (StorageException e) {
       failed(e);
-      if (part == Part.VALUES && e instanceof DamagedException damage) {
-        world.coverage.count(Rare.ROTTEN_VALUE_FOUND);
-        damaged(damage);
-      }
       return;
     } catch (Violation e) {
       throw e;
+    } catch (CorruptValueException e) { // An entry needs it, now and at each start.
+      failed(e);
+      damaged(new DamagedException(e.getMessage(), "values", 0));
+      return;
     } catch (RuntimeException e) {
       if (!rotten && !diskFaulty && !files.hasLostPower()) {
         throw new Violation("member %x stopped itself: %s".formatted(id, e), e);
@@ -654,6 +655,10 @@ final class SimMember implements Outbox {
       world.network.send(this, send.messages());
     } else if (input instanceof PeerInput.Members members) {
       told = members;
+    } else if (input instanceof PeerInput.Borrow borrow) {
+      world.network.borrow(this, borrow);
+    } else if (input instanceof PeerInput.Lent lent) {
+      world.network.lent(lent);
     }
   }
 
@@ -717,6 +722,9 @@ final class SimMember implements Outbox {
       countWaiting();
     } else if (input instanceof ValueInput.Delete) {
       world.coverage.count(Rare.VALUES_DELETED);
+    } else if (input instanceof ValueInput.Repair) {
+      Violation.unless(rotten, "member %x repairs a value that nobody changed", id);
+      world.coverage.count(Rare.ROTTEN_VALUE_FOUND);
     }
     put(Part.VALUES, input);
   }

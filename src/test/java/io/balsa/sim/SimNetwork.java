@@ -1,9 +1,12 @@
 package io.balsa.sim;
 
+import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
+import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.raft.message.Message;
 import io.balsa.wire.Frame;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -39,6 +43,8 @@ final class SimNetwork {
   private final Map<Link, Long> lastArrival = new HashMap<>();
   private final Map<String, SnapshotStream> streams = new HashMap<>();
   private final Map<Link, SnapshotStream> newestStream = new HashMap<>();
+  private final Map<Long, Consumer<List<Bytes>>> loans = new HashMap<>(); // By ticket.
+  private long loanCount;
   private long streamCount;
 
   /** The share of frames that get lost. */
@@ -224,6 +230,37 @@ final class SimNetwork {
     CRC32C crc = new CRC32C();
     crc.update(bytes);
     return crc.getValue();
+  }
+
+  // ---- Copies of values
+
+  /** A call for values, which ends once: with its answer, or without after a while. */
+  void borrow(SimMember from, PeerInput.Borrow borrow) {
+    long ticket = ++loanCount;
+    long incarnation = from.incarnation();
+    loans.put(
+        ticket,
+        values -> {
+          if (from.incarnation() == incarnation) {
+            from.toReplica(new ReplicaInput.Borrowed(borrow.member(), borrow.puts(), values));
+          }
+        });
+    timeline.after(STALL_NANOS, () -> lent(new PeerInput.Lent(ticket, List.of())));
+    timeline.after(
+        latency(),
+        () -> {
+          SimMember to = world.member(borrow.member());
+          if (to != null && to.isRunning() && !isCut(from.id, to.id) && !isCut(to.id, from.id)) {
+            to.toReplica(new ReplicaInput.Lend(ticket, borrow.puts()));
+          }
+        });
+  }
+
+  void lent(PeerInput.Lent lent) {
+    Consumer<List<Bytes>> answer = loans.remove(lent.ticket());
+    if (answer != null) {
+      timeline.after(latency(), () -> answer.accept(lent.values()));
+    }
   }
 
   // ---- Snapshots

@@ -2,22 +2,25 @@ package io.balsa.engine.disk;
 
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
+import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.DiskFullException;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.values.ValueFiles;
+import io.balsa.storage.values.ValueRecord;
 
 /** Runs a value keeper during the start of a member, on a thread that may wait. */
 public final class FirstKeeper {
   private final ValueKeeper keeper;
   private final StoredValues values;
   private StorageException failure;
-  // Told only between two entries: a transaction must find in memory what it has put itself.
+  private ValueIo.Corrupt corrupt; // Of the fetch under way.
+  // Told only between two steps: a transaction must find in memory what it has put itself.
   private ValueIo.Written written;
 
   public FirstKeeper(ValueFiles files, ValueOptions options) throws StorageException {
     files.restoreBroken();
     values = new StoredValues(files.segments(), files::newSegment, options, this::take);
-    keeper = new ValueKeeper(files, null, this::answered);
+    keeper = new ValueKeeper(files, this::answered);
   }
 
   private void answered(ValueIo answer) {
@@ -26,6 +29,9 @@ public final class FirstKeeper {
     }
     if (answer instanceof ValueIo.Written newest) {
       written = newest;
+    } else if (answer instanceof ValueIo.Corrupt found) {
+      values.abandon(found.place());
+      corrupt = found;
     } else {
       values.answered(answer);
     }
@@ -55,10 +61,23 @@ public final class FirstKeeper {
     }
   }
 
-  /** Brings in the values that were missing. */
+  /**
+   * Brings in the values that were missing.
+   *
+   * @throws DamagedException if one is corrupt; the values are as if it had not been looked for
+   */
   public void fetch() throws StorageException {
     values.fetch();
     takeOutcome();
+    if (corrupt != null) {
+      ValueIo.Corrupt found = corrupt;
+      corrupt = null;
+      throw new DamagedException(
+          found.reason()
+              + "; the log cannot be applied without this value, the other values are there",
+          ValueFiles.nameOf(ValueRecord.segment(found.place())),
+          ValueRecord.offset(found.place()));
+    }
     if (values.isFetching()) {
       throw new DiskFullException("storage: values cannot be read: too many files are open");
     }

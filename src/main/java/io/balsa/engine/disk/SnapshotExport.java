@@ -7,6 +7,7 @@ import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.snapshot.SnapshotReader;
 import io.balsa.storage.values.ValueFiles;
+import java.util.List;
 
 /** One snapshot of this member on its way to another, with the values in it. */
 final class SnapshotExport implements AutoCloseable {
@@ -14,12 +15,14 @@ final class SnapshotExport implements AutoCloseable {
 
   private final SnapshotReader file;
   private final ValueFiles values;
+  private final ValueFiles.Corruption corruption;
   private final ContentFiller filler = new ContentFiller();
   private long read; // Of the file.
   private Bytes ready = Bytes.EMPTY; // Filled, and not taken yet.
   private long offset;
 
-  SnapshotExport(SnapshotReader file, ValueFiles values) {
+  SnapshotExport(SnapshotReader file, ValueFiles values, ValueFiles.Corruption corruption) {
+    this.corruption = corruption;
     this.file = file;
     this.values = values;
   }
@@ -36,10 +39,15 @@ final class SnapshotExport implements AutoCloseable {
     return ready.isEmpty() && filler.isEmpty() && read == file.contentBytes();
   }
 
-  /** The next part, shorter than {@code bytesMax} only at the end. */
+  /**
+   * The next part, shorter than {@code bytesMax} only at the end; null while a value is corrupt.
+   */
   Bytes next(int bytesMax) throws StorageException {
     while (ready.length() < bytesMax && !(filler.isEmpty() && read == file.contentBytes())) {
       fill(bytesMax - ready.length());
+      if (filler.isWaiting()) {
+        return null;
+      }
     }
     Bytes part = ready.slice(0, Math.min(bytesMax, ready.length()));
     ready = ready.slice(part.length(), ready.length() - part.length());
@@ -49,9 +57,11 @@ final class SnapshotExport implements AutoCloseable {
 
   private void fill(int bytes) throws StorageException {
     try {
-      Bytes filled = filler.next(bytes, values::read);
+      Bytes filled = filler.next(bytes, this::intact);
       if (filled != null) {
         ready = ready.append(filled);
+      } else if (filler.isWaiting()) {
+        return;
       } else if (read == file.contentBytes()) {
         throw new MalformedException("it ends early");
       } else {
@@ -65,6 +75,11 @@ final class SnapshotExport implements AutoCloseable {
           "snapshot",
           read);
     }
+  }
+
+  private List<Bytes> intact(long[] places, int[] lengths) throws StorageException {
+    List<Bytes> found = values.read(places, lengths, corruption);
+    return found.contains(null) ? null : found;
   }
 
   @Override

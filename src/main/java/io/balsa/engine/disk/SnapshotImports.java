@@ -60,7 +60,7 @@ final class SnapshotImports {
     try {
       current.accept(part.data());
       long next = current.offset();
-      if (part.end() && store.snapshots().contains(last)) {
+      if (part.end() && store.hasSnapshot(last)) {
         abort(); // The file stays as it is: the replica may be installing it.
       } else if (part.end()) {
         isFinishing = true;
@@ -72,7 +72,7 @@ final class SnapshotImports {
     } catch (MalformedException e) {
       return failed(part, e);
     } catch (StorageException e) {
-      if (store.values().hasFailed() || (isFinishing && store.snapshots().contains(last))) {
+      if (store.values().hasFailed() || (isFinishing && store.hasSnapshot(last))) {
         throw e;
       }
       return failed(part, e);

@@ -4,19 +4,20 @@ import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
+import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Values;
 import io.balsa.storage.values.ValueRecord;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * The values of a member's store. Recent ones are in memory; the {@link ValueKeeper} reads the
@@ -53,7 +54,8 @@ public final class StoredValues implements Values {
 
   private boolean missing;
   private final TreeMap<Long, Integer> wanted = new TreeMap<>(); // Lengths of values, by place.
-  private final Set<Long> asked = new HashSet<>();
+  private final Map<Long, Integer> asked = new HashMap<>(); // The same.
+  private final Map<Long, String> unreadable = new HashMap<>(); // Why, by place.
   // With those that were recent when work missed others, and may not be when it is done again.
   private Map<Long, Bytes> fetched = new HashMap<>();
   private long fetchedBytes;
@@ -220,14 +222,13 @@ public final class StoredValues implements Values {
   }
 
   private void want(long place, int length) {
-    long in = ValueRecord.segment(place);
     Checks.invariant(
-        in == segment || complete.containsKey(in) || retired.containsKey(in),
-        "values: segment is gone, place",
-        in,
-        place);
+        hasSegmentOf(place), "values: segment is gone, place", ValueRecord.segment(place), place);
+    if (isUnreadable(place)) {
+      throw new CorruptValueException(unreadable.get(place));
+    }
     missing = true;
-    if (!asked.contains(place) && wanted.put(place, length) == null) {
+    if (!asked.containsKey(place) && wanted.put(place, length) == null) {
       expectedBytes += length;
     }
   }
@@ -258,7 +259,7 @@ public final class StoredValues implements Values {
         Map.Entry<Long, Integer> next = wanted.pollFirstEntry();
         places[i] = next.getKey();
         lengths[i] = next.getValue();
-        asked.add(places[i]);
+        asked.put(places[i], lengths[i]);
       }
       keeper.accept(new ValueInput.Read(++lastTicket, places, lengths));
     }
@@ -274,9 +275,7 @@ public final class StoredValues implements Values {
     if (answer instanceof ValueIo.Found found) {
       for (int i = 0; i < found.places().length; i++) {
         Bytes value = found.values().get(i);
-        if (asked.remove(found.places()[i])) {
-          expectedBytes -= value.length();
-        }
+        abandon(found.places()[i]);
         keepAtHand(found.places()[i], value);
         keepRecent(found.places()[i], value);
       }
@@ -306,6 +305,55 @@ public final class StoredValues implements Values {
       fetchedBytes = fetched.values().stream().mapToLong(Bytes::length).sum();
       used = new HashMap<>();
     }
+  }
+
+  // ---- Corrupt values
+
+  /** Whether the segment of this place is not deleted. */
+  public boolean hasSegmentOf(long place) {
+    long in = ValueRecord.segment(place);
+    return in == segment || complete.containsKey(in) || retired.containsKey(in);
+  }
+
+  /** Stops waiting for a value that was asked for. */
+  void abandon(long place) {
+    Integer length = asked.remove(place);
+    expectedBytes -= length == null ? 0 : length;
+  }
+
+  /** Makes {@link #find} throw this message for a corrupt value, instead of waiting for it. */
+  public void unreadable(long place, String message) {
+    abandon(place);
+    Integer length = wanted.remove(place);
+    expectedBytes -= length == null ? 0 : length;
+    unreadable.put(place, message);
+  }
+
+  public boolean isUnreadable(long place) {
+    return !unreadable.isEmpty() && unreadable.containsKey(place);
+  }
+
+  /** The value is read from the disk again when it is needed. */
+  public void forgetUnreadable(long place) {
+    unreadable.remove(place);
+  }
+
+  /** Has corrupt values overwritten with these copies, which then count as fetched. */
+  public void repair(List<Long> places, List<Bytes> copies) {
+    places.stream().filter(place -> !hasSegmentOf(place)).forEach(this::abandon);
+    int[] kept =
+        IntStream.range(0, places.size()).filter(i -> hasSegmentOf(places.get(i))).toArray();
+    keeper.accept(
+        new ValueInput.Repair(
+            ++lastTicket,
+            Arrays.stream(kept).mapToLong(places::get).toArray(),
+            Arrays.stream(kept).mapToObj(copies::get).toList()));
+  }
+
+  /** Has values read for another member, as {@link ValueInput.Lend} says. */
+  public void lend(long ticket, long[] places, int[] lengths) {
+    flush();
+    keeper.accept(new ValueInput.Lend(ticket, places, lengths));
   }
 
   // ---- Writing

@@ -40,9 +40,10 @@ public final class ValueInspector {
   private static final int READ_BYTES_MAX = 1 << 20;
   private static final int DAMAGE_LISTED_MAX = 20;
   private static final String ADVICE =
-      "values: %d damaged in all, and the member stops when it reads one: to get them from the other"
-          + " members, remove it from the cluster, empty the directory and let it join anew; without"
-          + " others, bring back a copy of the directory or restore a backup";
+      "values: %d damaged in all, the other values are there: a running member repairs a corrupt"
+          + " value from another member when it reads it; for a missing or cut-off segment, remove the member from"
+          + " the cluster, empty the directory and let it join anew; without other members, overwrite or"
+          + " delete the keys that cannot be read, or restore a backup";
 
   private final ValueFiles files;
   private final SortedMap<Long, Long> segments = new TreeMap<>(); // Their lengths.

@@ -1,20 +1,28 @@
 package io.balsa.engine.disk;
 
+import io.balsa.data.Bytes;
 import io.balsa.engine.Outbox;
+import io.balsa.engine.PeerInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
+import io.balsa.mvcc.Values;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.DiskFullException;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.values.ValueFiles;
+import io.balsa.storage.values.ValueRecord;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,15 +31,18 @@ import org.slf4j.LoggerFactory;
  * thread only, which may wait for the disk.
  *
  * <p>Work that fails because the disk is full or too many files are open is repeated with each
- * input and each {@link #tryAgain}. Reads continue meanwhile.
+ * input and each {@link #tryAgain}. Reads continue meanwhile. A corrupt value is reported to the
+ * replica, which has it repaired.
  */
 public final class ValueKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ValueKeeper.class);
 
   private final ValueFiles files;
   private final SnapshotExports exports;
+  private final Consumer<PeerInput> peers;
   private final Consumer<ValueIo> answers;
   // What has yet to be done, each in order.
+  private final Deque<ValueInput.Repair> repairs = new ArrayDeque<>();
   private final Deque<ValueInput.Read> reads = new ArrayDeque<>();
   private final Deque<ValueInput.Write> writes = new ArrayDeque<>();
   private final Set<Long> dead = new TreeSet<>();
@@ -43,15 +54,21 @@ public final class ValueKeeper {
     this(
         store.values(),
         new SnapshotExports(store, out),
+        out::toPeers,
         answer -> out.toReplica(new ReplicaInput.Values(answer)));
   }
 
-  /**
-   * The same for a member that starts.
-   *
-   * @param exports null where no other member asks for snapshots
-   */
-  ValueKeeper(ValueFiles files, SnapshotExports exports, Consumer<ValueIo> answers) {
+  /** The same for a member that starts, which no other member asks for anything. */
+  ValueKeeper(ValueFiles files, Consumer<ValueIo> answers) {
+    this(files, null, null, answers);
+  }
+
+  private ValueKeeper(
+      ValueFiles files,
+      SnapshotExports exports,
+      Consumer<PeerInput> peers,
+      Consumer<ValueIo> answers) {
+    this.peers = peers;
     this.files = files;
     this.exports = exports;
     this.answers = answers;
@@ -63,28 +80,12 @@ public final class ValueKeeper {
    * @throws StorageException final: values are lost or cannot be kept; the member must stop
    */
   public void handle(ValueInput input) throws StorageException {
-    guard(() -> take(input));
-  }
-
-  private interface Step {
-    void run() throws StorageException;
-  }
-
-  private void guard(Step step) throws StorageException {
-    try {
-      step.run();
-    } catch (DamagedException e) {
-      // The next start refuses a snapshot that names it, or goes on by the log alone.
-      files.setAside(e.file());
-      throw e;
-    }
-  }
-
-  private void take(ValueInput input) throws StorageException {
     if (input instanceof ValueInput.Write write) {
       writes.add(write);
     } else if (input instanceof ValueInput.Read read) {
       reads.add(read);
+    } else if (input instanceof ValueInput.Repair repair) {
+      repairs.add(repair);
     } else if (input instanceof ValueInput.Delete delete) {
       dead.addAll(delete.segments());
     }
@@ -93,6 +94,10 @@ public final class ValueKeeper {
       force(force.ticket());
     } else if (input instanceof ValueInput.Export export) {
       exports.read(export.part());
+    } else if (input instanceof ValueInput.Lend lend) {
+      lend(lend);
+    } else if (input instanceof ValueInput.Repair && exports != null) {
+      exports.resume();
     }
   }
 
@@ -105,11 +110,12 @@ public final class ValueKeeper {
     if (exports != null) {
       exports.tick();
     }
-    guard(this::doWhatWaits);
+    doWhatWaits();
   }
 
   private void doWhatWaits() throws StorageException {
     try {
+      repair();
       read();
       delete(); // Before writing: it makes room.
       write();
@@ -122,13 +128,71 @@ public final class ValueKeeper {
     }
   }
 
+  private void repair() throws StorageException {
+    while (!repairs.isEmpty()) {
+      ValueInput.Repair repair = repairs.element();
+      long[] places = repair.places();
+      for (int i = 0; i < places.length; i++) {
+        files.repair(places[i], repair.values().get(i));
+      }
+      files.force();
+      repairs.remove();
+      for (long place : places) {
+        LOG.warn(
+            "corrupt value repaired from another member file={} byte={}",
+            ValueFiles.nameOf(ValueRecord.segment(place)),
+            ValueRecord.offset(place));
+      }
+      answers.accept(new ValueIo.Found(repair.ticket(), places, repair.values()));
+    }
+  }
+
   private void read() throws StorageException {
     while (!reads.isEmpty()) {
       ValueInput.Read read = reads.element();
-      answers.accept(
-          new ValueIo.Found(
-              read.ticket(), read.places(), files.read(read.places(), read.lengths())));
+      long[] places = read.places();
+      List<Bytes> values = files.read(places, read.lengths(), this::corrupt);
       reads.remove();
+      if (values.contains(null)) {
+        int[] intact =
+            IntStream.range(0, places.length).filter(i -> values.get(i) != null).toArray();
+        answers.accept(
+            new ValueIo.Found(
+                read.ticket(),
+                Arrays.stream(intact).mapToLong(i -> places[i]).toArray(),
+                Arrays.stream(intact).mapToObj(values::get).toList()));
+      } else {
+        answers.accept(new ValueIo.Found(read.ticket(), places, values));
+      }
+    }
+  }
+
+  private void corrupt(long place, int length, DamagedException damage) {
+    answers.accept(new ValueIo.Corrupt(place, length, damage.getMessage()));
+  }
+
+  /** The other member asks again for what cannot be read now. */
+  private void lend(ValueInput.Lend lend) throws StorageException {
+    List<Bytes> values = new ArrayList<>();
+    for (int i = 0; i < lend.places().length; i++) {
+      values.add(copy(lend.places()[i], lend.lengths()[i]));
+    }
+    peers.accept(new PeerInput.Lent(lend.ticket(), values));
+  }
+
+  private Bytes copy(long place, int length) throws StorageException {
+    ValueInput.Write next = writes.peek();
+    if (place == Values.NOWHERE
+        || (next != null && place >= ValueRecord.place(next.segment(), next.offset()))) {
+      return Bytes.EMPTY;
+    }
+    try {
+      return files.read(place, length);
+    } catch (DamagedException e) {
+      corrupt(place, length, e);
+      return Bytes.EMPTY;
+    } catch (DiskFullException e) {
+      return Bytes.EMPTY;
     }
   }
 

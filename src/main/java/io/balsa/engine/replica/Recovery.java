@@ -12,6 +12,7 @@ import io.balsa.engine.disk.ValueTidying;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.raft.message.ConfState;
+import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.HardState;
 import io.balsa.raft.message.Message;
@@ -21,6 +22,7 @@ import io.balsa.storage.Recovered;
 import io.balsa.storage.SnapshotPart;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,10 +108,27 @@ public record Recovery(
       throws StorageException {
     Replayer replayer = new Replayer(state, keeper);
     keeper.values().cacheAdded(false);
-    store.readCommitted(replayer::apply);
+    List<Entry> rest = new ArrayList<>(); // From the first entry that was not applied.
+    store.readCommitted(
+        entry -> {
+          if (!rest.isEmpty() || !isApplied(replayer, entry)) {
+            rest.add(entry);
+          }
+        });
+    Recovered found = store.recovered();
+    rest.addAll(found.entries());
+    Recovered recovered = new Recovered(found.hardState(), found.snapshot(), rest, found.report());
     keeper.values().cacheAdded(true);
-    return new Recovery(
-        store.recovered(), replayer.replayed(), state, LeaseNote.none(), keeper.values());
+    return new Recovery(recovered, replayer.replayed(), state, LeaseNote.none(), keeper.values());
+  }
+
+  /** False if the entry needs space, or a corrupt value: only a running member can get either. */
+  private static boolean isApplied(Replayer replayer, Entry entry) throws StorageException {
+    try {
+      return replayer.apply(entry);
+    } catch (DamagedException e) {
+      return false;
+    }
   }
 
   private static void mustBeThere(SortedMap<Long, Long> named, SortedMap<Long, Long> found)

@@ -16,12 +16,26 @@ final class Replayer {
     this.keeper = keeper;
   }
 
-  /** Applies the next entry. Values for which the disk has no room stay in memory. */
-  void apply(Entry entry) throws StorageException {
+  /**
+   * Applies the next entry. Values for which the disk has no room stay in memory, up to a limit.
+   *
+   * @return false at that limit: the entry is not finished
+   * @throws io.balsa.storage.file.DamagedException if it needs a corrupt value: it is not finished
+   */
+  boolean apply(Entry entry) throws StorageException {
     long compactRevision = state.store().compactRevision();
-    while (state.apply(entry) == null) {
+    while (!keeper.values().isBehind()) {
+      if (state.apply(entry) != null) {
+        finished(entry, compactRevision);
+        return true;
+      }
+      keeper.settle(); // Keeps what the step has used if it missed a value.
       keeper.fetch();
     }
+    return false;
+  }
+
+  private void finished(Entry entry, long compactRevision) throws StorageException {
     keeper.settle();
     if (state.store().compactRevision() > compactRevision) {
       state.store().compactStep(Integer.MAX_VALUE); // No client waits for the thread.

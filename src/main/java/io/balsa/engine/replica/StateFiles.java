@@ -2,7 +2,9 @@ package io.balsa.engine.replica;
 
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ValueInput;
+import io.balsa.engine.ValueIo;
 import io.balsa.engine.disk.StoredValues;
+import io.balsa.mvcc.PlaceSearch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -10,14 +12,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Keeps the state on the disk: takes snapshots, installs those of the leader, and frees the space
- * of dead values.
+ * Keeps the state on the disk: takes snapshots, installs those of the leader, repairs corrupt
+ * values, and frees the space of dead ones.
  */
 final class StateFiles {
   private final ReplicaState state;
   private final StoredValues values;
   private final Snapshots snapshots;
   private final ValueSweep sweep;
+  private final ValueRepair repair;
   private final Consumer<StateMachine> installed;
 
   // The segments of received snapshots that are not installed, by index.
@@ -37,6 +40,7 @@ final class StateFiles {
     this.installed = installed;
     this.snapshots = new Snapshots(state, values);
     this.sweep = new ValueSweep(values, state.machine);
+    this.repair = new ValueRepair(state, values, snapshots::replaceNewest);
   }
 
   /** Takes an input that concerns snapshots or values. */
@@ -55,7 +59,16 @@ final class StateFiles {
     } else if (input instanceof ReplicaInput.Values io) {
       values.answered(io.answer());
       snapshots.answered(io.answer());
-
+      if (io.answer() instanceof ValueIo.Corrupt corrupt) {
+        repair.corrupt(corrupt);
+      }
+    } else if (input instanceof ReplicaInput.Borrowed borrowed) {
+      repair.borrowed(borrowed);
+    } else if (input instanceof ReplicaInput.Lend lend) {
+      values.lend(
+          lend.ticket(),
+          PlaceSearch.placesIn(state.machine.store(), lend.puts()),
+          lend.puts().stream().mapToInt(PlaceSearch.Put::length).toArray());
     } else if (input instanceof ReplicaInput.SnapshotsKept kept) {
       sweep.keptSnapshots(kept.oldest());
       discardReceived(kept.oldest());
@@ -96,6 +109,7 @@ final class StateFiles {
    * @param revisionNeeded as {@link ValueSweep#delete}
    */
   void reclaim(long revisionNeeded) {
+    repair.step();
     if (!stopped && !isInstalling()) {
       sweep.step(state.machine, snapshots.isTaking());
     }
@@ -104,7 +118,7 @@ final class StateFiles {
 
   /** Whether {@link #reclaim} can do something without new input. */
   boolean hasWork() {
-    return sweep.hasWork();
+    return sweep.hasWork() || repair.hasWork();
   }
 
   boolean isInstalling() {
@@ -113,6 +127,7 @@ final class StateFiles {
 
   void tick() {
     snapshots.tick();
+    repair.tick();
     sweep.tick();
   }
 

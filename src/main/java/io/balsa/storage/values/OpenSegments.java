@@ -4,6 +4,7 @@ import io.balsa.storage.file.FileSystem;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -46,7 +47,7 @@ final class OpenSegments {
     /** The file, opened now unless it is. Only between {@link #acquire} and {@link #release}. */
     synchronized StoreFile file() throws IOException {
       if (file == null) {
-        file = files.openForRead(directory.resolve(ValueFiles.nameOf(number)));
+        file = open(files, directory, number);
       }
       return file;
     }
@@ -59,6 +60,16 @@ final class OpenSegments {
           // Nothing was written through it.
         }
       }
+    }
+  }
+
+  /** Opens a segment for reading, also one that release 0.2.0 has renamed. */
+  static StoreFile open(FileSystem files, Path directory, long number) throws IOException {
+    String name = ValueFiles.nameOf(number);
+    try {
+      return files.openForRead(directory.resolve(name));
+    } catch (NoSuchFileException e) {
+      return files.openForRead(directory.resolve(name + ValueFiles.BROKEN));
     }
   }
 

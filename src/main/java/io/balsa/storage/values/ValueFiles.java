@@ -37,7 +37,7 @@ public final class ValueFiles implements AutoCloseable {
   /** Writers force after so many bytes: a longer force would hold up the syncs of the log. */
   public static final long UNFORCED_BYTES_MAX = 8 << 20;
 
-  private static final String BROKEN = ".broken";
+  static final String BROKEN = ".broken";
   private static final Pattern NAME = Pattern.compile("0{8}[0-7][0-9a-f]{7}\\.values");
   // What lies between two values is read with them if it is not more: it costs less than a call.
   private static final int GAP_BYTES_MAX = 4 << 10;
@@ -99,7 +99,7 @@ public final class ValueFiles implements AutoCloseable {
   }
 
   /** The name of a segment's file. */
-  static String nameOf(long segment) {
+  public static String nameOf(long segment) {
     return "%016x.values".formatted(segment);
   }
 
@@ -143,7 +143,7 @@ public final class ValueFiles implements AutoCloseable {
    */
   public void mustHave(long segment, long bytes) throws StorageException {
     String name = nameOf(segment);
-    try (StoreFile file = files.openForRead(path(segment))) {
+    try (StoreFile file = OpenSegments.open(files, directory, segment)) {
       if (file.size() < bytes) {
         throw new DamagedException(
             "values: segment cut off in %s at byte %d: expected %d bytes"
@@ -179,17 +179,21 @@ public final class ValueFiles implements AutoCloseable {
             "values: write at %d of %s refused: it ends at %d"
                 .formatted(offset, nameOf(segment), file.size()));
       }
-      for (int done = 0; done < records.length(); ) {
-        int count = Math.min(records.length() - done, WRITE_BYTES_MAX);
-        ByteBuffer part = records.unsafeBuffer();
-        part.position(part.position() + done).limit(part.position() + count);
-        file.write(part, offset + done);
-        done += count;
-      }
+      write(file, offset, records);
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
     } catch (IOException | RuntimeException | Error e) {
       throw fail("writing " + nameOf(segment), e);
+    }
+  }
+
+  private static void write(StoreFile file, long offset, Bytes records) throws IOException {
+    for (int done = 0; done < records.length(); ) {
+      int count = Math.min(records.length() - done, WRITE_BYTES_MAX);
+      ByteBuffer part = records.unsafeBuffer();
+      part.position(part.position() + done).limit(part.position() + count);
+      file.write(part, offset + done);
+      done += count;
     }
   }
 
@@ -301,6 +305,23 @@ public final class ValueFiles implements AutoCloseable {
    * @throws StorageException if a segment is missing, or cannot be read; not final
    */
   public List<Bytes> read(long[] places, int[] lengths) throws StorageException {
+    return read(
+        places,
+        lengths,
+        (place, length, damage) -> {
+          throw damage;
+        });
+  }
+
+  /** Takes the corrupt values that a read meets. */
+  public interface Corruption {
+    /** The value at this place is not what was written. */
+    void found(long place, int length, DamagedException damage) throws DamagedException;
+  }
+
+  /** The same with null for each value that {@code corruption} has taken. */
+  public List<Bytes> read(long[] places, int[] lengths, Corruption corruption)
+      throws StorageException {
     Checks.argument(
         places.length == lengths.length, "%d places, %d lengths", places.length, lengths.length);
     Integer[] order = new Integer[places.length];
@@ -328,7 +349,11 @@ public final class ValueFiles implements AutoCloseable {
           reader.load(segment.file(), start, end);
           for (; from < to; from++) {
             int i = order[from];
-            values[i] = reader.value(places[i], lengths[i]);
+            try {
+              values[i] = reader.value(places[i], lengths[i]);
+            } catch (DamagedException e) {
+              corruption.found(places[i], lengths[i], e);
+            }
           }
         } catch (NoDescriptorException e) {
           throw new DiskFullException(e);
@@ -406,17 +431,20 @@ public final class ValueFiles implements AutoCloseable {
   }
 
   /**
-   * Gives a damaged segment the ending {@code .broken}, so that it is kept for whoever wants to
-   * look into it but never used: a snapshot that names it cannot be started from.
+   * Writes a value over its corrupt record. It is durable after the next {@link #force}.
    *
-   * @param name as a {@link DamagedException} has it
+   * @throws DiskFullException if too many files are open; the call may be repeated
+   * @throws StorageException as {@link #write}
    */
-  public synchronized void setAside(String name) throws StorageException {
-    Path path = directory.resolve(name);
+  public synchronized void repair(long place, Bytes value) throws StorageException {
+    refuseAfterFailure();
+    long segment = ValueRecord.segment(place);
     try {
-      files.renameDurably(path, path.resolveSibling(name + ".broken"));
-    } catch (IOException e) {
-      throw new StorageException("values: cannot set aside " + name, e);
+      write(goOn(segment), ValueRecord.offset(place), ValueRecord.of(place, value));
+    } catch (NoDescriptorException e) {
+      throw new DiskFullException(e);
+    } catch (IOException | RuntimeException | Error e) {
+      throw fail("repairing " + nameOf(segment), e);
     }
   }
 

@@ -9,8 +9,9 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientConnection;
 import io.vertx.core.http.HttpClosedException;
-import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientResponse;
+import io.vertx.grpc.client.impl.GrpcClientImpl;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
 import java.net.SocketException;
@@ -23,6 +24,13 @@ final class PeerCall<Q, R, T> {
   /** Converts the answer. */
   interface Reader<R, T> {
     T read(R response) throws MalformedException;
+  }
+
+  /** No factory of Vert.x takes both a connection and a limit for answers. */
+  private static final class Client extends GrpcClientImpl {
+    Client(Vertx vertx, HttpClientConnection connection, long answerBytesMax) {
+      super(vertx, new GrpcClientOptions().setMaxMessageSize(answerBytesMax), connection, false);
+    }
   }
 
   private final Vertx vertx;
@@ -57,24 +65,48 @@ final class PeerCall<Q, R, T> {
       ServiceMethod<R, Q> method,
       Q question,
       Reader<R, T> reader) {
+    return ask(
+        vertx,
+        tls,
+        peerUrl,
+        timeoutMillis,
+        method,
+        question,
+        reader,
+        GrpcClientOptions.DEFAULT_MAX_MESSAGE_SIZE);
+  }
+
+  /** The same for an answer that may be larger than gRPC allows by default. */
+  static <Q, R, T> Future<T> ask(
+      Vertx vertx,
+      Optional<PeerOptions.Tls> tls,
+      String peerUrl,
+      long timeoutMillis,
+      ServiceMethod<R, Q> method,
+      Q question,
+      Reader<R, T> reader,
+      long answerBytesMax) {
     PeerCall<Q, R, T> call = new PeerCall<>(vertx, peerUrl, method, question, reader);
     Dialer dialer = new Dialer(vertx, tls, timeoutMillis);
-    vertx.runOnContext(none -> call.ask(dialer, timeoutMillis));
+    vertx.runOnContext(none -> call.ask(dialer, timeoutMillis, answerBytesMax));
     return call.answer.future().eventually(dialer::close);
   }
 
-  private void ask(Dialer dialer, long timeoutMillis) {
+  private void ask(Dialer dialer, long timeoutMillis, long answerBytesMax) {
     long timer =
         vertx.setTimer(
             timeoutMillis, id -> fail(Kind.NO_ANSWER, "no answer within " + timeoutMillis + " ms"));
     answer.future().onComplete(done -> vertx.cancelTimer(timer));
-    dialer.dial(peerUrl).onFailure(this::failed).onSuccess(this::request);
+    dialer
+        .dial(peerUrl)
+        .onFailure(this::failed)
+        .onSuccess(connection -> request(connection, answerBytesMax));
   }
 
-  private void request(HttpClientConnection connection) {
+  private void request(HttpClientConnection connection, long answerBytesMax) {
     connection.closeHandler(none -> fail(Kind.NO_ANSWER, "connection closed"));
     connection.exceptionHandler(this::failed);
-    GrpcClient.client(vertx, connection)
+    new Client(vertx, connection, answerBytesMax)
         .request(method)
         .compose(
             request -> {

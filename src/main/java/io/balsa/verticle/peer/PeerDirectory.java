@@ -1,8 +1,10 @@
 package io.balsa.verticle.peer;
 
+import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.joining.JoinAnswer;
 import io.balsa.engine.joining.JoinRequest;
+import io.balsa.mvcc.PlaceSearch;
 import io.balsa.wire.proto.DescribeRequest;
 import io.balsa.wire.proto.EnrollRequest;
 import io.balsa.wire.proto.EnterRequest;
@@ -83,6 +85,19 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
         PeerGrpcClient.Status,
         StatusRequest.newBuilder().setClusterId(clusterId).build(),
         response -> Buffer.buffer(response.getJson().toByteArray()));
+  }
+
+  /** Copies of the values of these puts; empty where the member at {@code peerUrl} has none. */
+  Future<List<Bytes>> values(String peerUrl, PeerOptions asker, List<PlaceSearch.Put> puts) {
+    return PeerCall.ask(
+        vertx,
+        tls,
+        peerUrl,
+        timeoutMillis,
+        PeerGrpcClient.Values,
+        ValueLoans.request(asker, puts),
+        ValueLoans::read,
+        PeerPort.frameBytesMax(asker));
   }
 
   private static JoinAnswer read(EnterResponse response) throws MalformedException {

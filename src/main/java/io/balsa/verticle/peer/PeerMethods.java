@@ -9,6 +9,8 @@ import io.balsa.wire.proto.EnterRequest;
 import io.balsa.wire.proto.EnterResponse;
 import io.balsa.wire.proto.StatusRequest;
 import io.balsa.wire.proto.StatusResponse;
+import io.balsa.wire.proto.ValuesRequest;
+import io.balsa.wire.proto.ValuesResponse;
 import io.vertx.grpc.common.GrpcMessageDecoder;
 import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.ServiceMethod;
@@ -26,6 +28,9 @@ final class PeerMethods {
       method("Enroll", EnrollRequest.getDefaultInstance());
   static final ServiceMethod<StatusRequest, StatusResponse> STATUS =
       method("Status", StatusRequest.getDefaultInstance());
+
+  static final ServiceMethod<ValuesRequest, ValuesResponse> VALUES =
+      method("Values", ValuesRequest.getDefaultInstance());
 
   private PeerMethods() {}
 

@@ -21,6 +21,8 @@ import io.balsa.wire.proto.EnrollRequest;
 import io.balsa.wire.proto.EnrollResponse;
 import io.balsa.wire.proto.StatusRequest;
 import io.balsa.wire.proto.StatusResponse;
+import io.balsa.wire.proto.ValuesRequest;
+import io.balsa.wire.proto.ValuesResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.common.GrpcStatus;
@@ -49,6 +51,7 @@ final class PeerServer {
   private final PeerPort port;
   private final Supplier<ReplicaClient> replicaClient;
   private final SnapshotDisk disk;
+  private final ValueLoans loans;
   private final Consumer<Frame.Batch> raft;
   private final LongFunction<Counters> counters;
   private final Consumer<Frame.Hello> heardOf;
@@ -76,6 +79,7 @@ final class PeerServer {
       Consumer<Frame.Hello> heardOf) {
     this.options = options;
     this.disk = disk;
+    this.loans = new ValueLoans(vertx, options, addresses);
     this.raft = raft;
     this.counters = counters;
     this.heardOf = heardOf;
@@ -92,6 +96,7 @@ final class PeerServer {
     port.answer(PeerMethods.DESCRIBE, (asked, response) -> describe(response));
     port.answer(PeerMethods.ENROLL, this::enroll);
     port.answer(PeerMethods.STATUS, this::status);
+    port.answer(PeerMethods.VALUES, this::values);
     // Without founders: members that are not in the log are unknown.
     JoinGrants.Callee callee =
         new JoinGrants.Callee(options.clusterId(), options.memberId(), Set.of());
@@ -186,6 +191,22 @@ final class PeerServer {
                 PeerPort.end(response, GrpcStatus.UNAVAILABLE, "stopping");
               }
             });
+  }
+
+  private void values(
+      ValuesRequest asked, GrpcServerResponse<ValuesRequest, ValuesResponse> response) {
+    if (members == null) {
+      PeerPort.end(response, GrpcStatus.UNAVAILABLE, "not started yet");
+    } else if (asked.getClusterId() != options.clusterId() || isRemoved(asked.getMemberId())) {
+      PeerPort.end(response, GrpcStatus.PERMISSION_DENIED, "not a member of this cluster");
+    } else {
+      loans.asked(asked, response);
+    }
+  }
+
+  /** Answers a call for values. */
+  void lent(PeerInput.Lent lent) {
+    loans.lent(lent);
   }
 
   private Optional<String> refusal(EnrollRequest asked) {

@@ -6,6 +6,7 @@ import io.balsa.data.Names;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
+import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.joining.JoinGrants;
 import io.balsa.protocol.Problem;
@@ -35,6 +36,7 @@ import org.slf4j.Logger;
 /** The streams between this member and all others. */
 public final class PeerTransport {
   private static final long STATUS_MILLIS = 1_000;
+  private static final long VALUES_MILLIS = 2_500;
   private static final long NO_TIMER = -1;
   private static final int GUESTS_MAX = 16;
   // How long a follower may learn later that entries are committed, if nothing else is to be sent.
@@ -149,7 +151,27 @@ public final class PeerTransport {
     } else if (input instanceof PeerInput.Hints hints) {
       hinted = hints.peerUrls();
       names.forEach(this::hint);
+    } else if (input instanceof PeerInput.Borrow borrow) {
+      borrow(borrow);
+    } else if (input instanceof PeerInput.Lent lent) {
+      server.lent(lent);
     }
+  }
+
+  private void borrow(PeerInput.Borrow borrow) {
+    PeerDirectory directory = new PeerDirectory(vertx, tls, VALUES_MILLIS);
+    MessageLink link = links.get(borrow.member());
+    askInTurn(
+            link == null ? List.of() : link.urls(),
+            url -> directory.values(url, options, borrow.puts()))
+        .onFailure(failure -> log.debug("no copies of values: {}", failure.getMessage()))
+        .otherwise(List.of())
+        .onSuccess(
+            values ->
+                Addresses.send(
+                    vertx,
+                    addresses.replica(),
+                    new ReplicaInput.Borrowed(borrow.member(), borrow.puts(), values)));
   }
 
   /** Handles a message to {@link Addresses#peerSnapshots}. */
@@ -180,7 +202,8 @@ public final class PeerTransport {
               ReplicaClient.NO_SUCH_MEMBER,
               "no member " + Problem.quote(member)));
     }
-    return status(new PeerDirectory(vertx, tls, STATUS_MILLIS), links.get(id).urls())
+    PeerDirectory directory = new PeerDirectory(vertx, tls, STATUS_MILLIS);
+    return askInTurn(links.get(id).urls(), url -> directory.status(url, options.clusterId()))
         .recover(
             failure ->
                 Future.failedFuture(
@@ -190,12 +213,16 @@ public final class PeerTransport {
                         "member " + names.get(id) + " does not answer")));
   }
 
-  private Future<Buffer> status(PeerDirectory directory, List<String> urls) {
+  /** Asks at one URL after the other, until one answers. */
+  private static <T> Future<T> askInTurn(List<String> urls, Function<String, Future<T>> ask) {
     return urls.isEmpty()
         ? Future.failedFuture("no URL is known")
-        : directory
-            .status(urls.get(0), options.clusterId())
-            .recover(failure -> status(directory, urls.subList(1, urls.size())));
+        : ask.apply(urls.get(0))
+            .recover(
+                failure ->
+                    urls.size() == 1
+                        ? Future.failedFuture(failure)
+                        : askInTurn(urls.subList(1, urls.size()), ask));
   }
 
   private void send(List<Message> messages) {

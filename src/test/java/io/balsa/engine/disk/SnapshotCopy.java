@@ -12,7 +12,12 @@ public final class SnapshotCopy {
   /** The whole content, with its values. */
   public static Bytes content(MemberStore from, Snapshot snapshot) throws StorageException {
     try (SnapshotExport export =
-        new SnapshotExport(from.openSnapshot(snapshot.last()), from.values())) {
+        new SnapshotExport(
+            from.openSnapshot(snapshot.last()),
+            from.values(),
+            (place, length, damage) -> {
+              throw damage;
+            })) {
       return export.next(1 << 28);
     }
   }

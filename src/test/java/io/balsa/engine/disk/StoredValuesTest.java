@@ -37,7 +37,7 @@ class StoredValuesTest {
 
   StoredValuesTest() throws StorageException {
     files = new ValueFiles(disk, Path.of("/values"), 0);
-    keeper = new ValueKeeper(files, null, answers::add);
+    keeper = new ValueKeeper(files, answers::add);
     values = new StoredValues(files.segments(), ValueOptions.of(MIB), inputs::add);
   }
 
@@ -342,7 +342,7 @@ class StoredValuesTest {
     values.settled();
 
     disk.capacity(Long.MAX_VALUE);
-    ValueKeeper next = new ValueKeeper(files, null, answers::add);
+    ValueKeeper next = new ValueKeeper(files, answers::add);
     values.handOver(inputs::add);
     values.flush();
     while (!inputs.isEmpty()) {

@@ -1,12 +1,10 @@
 package io.balsa.engine.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
-import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.SimulatedFileSystem.Call;
 import io.balsa.storage.file.StorageException;
@@ -31,7 +29,7 @@ class ValueKeeperTest {
 
   ValueKeeperTest() throws StorageException {
     files = new ValueFiles(disk, Path.of("/values"), 0);
-    keeper = new ValueKeeper(files, null, answers::add);
+    keeper = new ValueKeeper(files, answers::add);
   }
 
   private static Bytes value(int number) {
@@ -123,12 +121,21 @@ class ValueKeeperTest {
   }
 
   @Test
-  void aDamagedValueStopsTheMember() throws StorageException, IOException {
+  void aCorruptValueIsReportedAndRepairedInPlace() throws StorageException, IOException {
     keeper.handle(write(1, 0));
+    keeper.handle(write(1, 1));
     disk.flip(disk.allFiles().get(0), 50, 1);
+    take();
+    long[] places = {ValueRecord.place(1, 0), ValueRecord.place(1, SIZE)};
 
-    assertThatThrownBy(() -> keeper.handle(read(1, 1, 0))).isInstanceOf(DamagedException.class);
-    assertThat(files.segments()).as("no snapshot that names it can be started from").isEmpty();
+    keeper.handle(new ValueInput.Read(1, places, new int[] {LENGTH, LENGTH}));
+    List<ValueIo> read = take();
+    assertThat(((ValueIo.Corrupt) read.get(0)).reason())
+        .contains("0000000000000001.values at byte 0");
+    assertThat(((ValueIo.Found) read.get(1)).values()).containsExactly(value(1));
+
+    keeper.handle(new ValueInput.Repair(2, new long[] {places[0]}, List.of(value(0))));
+    assertThat(files.read(places, new int[] {LENGTH, LENGTH})).containsExactly(value(0), value(1));
   }
 
   @Test
