@@ -42,6 +42,7 @@ public sealed interface DiskInput {
    * the end makes the whole durable under its name. One writing at a time for each {@code origin}.
    *
    * @param origin who writes: this member's own id, or the peer that streams it
+   * @param isCopy whether it is a second file of the newest snapshot, with the same content
    * @param replyTo the address that the answer goes to, {@link #REPLICA} for this member's replica
    */
   record WriteSnapshot(
@@ -51,8 +52,24 @@ public sealed interface DiskInput {
       Snapshot snapshot,
       long offset,
       Bytes data,
-      boolean end)
-      implements DiskInput {}
+      boolean end,
+      boolean isCopy)
+      implements DiskInput {
+    /** A part of the snapshot's own file. */
+    public WriteSnapshot(
+        String replyTo,
+        long ticket,
+        long origin,
+        Snapshot snapshot,
+        long offset,
+        Bytes data,
+        boolean end) {
+      this(replyTo, ticket, origin, snapshot, offset, data, end, false);
+    }
+  }
+
+  /** The next snapshot may take this much: the disk keeps room for it. No answer. */
+  record ExpectSnapshot(long bytes) implements DiskInput {}
 
   /**
    * Reads committed entries for another member; the answer is {@link RaftInput.LogRead}.

@@ -88,8 +88,19 @@ public sealed interface RaftInput {
   /** Hands leadership over; 0 chooses the voter with the longest log. */
   record TransferLeader(long member) implements RaftInput {}
 
-  /** Whether the disk is too full for new proposals; those under way still have room. */
-  record DiskSpace(boolean full) implements RaftInput {}
+  /**
+   * The disk was measured.
+   *
+   * @param full whether commands that store more must be refused
+   * @param exhausted whether what is left must be kept from other members' commands too
+   * @param roomBytes that may be written before it is full
+   */
+  record DiskSpace(boolean full, boolean exhausted, long roomBytes) implements RaftInput {
+    /** A disk that has just become full, or one with room for anything. */
+    public DiskSpace(boolean full) {
+      this(full, false, full ? 0 : Long.MAX_VALUE);
+    }
+  }
 
   /**
    * This member's state differs from the majority's. Until the process ends, the member votes and

@@ -14,7 +14,8 @@ import java.util.List;
  * @param lastSnapshot the index of the newest durable snapshot
  * @param logBytesSinceSnapshot how much log a restart would replay
  * @param snapshotNeeded a member lags that the newest snapshot does not know: take a newer one
- * @param diskFull whether new proposals must be refused
+ * @param diskFull whether commands that store more must be refused
+ * @param logMemoryBytes the heap that entries take in the raft loop
  * @param trouble why this member should be restarted, empty while all is well
  */
 public record RaftView(
@@ -32,12 +33,49 @@ public record RaftView(
     long logBytesSinceSnapshot,
     boolean snapshotNeeded,
     boolean diskFull,
-    List<String> trouble) {
+    List<String> trouble,
+    long logMemoryBytes) {
   /** The index at start before a leader has told it. */
   public static final long UNKNOWN = -1;
 
   public RaftView {
     trouble = List.copyOf(trouble);
     progress = List.copyOf(progress);
+  }
+
+  /** With no entries in memory. */
+  public RaftView(
+      long term,
+      long leader,
+      boolean isLeader,
+      long commitIndex,
+      long commitAtStart,
+      boolean isVoter,
+      boolean transferring,
+      List<Reply.Progress> progress,
+      Reply.Wal wal,
+      DiskUse diskUse,
+      long lastSnapshot,
+      long logBytesSinceSnapshot,
+      boolean snapshotNeeded,
+      boolean diskFull,
+      List<String> trouble) {
+    this(
+        term,
+        leader,
+        isLeader,
+        commitIndex,
+        commitAtStart,
+        isVoter,
+        transferring,
+        progress,
+        wal,
+        diskUse,
+        lastSnapshot,
+        logBytesSinceSnapshot,
+        snapshotNeeded,
+        diskFull,
+        trouble,
+        0);
   }
 }

@@ -52,6 +52,10 @@ public final class MemberStore implements AutoCloseable {
   // the log goes on from.
   private final Deque<EntryId> starts = new ArrayDeque<>();
 
+  private boolean isOlderGivenUp; // The log before the oldest start is of no use.
+  private DiskReserve reserve;
+  private boolean isFull;
+
   private MemberStore(
       DataDir dataDir,
       Identity identity,
@@ -93,12 +97,12 @@ public final class MemberStore implements AutoCloseable {
     } else {
       dataDir.syncNames();
     }
-    // Half of what the log leaves free is for snapshots and their values: only a snapshot lets the
-    // log become shorter, and dead values go.
-    long reserveBytes = options.reserveBytes() / 2;
+    DiskReserve reserve = new DiskReserve(options, 0);
+    long reserveBytes = reserve.floorBytes();
     SnapshotStore snapshots =
         new SnapshotStore(dataDir.files(), dataDir.snapshots(), identity.clusterId(), reserveBytes);
     List<String> deleted = new ArrayList<>(snapshots.deleteTemporary());
+    snapshots.promoteCopies();
     List<String> quarantined = new ArrayList<>();
     Deque<EntryId> candidates = new ArrayDeque<>(snapshots.list());
     Snapshot newest = newestWhole(snapshots, candidates, quarantined);
@@ -107,7 +111,7 @@ public final class MemberStore implements AutoCloseable {
             dataDir.files(),
             dataDir.wal(),
             new LogOwner(identity.clusterId(), identity.memberId()),
-            options,
+            options.withReserveBytes(reserveBytes),
             newest.last(),
             nanoClock);
     try {
@@ -141,6 +145,7 @@ public final class MemberStore implements AutoCloseable {
               log.wal(),
               new ValueFiles(dataDir.files(), dataDir.values(), reserveBytes),
               recovered(log.recovery(), snapshot, report));
+      store.reserve(reserve);
       store.findStarts(log.recovery().marks());
       return store;
     } catch (StorageException | RuntimeException e) {
@@ -322,10 +327,26 @@ public final class MemberStore implements AutoCloseable {
    */
   public long writeSnapshot(long origin, Snapshot snapshot, long offset, Bytes data, boolean end)
       throws StorageException {
+    return write(origin, snapshot, offset, data, end, false);
+  }
+
+  /**
+   * The same for a second file of a snapshot that is there, with the same content. The copy is what
+   * the member falls back to, so the next {@link #release} gives up the older snapshot.
+   */
+  public long writeSnapshotCopy(
+      long origin, Snapshot snapshot, long offset, Bytes data, boolean end)
+      throws StorageException {
+    return write(origin, snapshot, offset, data, end, true);
+  }
+
+  private long write(
+      long origin, Snapshot snapshot, long offset, Bytes data, boolean end, boolean isCopy)
+      throws StorageException {
     SnapshotWriter writer = writers.get(origin);
     if (offset == 0) {
       abandonSnapshot(origin);
-      writer = snapshots.write(snapshot, origin);
+      writer = isCopy ? snapshots.writeCopy(snapshot, origin) : snapshots.write(snapshot, origin);
       writers.put(origin, writer);
     } else if (writer == null || !writer.snapshot().equals(snapshot)) {
       abandonSnapshot(origin);
@@ -337,14 +358,17 @@ public final class MemberStore implements AutoCloseable {
     try {
       long next = writer.append(offset, data);
       if (end) {
-        closeReader(snapshot.last()); // It may have the file that is replaced now.
+        if (!isCopy) {
+          closeReader(snapshot.last()); // It may have the file that is replaced now.
+          snapshots.deleteCopy(snapshot.last()); // It may name other values.
+        }
         writer.finish();
       }
       going = !end;
       return next;
     } finally {
       if (!going) {
-        writers.remove(origin);
+        abandonSnapshot(origin);
       }
     }
   }
@@ -387,7 +411,7 @@ public final class MemberStore implements AutoCloseable {
   /**
    * Marks a durable snapshot in the log, then deletes the snapshots and the segments that nobody
    * needs: two snapshots stay, and the log since the older of them, so that the loss of the newer
-   * one loses nothing.
+   * one loses nothing. A copy of the newer one stands for the older.
    *
    * @param snapshot {@link Snapshot#EMPTY} for none
    * @param firstIndexNeeded the log before it is not needed but for that
@@ -399,6 +423,9 @@ public final class MemberStore implements AutoCloseable {
       mustHaveFile(snapshot);
       wal.mark(snapshot.last());
       started(snapshot.last());
+    }
+    if (!starts.isEmpty() && snapshots.hasCopy(starts.getLast())) {
+      keepOnlyNewestStart();
     }
     for (EntryId id : snapshots.list()) {
       if (!starts.isEmpty() && id.index() < starts.getFirst().index()) {
@@ -414,6 +441,32 @@ public final class MemberStore implements AutoCloseable {
     return snapshots.contains(last);
   }
 
+  private void keepOnlyNewestStart() {
+    while (starts.size() > 1) {
+      starts.removeFirst();
+    }
+    isOlderGivenUp = true;
+  }
+
+  /**
+   * Gives up what the member would fall back to, because the disk has no room for a new snapshot
+   * beside it. The next {@link #release} frees the space.
+   */
+  public void giveUpFallback() throws StorageException {
+    if (!starts.isEmpty()) {
+      snapshots.deleteCopy(starts.getLast());
+      keepOnlyNewestStart();
+    }
+  }
+
+  /**
+   * The index that the oldest snapshot must reach for a segment of the log to go; 0 if none can.
+   */
+  public long indexReleasingLog() {
+    long first = wal.firstIndexReleasing();
+    return first == 0 ? 0 : Math.max(1, first - 1);
+  }
+
   /** The snapshots that have a file, by index. */
   public List<EntryId> snapshots() throws StorageException {
     return snapshots.list();
@@ -426,12 +479,9 @@ public final class MemberStore implements AutoCloseable {
 
   /** What the member would start from if the newest snapshot were lost. */
   private long fallbackIndex() {
-    long older = starts.size() < 2 ? 0 : starts.getFirst().index();
-    if (older < wal.installed().index()) {
-      // The log since then was replaced: there is nothing to fall back to.
-      return Long.MAX_VALUE - 1;
-    }
-    return older;
+    long older = starts.size() < 2 && !isOlderGivenUp ? 0 : oldestStart();
+    // Where the log was replaced, there is nothing before to fall back to.
+    return Math.max(older, wal.installed().index());
   }
 
   private void closeReader(EntryId last) throws StorageException {
@@ -445,8 +495,7 @@ public final class MemberStore implements AutoCloseable {
    * Does one step towards the next segment: {@link Wal#prepare}. Any thread.
    *
    * @return whether nothing is left to do
-   * @throws DiskFullException if it would use up the reserve: refuse new writes now, while there is
-   *     room for those under way, and call again
+   * @throws DiskFullException if it would use up the log's part of the reserve; call again
    * @throws StorageException if the disk fails; not final
    */
   public boolean prepare() throws StorageException {
@@ -458,9 +507,37 @@ public final class MemberStore implements AutoCloseable {
     return wal.wantsPreparation();
   }
 
-  /** Has the log give back what it can spare when little of the disk is free. */
-  public void makeRoom() throws IOException {
-    wal.makeRoomForOthers();
+  /** Keeps room for a snapshot of this size from now on. */
+  public void expectSnapshot(long bytes) {
+    reserve(new DiskReserve(reserve.log(), bytes));
+  }
+
+  private void reserve(DiskReserve kept) {
+    reserve = kept;
+    wal.leaveFree(kept.logFloorBytes());
+  }
+
+  /** After how many bytes of log it is time to call {@link #room} again. */
+  public long measureEveryBytes() {
+    return reserve.log().segmentBytes() / 16;
+  }
+
+  /**
+   * Measures the free space. Where there is little, the log gives back the segments that it can
+   * spare.
+   *
+   * @throws IOException if it cannot be found out at the moment, which means nothing else
+   */
+  public DiskRoom room() throws IOException {
+    long usable = dataDir.files().usableBytes(dataDir.root());
+    if (usable < reserve.fullBytes()) {
+      wal.makeRoomForOthers(reserve.fullBytes());
+      usable = dataDir.files().usableBytes(dataDir.root());
+    }
+    long free = usable + Math.min(wal.spareBytes(), Long.MAX_VALUE - usable);
+    long bytes = free - reserve.fullBytes();
+    isFull = bytes < (isFull ? reserve.hysteresisBytes() : 0);
+    return new DiskRoom(bytes, isFull, free < reserve.exhaustedBytes());
   }
 
   /** What was written and how long syncs took. Any thread. */

@@ -186,7 +186,9 @@ public final class WalInspector {
     for (SnapshotInfo snapshot : snapshots) {
       boolean isStart =
           MemberStore.isStart(snapshot.last(), log.marks(), log.hardState(), log.firstIndex());
-      if (isStart && snapshot.damage().isEmpty()) {
+      boolean hasGoodCopy =
+          hasGoodCopy(snapshots(files, dataDir, identity), snapshot.last(), damage);
+      if (isStart && (snapshot.damage().isEmpty() || hasGoodCopy)) {
         start = Math.max(start, snapshot.last().index());
       }
     }
@@ -221,5 +223,24 @@ public final class WalInspector {
       }
     }
     return snapshots;
+  }
+
+  private static boolean hasGoodCopy(SnapshotStore store, EntryId last, List<String> damage)
+      throws NoSuchFileException, StorageException {
+    if (!store.hasCopy(last)) {
+      return false;
+    }
+    try {
+      store.verifyCopy(last);
+      return true;
+    } catch (DamagedException e) {
+      damage.add(e.getMessage());
+      return false;
+    } catch (StorageException e) {
+      if (e.getCause() instanceof NoSuchFileException vanished) {
+        throw vanished;
+      }
+      throw e;
+    }
   }
 }

@@ -36,9 +36,13 @@ final class Handover {
     this.isActive = isActive;
   }
 
-  /** The voter to offer leadership to now, or {@link Message#NOBODY}. */
-  long next(Status leader, long ticks) {
-    long target = furthestVoter(leader, offered);
+  /**
+   * The voter to offer leadership to now, or {@link Message#NOBODY}.
+   *
+   * @param isUnfit whether a member is known to ignore offers, each of which holds up proposals
+   */
+  long next(Status leader, long ticks, LongPredicate isUnfit) {
+    long target = furthestVoter(leader, isUnfit.or(offered::contains));
     if (target != Message.NOBODY) {
       offered.add(target);
       offeredAt = ticks;
@@ -60,16 +64,16 @@ final class Handover {
 
   /** The active voter with the longest log, without this member; else {@link Message#NOBODY}. */
   long furthestVoter(Status leader) {
-    return furthestVoter(leader, Set.of());
+    return furthestVoter(leader, member -> false);
   }
 
-  private long furthestVoter(Status leader, Set<Long> except) {
+  private long furthestVoter(Status leader, LongPredicate isExcepted) {
     long furthest = Message.NOBODY;
     long match = -1;
     for (Map.Entry<Long, Progress> peer : leader.progress().entrySet()) {
       long id = peer.getKey();
       if (id != self
-          && !except.contains(id)
+          && !isExcepted.test(id)
           && leader.configuration().voters().contains(id)
           && isActive.test(id)
           && peer.getValue().match() > match) {

@@ -38,7 +38,9 @@ final class ProposalIntake {
 
   private final long self;
   private final RawNode node;
+  private final long uncommittedBytesMax;
   private final Handover handover;
+  private final FullDisks disks;
   private final LongPredicate isActive;
   private final Outbox out;
   private final Consumer<Message> toPeers;
@@ -48,14 +50,17 @@ final class ProposalIntake {
   private long seenInTerm;
 
   ProposalIntake(
-      long self,
+      RaftLoopOptions options,
       RawNode node,
       Handover handover,
+      FullDisks disks,
       LongPredicate isActive,
       Outbox out,
       Consumer<Message> toPeers,
       Logger logger) {
-    this.self = self;
+    this.self = options.memberId();
+    this.uncommittedBytesMax = options.memory().uncommittedBytes();
+    this.disks = disks;
     this.node = node;
     this.handover = handover;
     this.isActive = isActive;
@@ -65,11 +70,11 @@ final class ProposalIntake {
   }
 
   /** Takes proposals of this member for the leader of {@code term}. */
-  void propose(long term, List<Entry> entries, boolean diskFull) {
+  void propose(long term, List<Entry> entries) {
     if (node.leader() == Message.NOBODY || node.term() != term) {
       refuse(self, entries, Refusal.NO_LEADER, "the leader has changed");
     } else if (node.isLeader()) {
-      take(self, entries, diskFull);
+      take(self, entries);
     } else {
       forward(term, entries);
     }
@@ -95,9 +100,9 @@ final class ProposalIntake {
    * may have taken the same message before, even in an earlier run. The sender learns from the log
    * what became of them.
    */
-  void takeForwarded(Message.Propose message, boolean diskFull) {
+  void takeForwarded(Message.Propose message) {
     if (node.isLeader() && node.term() == message.term() && isNew(message)) {
-      take(message.from(), message.entries(), diskFull);
+      take(message.from(), message.entries());
     }
   }
 
@@ -129,17 +134,14 @@ final class ProposalIntake {
   }
 
   /** Gives the core what {@code origin} proposes, and tells it what was refused. */
-  private void take(long origin, List<Entry> entries, boolean diskFull) {
-    if (diskFull) {
-      refuse(origin, entries, Refusal.DISK_FULL, "the leader's disk is full");
-      return;
-    }
-    List<Entry> taken = withoutRefusedChanges(origin, entries);
+  private void take(long origin, List<Entry> entries) {
+    List<Entry> taken = withoutRefusedChanges(origin, withoutRefusedGrowth(origin, entries));
     if (taken.isEmpty()) {
       return;
     }
     try {
       node.propose(taken);
+      disks.taken(bytes(taken));
     } catch (ProposalDroppedException e) {
       switch (e.reason()) {
         case UNCOMMITTED_LIMIT ->
@@ -147,9 +149,7 @@ final class ProposalIntake {
                 origin,
                 taken,
                 Refusal.TOO_MANY_REQUESTS,
-                "the leader's uncommitted log has reached "
-                    + RaftLoopOptions.UNCOMMITTED_BYTES_MAX
-                    + " bytes");
+                "the leader's uncommitted log has reached " + uncommittedBytesMax + " bytes");
         case NO_LEADER, TRANSFERRING, NOT_A_MEMBER, FORWARDING_DISABLED ->
             refuse(origin, taken, Refusal.NO_LEADER, "the leader is handing over");
       }
@@ -166,6 +166,41 @@ final class ProposalIntake {
   /** The core replaced this configuration change by an empty entry. */
   void notAppended(Entry proposal, ConfChangeRefusal reason, String detail) {
     notAppended.add(new NotAppended(proposal, reason, detail));
+  }
+
+  private List<Entry> withoutRefusedGrowth(long origin, List<Entry> entries) {
+    if (disks.refusalOfGrowth(bytes(entries)) == null) {
+      return entries;
+    }
+    List<Entry> passing = new ArrayList<>();
+    List<Entry> refused = new ArrayList<>();
+    String reason = null;
+    long bytes = 0;
+    for (Entry entry : entries) {
+      reason = reason == null ? disks.refusalOfGrowth(bytes) : reason;
+      if (reason != null && FullDisks.isGrowing(entry)) {
+        refused.add(entry);
+      } else {
+        passing.add(entry);
+        bytes += entry.data().length();
+      }
+    }
+    if (!refused.isEmpty()) {
+      refuse(
+          origin,
+          refused,
+          Refusal.DISK_FULL,
+          reason + ": delete keys and compact, or enlarge the disk");
+    }
+    return passing;
+  }
+
+  private static long bytes(List<Entry> entries) {
+    long bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.data().length();
+    }
+    return bytes;
   }
 
   private List<Entry> withoutRefusedChanges(long origin, List<Entry> entries) {

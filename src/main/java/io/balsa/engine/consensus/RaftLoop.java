@@ -28,6 +28,7 @@ import io.balsa.storage.DiskUse;
 import io.balsa.storage.Recovered;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ public final class RaftLoop {
   private final Handover handover;
   private final CatchUp catchUp;
   private final Activity activity;
+  private final FullDisks disks;
 
   private final List<Message> outgoing = new ArrayList<>();
   private final List<ReplicaInput> forReplica = new ArrayList<>();
@@ -62,7 +64,7 @@ public final class RaftLoop {
   private long ticks;
   private long removedAt = -1;
   private boolean hadLeader; // Since the start.
-  private boolean diskFull; // New proposals are refused; those under way still have room.
+
   private Reply.Wal wal = Reply.Wal.NONE;
   private DiskUse diskUse = DiskUse.UNKNOWN;
   private boolean viewChanged = true;
@@ -107,9 +109,10 @@ public final class RaftLoop {
                 .observer(new Observer())
                 .build());
     this.succession = new Succession(options.memberId(), options.electionTicks(), node.term());
+    this.disks = new FullDisks(options, node, activity::isActive, outgoing::add);
     this.intake =
         new ProposalIntake(
-            options.memberId(), node, handover, activity::isActive, out, outgoing::add, logger);
+            options, node, handover, disks, activity::isActive, out, outgoing::add, logger);
     this.catchUp = new CatchUp(options, node, log, out, outgoing::add);
     this.commitAtStart = new CommitAtStart(random.nextLong(), options.electionTicks());
   }
@@ -119,7 +122,7 @@ public final class RaftLoop {
     if (input instanceof RaftInput.FromPeer fromPeer) {
       fromPeer.messages().forEach(this::fromPeer);
     } else if (input instanceof RaftInput.Propose propose) {
-      intake.propose(propose.term(), propose.entries(), diskFull);
+      intake.propose(propose.term(), propose.entries());
     } else if (input instanceof RaftInput.Stored stored) {
       stored(stored);
     } else if (input instanceof RaftInput.Applied applied) {
@@ -137,7 +140,9 @@ public final class RaftLoop {
     } else if (input instanceof RaftInput.LogRead read) {
       catchUp.read(read.member(), read.entries());
     } else if (input instanceof RaftInput.SnapshotTaken taken) {
-      if (log.snapshotTaken(taken.snapshot())) {
+      // Of the same state again, it may free the older snapshot and the log since.
+      if (log.snapshotTaken(taken.snapshot())
+          || taken.snapshot().last().equals(log.newestSnapshot().last())) {
         long needed = Math.min(log.firstIndex(), catchUp.firstIndexNeeded());
         out.toDisk(new DiskInput.Release(taken.snapshot(), needed));
       }
@@ -154,7 +159,7 @@ public final class RaftLoop {
         node.transferLeader(target);
       }
     } else if (input instanceof RaftInput.DiskSpace space) {
-      diskSpace(space.full());
+      diskSpace(space);
     } else if (input instanceof RaftInput.Diverged) {
       diverged = true;
 
@@ -180,6 +185,7 @@ public final class RaftLoop {
     ticks++;
     activity.tick();
     node.tick();
+    disks.tick();
     catchUp.tick(activity::isActive, diskUse);
     if (ticks % options.ticksPerSecond() == 0) {
       out.toDisk(new DiskInput.Report());
@@ -207,7 +213,7 @@ public final class RaftLoop {
     if (diverged) {
       return "state diverged";
     }
-    if (diskFull) {
+    if (disks.isFull()) {
       return "disk full";
     }
     return isStalled() ? "disk stalled" : null;
@@ -218,7 +224,7 @@ public final class RaftLoop {
     if (!node.isLeader() || unfitToLead() == null) {
       handover.end();
     } else if (!isHandingOver()) {
-      long target = handover.next(node.status(), ticks);
+      long target = handover.next(node.status(), ticks, disks::isFull);
       if (target != Message.NOBODY) {
         logger.warn(
             "{}, leadership moves ticks={} to={}", unfitToLead(), stalledTicks(), hex(target));
@@ -240,10 +246,12 @@ public final class RaftLoop {
   private void fromPeer(Message message) {
     activity.heard(message.from());
     if (message instanceof Message.Propose forwarded) {
-      intake.takeForwarded(forwarded, diskFull);
+      intake.takeForwarded(forwarded);
     } else if (message instanceof Message.ProposeRefused refused) {
-      out.toReplica(
-          new ReplicaInput.Refused(refused.proposals(), refused.code(), refused.detail()));
+      if (!disks.takeReport(refused)) {
+        out.toReplica(
+            new ReplicaInput.Refused(refused.proposals(), refused.code(), refused.detail()));
+      }
     } else if (!mustDrop(message)) {
       if (message instanceof Message.AppendRequest append) {
         arrivedBytes += MemberLog.heapBytes(append.entries());
@@ -308,6 +316,7 @@ public final class RaftLoop {
   private void applied(RaftInput.Applied applied) {
     int change = 0;
     for (Entry entry : applied.batch().entries()) {
+      disks.applied(entry.data().length());
       if (entry.type() != EntryType.NORMAL) {
         node.applyConfChange(entry.index(), applied.confChanges().get(change++));
       }
@@ -316,12 +325,14 @@ public final class RaftLoop {
     log.trim(node, storage.entryBytes());
   }
 
-  private void diskSpace(boolean full) {
-    if (full != diskFull) {
-      diskFull = full;
+  private void diskSpace(RaftInput.DiskSpace space) {
+    boolean wasFull = disks.isFull();
+    disks.measured(space);
+    if (space.full() != wasFull) {
       viewChanged = true;
-      if (full) {
-        logger.warn("disk full: writes are refused until there is space");
+      if (space.full()) {
+        logger.warn(
+            "disk full: puts and lease grants are refused; delete keys and compact, or enlarge the disk");
       } else {
         logger.info("disk has space again: writes are taken");
         if (handover.isUnderWay() && isHandingOver() && !diverged) {
@@ -353,6 +364,9 @@ public final class RaftLoop {
     List<Message.StorageAppend> appends = storage.handOver(ticks);
     if (!appends.isEmpty()) {
       out.toDisk(new DiskInput.Append(appends));
+    }
+    if (disks.hasFullFollowers()) {
+      disks.withhold(outgoing, diverged ? Optional.empty() : log.snapshot());
     }
     if (!outgoing.isEmpty()) {
       out.toPeers(new PeerInput.Send(outgoing));
@@ -442,8 +456,9 @@ public final class RaftLoop {
         log.newestSnapshot().last().index(),
         log.bytesSinceSnapshot(),
         log.snapshotNeeded(),
-        diskFull,
-        trouble);
+        disks.isFull(),
+        trouble,
+        log.heldBytes() + storage.entryBytes());
   }
 
   private static String hex(long id) {

@@ -10,6 +10,8 @@ import io.balsa.engine.ValueInput;
 import io.balsa.engine.request.Reply;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.Message.StorageAppend;
+import io.balsa.raft.message.Snapshot;
+import io.balsa.storage.DiskRoom;
 import io.balsa.storage.DiskUse;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.ScratchFile;
@@ -43,7 +45,10 @@ public final class DiskWriter implements AutoCloseable {
   // Found too many open files; repeated with each report.
   private DiskInput.ReadSnapshot withoutDescriptor;
   private DiskUse use = DiskUse.UNKNOWN;
-  private volatile boolean full;
+  private DiskRoom room = DiskRoom.UNKNOWN;
+  private long unmeasuredBytes; // Appended since the room was measured.
+  // Found no room for its mark; repeated with each report.
+  private DiskInput.Release unreleased;
   private volatile boolean preparationFails;
   private volatile boolean preparationWaits;
 
@@ -87,8 +92,11 @@ public final class DiskWriter implements AutoCloseable {
       keep(leaseTimes, times.content());
     } else if (input instanceof DiskInput.KeepLeaderLoss loss) {
       keep(leaderLoss, loss.content());
-    } else if (input instanceof DiskInput.Prepared prepared) {
-      space(prepared.full() || withoutRoom != null);
+    } else if (input instanceof DiskInput.ExpectSnapshot expected) {
+      store.expectSnapshot(expected.bytes());
+      measure();
+    } else if (input instanceof DiskInput.Prepared) {
+      measure();
     }
   }
 
@@ -103,12 +111,25 @@ public final class DiskWriter implements AutoCloseable {
       }
       out.toRaft(new RaftInput.Stored(batches));
       store.vouch();
+      measureAfter(batches);
     } catch (DiskFullException e) {
       if (withoutRoom == null) {
         LOG.warn("disk full, log waits for space reason={}", e.getMessage());
       }
       withoutRoom = append;
-      space(true);
+      measure();
+    }
+  }
+
+  /** A second between two reports is enough to write more than the reserve holds. */
+  private void measureAfter(List<StorageAppend> batches) {
+    for (StorageAppend batch : batches) {
+      for (Entry entry : batch.entries()) {
+        unmeasuredBytes += entry.data().length();
+      }
+    }
+    if (unmeasuredBytes >= store.measureEveryBytes()) {
+      measure();
     }
   }
 
@@ -120,10 +141,12 @@ public final class DiskWriter implements AutoCloseable {
     if (withoutDescriptor != null) {
       read(withoutDescriptor);
     }
-    try {
-      store.makeRoom();
-    } catch (IOException e) { // The next report tries again.
-      LOG.debug("spare log segment not deleted reason={}", e.getMessage());
+    if (unreleased != null) {
+      release(unreleased);
+    }
+    measure();
+    if (room.isFull()) {
+      shortenLog();
     }
     try {
       use = store.diskUse();
@@ -145,10 +168,26 @@ public final class DiskWriter implements AutoCloseable {
             use));
   }
 
-  private void space(boolean nowFull) {
-    if (nowFull != full) {
-      full = nowFull;
-      out.toRaft(new RaftInput.DiskSpace(full));
+  private void measure() {
+    unmeasuredBytes = 0;
+    try {
+      room = store.room();
+    } catch (IOException e) { // The next report tries again.
+      LOG.debug("free space not found reason={}", e.getMessage());
+    }
+    boolean isFull = room.isFull() || withoutRoom != null || preparationWaits;
+    out.toRaft(new RaftInput.DiskSpace(isFull, room.isExhausted(), room.bytes()));
+  }
+
+  /** On a full disk the log is kept only as far back as a start needs it. */
+  private void shortenLog() throws StorageException {
+    long index = store.indexReleasingLog();
+    if (index > 0 && index <= store.oldestStart()) {
+      release(new DiskInput.Release(Snapshot.EMPTY, Long.MAX_VALUE));
+      index = store.indexReleasingLog();
+    }
+    if (index > 0) {
+      out.toReplica(new ReplicaInput.Io(new SnapshotIo.Wanted(index)));
     }
   }
 
@@ -176,17 +215,33 @@ public final class DiskWriter implements AutoCloseable {
     out.toReplica(new ReplicaInput.Io(answer));
   }
 
-  private void write(DiskInput.WriteSnapshot write) {
+  private void write(DiskInput.WriteSnapshot write) throws StorageException {
     SnapshotIo answer;
     try {
       long next =
-          store.writeSnapshot(
-              write.origin(), write.snapshot(), write.offset(), write.data(), write.end());
+          write.isCopy()
+              ? store.writeSnapshotCopy(
+                  write.origin(), write.snapshot(), write.offset(), write.data(), write.end())
+              : store.writeSnapshot(
+                  write.origin(), write.snapshot(), write.offset(), write.data(), write.end());
       answer = new SnapshotIo.Written(write.ticket(), write.snapshot(), next, write.end());
     } catch (StorageException e) {
       answer = new SnapshotIo.Failed(write.ticket(), e.getMessage());
+      if (e instanceof DiskFullException && room.isFull()) {
+        giveUpFallback();
+      }
     }
     out.toReplica(new ReplicaInput.Io(answer));
+  }
+
+  /** The last resort: without a new snapshot no space comes back. */
+  private void giveUpFallback() throws StorageException {
+    try {
+      store.giveUpFallback();
+      release(new DiskInput.Release(Snapshot.EMPTY, Long.MAX_VALUE));
+    } catch (DiskFullException e) { // The next snapshot that fails tries again.
+      LOG.debug("older snapshot not deleted reason={}", e.getMessage());
+    }
   }
 
   private List<Entry> entries(DiskInput.ReadLog read) {
@@ -210,20 +265,28 @@ public final class DiskWriter implements AutoCloseable {
   private void release(DiskInput.Release release) throws StorageException {
     try {
       store.release(release.snapshot(), release.firstIndexNeeded());
+      if (unreleased != null
+          && release.snapshot().last().index() >= unreleased.snapshot().last().index()) {
+        unreleased = null;
+      }
       out.toReplica(new ReplicaInput.SnapshotsKept(store.oldestStart()));
       store.vouch();
     } catch (DiskFullException e) {
-      // The next snapshot tries again.
-      LOG.warn("log not released reason={}", e.getMessage());
+      if (unreleased == null) {
+        LOG.warn("log not released reason={}", e.getMessage());
+      }
+      if (unreleased == null || !release.snapshot().isEmpty()) {
+        unreleased = release;
+      }
     }
   }
 
   /**
    * Whether {@link #prepare} should be called: for the next segment of the log, or to find out
-   * whether a full disk has room again. Any thread.
+   * whether there is room for it again. Any thread.
    */
   public boolean wantsPreparation() {
-    return full || store.wantsPreparation();
+    return preparationWaits || store.wantsPreparation();
   }
 
   /**

@@ -8,6 +8,9 @@ import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueIo;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.raft.message.Snapshot;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +18,10 @@ import org.slf4j.LoggerFactory;
  * Decides when to take a snapshot of this member's own state, and takes it in parts while entries
  * go on being applied. One part is at the disk at a time, which bounds the memory. The last part
  * goes there once the values that the others name are durable.
+ *
+ * <p>Space comes back only when the two snapshots that the disk keeps are recent. Without new
+ * entries, the newest is taken again if it names other value segments than the state does now, and
+ * then a copy of it takes the place of the older one.
  */
 final class Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
@@ -27,11 +34,30 @@ final class Snapshots {
   private static final int LOG_TO_SNAPSHOT = 3;
   private static final long LOG_BEYOND_SNAPSHOT_BYTES = 128 << 20;
 
+  /**
+   * A snapshot of this process.
+   *
+   * @param segments that it names, with their lengths
+   */
+  record Taken(long index, SortedMap<Long, Long> segments) {
+    static final Taken NONE = new Taken(0, Collections.emptySortedMap());
+
+    boolean namesAny(Collection<Long> some) {
+      return !Collections.disjoint(segments.keySet(), some);
+    }
+  }
+
   private final ReplicaState state;
   private final StoredValues values;
-  private long newestTaken; // The raft loop may not have heard of it yet.
+  private Taken newest = Taken.NONE; // The raft loop may not have heard of it yet.
   private boolean newestLost;
+  private boolean hasCopy; // Of the newest.
+  private boolean owesCopy; // The newest was taken again, which deletes a copy that it had.
+  private long indexWanted; // By a full disk, to release its log; 0 for none.
+  private long expectedBytes; // Of the next one, as the disk was told.
 
+  private Taken taking; // Null while none is taken.
+  private boolean isCopy;
   private long ticket;
   private Snapshot snapshot; // Null while none is taken.
   private StateMachine.Content content;
@@ -54,7 +80,7 @@ final class Snapshots {
   void maybeTake(boolean isWanted) {
     StateMachine machine = state.machine;
     RaftView view = state.view;
-    if (snapshot != null || waitTicks > 0 || view.lastSnapshot() < newestTaken) {
+    if (snapshot != null || waitTicks > 0 || view.lastSnapshot() < newest.index()) {
       return;
     }
     long entries = machine.applied().index() - view.lastSnapshot();
@@ -62,15 +88,33 @@ final class Snapshots {
       begin(machine);
       return;
     }
+    boolean isForSpace =
+        isWanted || owesCopy || (indexWanted > 0 && indexWanted <= machine.applied().index());
+    if (entries == 0 && isForSpace && view.lastSnapshot() > 0) {
+      takeAgain(machine);
+    }
     if (entries <= 0) {
       return;
     }
     boolean isBetterSoon = view.commitIndex() - machine.applied().index() > entries;
     if (view.snapshotNeeded()
-        || isWanted
+        || isForSpace
         || (isLong(entries, view) && isWorthIt(view) && !isBetterSoon)) {
       begin(machine);
     }
+  }
+
+  private void takeAgain(StateMachine machine) {
+    if (!newest.equals(new Taken(machine.applied().index(), values.segments()))) {
+      begin(machine);
+    } else if (!hasCopy) {
+      begin(machine, true);
+    }
+  }
+
+  /** The newest snapshot of this process, if none is under way that could replace it; else none. */
+  Taken newestAlone() {
+    return snapshot == null ? newest : Taken.NONE;
   }
 
   /** Whether a start would have much to apply. */
@@ -99,6 +143,12 @@ final class Snapshots {
   }
 
   void tick() {
+    // A snapshot has what the index has, mostly in less space.
+    long bytes = Math.max(lastBytes, state.machine.store().indexBytes());
+    if (Math.abs(bytes - expectedBytes) > expectedBytes / 8) {
+      expectedBytes = bytes;
+      state.out.toDisk(new DiskInput.ExpectSnapshot(bytes));
+    }
     if (waitTicks > 0) {
       waitTicks--;
     }
@@ -109,9 +159,15 @@ final class Snapshots {
     }
   }
 
-  void begin(StateMachine machine) {
+  private void begin(StateMachine machine) {
+    begin(machine, false);
+  }
+
+  private void begin(StateMachine machine, boolean asCopy) {
     snapshot = machine.snapshotName();
-    content = machine.content(values.segments());
+    taking = new Taken(snapshot.last().index(), values.segments());
+    isCopy = asCopy;
+    content = machine.content(taking.segments());
     write(0);
   }
 
@@ -130,7 +186,8 @@ final class Snapshots {
             snapshot,
             offset,
             part,
-            content.isAtEnd());
+            content.isAtEnd(),
+            isCopy);
     if (content.isAtEnd()) {
       last = write;
       forceTicket = values.force();
@@ -152,8 +209,12 @@ final class Snapshots {
     }
   }
 
-  /** The disk wrote a part, or failed to. */
+  /** The disk wrote a part, failed to, or wants a snapshot. */
   void answered(SnapshotIo answer) {
+    if (answer instanceof SnapshotIo.Wanted wanted) {
+      indexWanted = wanted.index();
+      return;
+    }
     if (snapshot == null || answer.ticket() != ticket) {
       return;
     }
@@ -172,14 +233,18 @@ final class Snapshots {
 
   private void taken(long bytes) {
     LOG.info(
-        "snapshot taken member={} index={} bytes={}",
+        "snapshot taken member={} index={} bytes={} copy={}",
         Long.toHexString(state.options.self.id()),
         snapshot.last().index(),
-        bytes);
+        bytes,
+        isCopy);
     lastBytes = bytes;
     state.counts.snapshotsTaken++;
-    newestLost = false;
-    newestTaken = snapshot.last().index();
+    newestLost &= isCopy;
+    newest = taking;
+    hasCopy = isCopy;
+    owesCopy = !isCopy && taking.index() == state.view.lastSnapshot();
+    indexWanted = 0;
     state.out.toRaft(new RaftInput.SnapshotTaken(snapshot));
     end();
   }
@@ -201,6 +266,7 @@ final class Snapshots {
     content = null;
     pausedAt = -1;
     snapshot = null;
+    taking = null;
     last = null;
   }
 }

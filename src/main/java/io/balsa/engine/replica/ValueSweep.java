@@ -7,6 +7,7 @@ import io.balsa.storage.values.ValueRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,15 +20,20 @@ import java.util.TreeMap;
  * what is alive in each segment. The next walk moves the values out of segments that are mostly
  * dead. Those in which a walk has found nothing are retired, and deleted later.
  *
+ * <p>While clients write, it waits until much is dead, so that little is moved. It is
+ * <b>thorough</b> when no value has come or gone for a while, or the disk is full: it begins at a
+ * sixteenth of that, includes the segment that is being written, and moves more for the same gain.
+ *
  * <p><b>When a retired segment may be deleted.</b> Whoever begins to read the state after the walk
  * finds no place in the segment. So it goes when everything is over that was begun before:
  *
  * <ul>
  *   <li>Snapshots on the disk. The member may start from any that is kept. The disk writer says
  *       which is the oldest after it has marked a newer one in the log. Once that one holds more of
- *       the log than was applied when the segment was retired, all of them were begun later. It
- *       does not matter whether a snapshot was taken here or came from the leader: that one has its
- *       values in it. When a member starts anew, all segments that its snapshot does not name are
+ *       the log than was applied when the segment was retired, all of them were begun later. So
+ *       they are if it holds just as much, and was taken again without the segment. It does not
+ *       matter whether a snapshot was taken here or came from the leader: that one has segments of
+ *       its own. When a member starts anew, all segments that its snapshot does not name are
  *       retired, and the same rule holds from then on.
  *   <li>Backups and hashes that are under way, and watches that are behind. Each is known by the
  *       revision at which it reads or was begun.
@@ -45,6 +51,18 @@ final class ValueSweep {
   private static final long ALLOWED_BYTES_MAX = 4 << 20;
   // Where clients overwrite much, the next compaction leaves little of what would be moved now.
   private static final int PATIENCE_TICKS = 100;
+  private static final int IDLE_TICKS = 100;
+  private static final int THOROUGH_DIVISOR = 16;
+  // A segment is worth moving if one in so many of its bytes is dead.
+  private static final int IDLE_DEAD_ONE_IN = 4;
+  private static final int FULL_DEAD_ONE_IN = 8;
+
+  /** A complete segment, and how much of it the last walk found alive. */
+  private record Counted(long segment, long length, long alive) {
+    long dead() {
+      return length - alive;
+    }
+  }
 
   /** Segments that were retired when this entry was the last one applied. */
   private record Retired(List<Long> segments, long bytes, long applied, long revision) {}
@@ -105,6 +123,8 @@ final class ValueSweep {
 
   // What the last walk has found.
   private long aliveBytes;
+  private List<Counted> counted = List.of(); // The emptiest first.
+  private boolean hasCountedAll; // Also what was in the segment being written.
   private List<Long> sparse = List.of(); // So little is alive in them that it is worth moving.
   private long sparseDeadBytes;
   private int patienceTicks; // Until sparse segments are a reason for another walk.
@@ -112,6 +132,16 @@ final class ValueSweep {
   // As it was when the last walk began; at the start what needs none, because it is retired.
   private long clientBytesBefore;
   private long reachableBytesBefore;
+
+  // As of the last tick.
+  private boolean isDiskFull;
+
+  private long uncountedBytes; // Dead, and not known to a walk; only where it is thorough.
+  private long tickClientBytes;
+  private long tickReachableBytes;
+  private int idleTicks;
+  private long freeBytes = Long.MAX_VALUE;
+  private boolean hasTicked; // Since the last step.
 
   private final Deque<Retired> retired = new ArrayDeque<>();
   private long oldestSnapshot; // The index of the oldest one that is kept; 0 while it is not known.
@@ -126,11 +156,23 @@ final class ValueSweep {
 
   private void retired(SortedMap<Long, Long> segments, StateMachine state) {
     if (!segments.isEmpty()) {
-      long bytes = segments.values().stream().mapToLong(Long::longValue).sum();
+      long bytes = bytes(segments);
       long revision = state.store().revision();
       retired.add(
           new Retired(List.copyOf(segments.keySet()), bytes, state.applied().index(), revision));
     }
+  }
+
+  /**
+   * A snapshot of the leader has replaced the state.
+   *
+   * @param segments of the old state, retired with it
+   */
+  void replaced(SortedMap<Long, Long> segments, StateMachine old) {
+    retired(segments, old);
+    counted = List.of();
+    sparse = List.of();
+    sparseDeadBytes = 0;
   }
 
   /** All bytes that clients ever added, without moved values. */
@@ -144,6 +186,14 @@ final class ValueSweep {
   }
 
   void tick() {
+    tick(false, Long.MAX_VALUE);
+  }
+
+  /** Time passes, with a disk in this condition. */
+  void tick(boolean isFull, long diskFreeBytes) {
+    isDiskFull = isFull;
+    freeBytes = diskFreeBytes;
+    hasTicked = true;
     allowedVersions = TICK_VERSIONS;
     allow(TICK_BYTES);
     patienceTicks = Math.max(0, patienceTicks - 1);
@@ -164,6 +214,10 @@ final class ValueSweep {
   void step(StateMachine state, boolean isSnapshotUnderWay) {
     allow(clientBytes() - clientBytesAllowedFor);
     clientBytesAllowedFor = clientBytes();
+    if (hasTicked) {
+      hasTicked = false;
+      review(state.store());
+    }
     if (walk == null && isMuch(deadBytes(state.store()))) {
       begin(state.store());
     }
@@ -198,18 +252,72 @@ final class ValueSweep {
     census = null;
   }
 
+  private void review(Store store) {
+    boolean isIdle =
+        tickClientBytes == clientBytes() && tickReachableBytes == reachableBytes(store);
+    idleTicks = isIdle ? Math.min(idleTicks + 1, IDLE_TICKS) : 0;
+    tickClientBytes = clientBytes();
+    tickReachableBytes = reachableBytes(store);
+    uncountedBytes =
+        isThorough() && !hasCountedAll ? bytes(values.segments()) - tickReachableBytes : 0;
+    chooseSparse(store);
+  }
+
+  private boolean isThorough() {
+    return isDiskFull || idleTicks == IDLE_TICKS;
+  }
+
+  /** Chooses the segments that the next walk empties, as many as the disk has room for. */
+  private void chooseSparse(Store store) {
+    long room = (freeBytes - store.indexBytes()) / 2; // The snapshots come on top.
+    if (isDiskFull && isMuch(retired.stream().mapToLong(Retired::bytes).sum())) {
+      room = 0; // Until the last moves have paid off.
+    }
+    sparse = new ArrayList<>();
+    sparseDeadBytes = 0;
+    for (Counted each : counted) {
+      if (isSparse(each) && each.alive() <= room) {
+        room -= each.alive();
+        sparse.add(each.segment());
+        sparseDeadBytes += each.dead();
+      }
+    }
+  }
+
+  private boolean isSparse(Counted segment) {
+    if (isDiskFull) {
+      return segment.dead() >= segment.length() / FULL_DEAD_ONE_IN;
+    }
+    return segment.alive() < values.options().segmentBytes() / 2
+        || (isThorough() && segment.dead() >= segment.length() / IDLE_DEAD_ONE_IN);
+  }
+
   /** What is dead and worth a walk: what the last one has left to move, and what died since. */
   private long deadBytes(Store store) {
-    long written = clientBytes() - clientBytesBefore;
-    long left = patienceTicks == 0 ? sparseDeadBytes : 0;
-    return left + written + reachableBytesBefore - reachableBytes(store);
+    long left = patienceTicks == 0 || isThorough() ? sparseDeadBytes : 0;
+    return Math.max(uncountedBytes, left + diedBytes(store));
+  }
+
+  private long diedBytes(Store store) {
+    return clientBytes() - clientBytesBefore + reachableBytesBefore - reachableBytes(store);
   }
 
   private boolean isMuch(long deadBytes) {
-    return deadBytes >= Math.max(values.options().deadBytesMin(), aliveBytes / 4);
+    long least = values.options().deadBytesMin();
+    return deadBytes
+        >= (isThorough() ? Math.max(1, least / THOROUGH_DIVISOR) : Math.max(least, aliveBytes / 4));
+  }
+
+  private static long bytes(SortedMap<Long, Long> segments) {
+    return segments.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private void begin(Store store) {
+    if (isThorough() && (!hasCountedAll || diedBytes(store) > 0)) {
+      values.completeSegment();
+    }
+    hasCountedAll = isThorough();
+    uncountedBytes = 0;
     census = new Census(values.completeSegments(), sparse);
     walk = new Relocation(store, census);
     clientBytesBefore = clientBytes();
@@ -218,22 +326,22 @@ final class ValueSweep {
 
   private void end(StateMachine state) {
     SortedMap<Long, Long> dead = new TreeMap<>();
-    sparse = new ArrayList<>();
-    sparseDeadBytes = 0;
+    counted = new ArrayList<>();
     for (int i = 0; i < census.segments.length; i++) {
       if (census.alive[i] == 0) {
         dead.put(census.segments[i], census.lengths[i]);
-      } else if (census.alive[i] < values.options().segmentBytes() / 2) {
-        sparse.add(census.segments[i]);
-        sparseDeadBytes += census.lengths[i] - census.alive[i];
+      } else {
+        counted.add(new Counted(census.segments[i], census.lengths[i], census.alive[i]));
       }
     }
+    counted.sort(Comparator.comparingDouble(each -> (double) each.alive() / each.length()));
     aliveBytes = census.aliveBytes();
     patienceTicks = PATIENCE_TICKS;
     walk = null;
     census = null;
     values.retire(dead.keySet());
     retired(dead, state);
+    chooseSparse(state.store());
   }
 
   // ---- Deleting
@@ -251,7 +359,7 @@ final class ValueSweep {
   boolean wantsSnapshot(long applied) {
     long waitingBytes = 0;
     for (Retired each : retired) {
-      if (each.applied() >= oldestSnapshot && each.applied() < applied) {
+      if (each.applied() >= oldestSnapshot && each.applied() <= applied) {
         waitingBytes += each.bytes();
       }
     }
@@ -263,12 +371,24 @@ final class ValueSweep {
    *
    * @param revisionNeeded whoever is still reading has begun at this revision or later, or reads
    *     only from there on
+   * @param newest as {@link Snapshots#newestAlone}
    */
-  void delete(long revisionNeeded) {
+  void delete(long revisionNeeded, Snapshots.Taken newest) {
     while (!retired.isEmpty()
-        && retired.element().applied() < oldestSnapshot
+        && !isInSnapshot(retired.element(), newest)
         && retired.element().revision() < revisionNeeded) {
       values.delete(retired.remove().segments());
     }
+  }
+
+  void delete(long revisionNeeded) {
+    delete(revisionNeeded, Snapshots.Taken.NONE);
+  }
+
+  /** Whether a snapshot on the disk may name one of the segments. */
+  private boolean isInSnapshot(Retired some, Snapshots.Taken newest) {
+    boolean isOnlyNewestKept = oldestSnapshot > 0 && newest.index() == oldestSnapshot;
+    return some.applied() >= oldestSnapshot
+        && !(isOnlyNewestKept && !newest.namesAny(some.segments()));
   }
 }

@@ -20,6 +20,8 @@ public final class SnapshotStore {
   private static final Comparator<EntryId> ORDER =
       Comparator.comparingLong(EntryId::index).thenComparingLong(EntryId::term);
 
+  private static final String COPY = ".copy";
+
   private final FileSystem files;
   private final Path directory;
   private final long clusterId;
@@ -57,10 +59,19 @@ public final class SnapshotStore {
 
   /** Whether a snapshot has its file. */
   public boolean contains(EntryId last) throws StorageException {
+    return exists(path(last));
+  }
+
+  /** Whether a snapshot has a copy. */
+  public boolean hasCopy(EntryId last) throws StorageException {
+    return exists(copyPath(last));
+  }
+
+  private boolean exists(Path path) throws StorageException {
     try {
-      return files.exists(path(last));
+      return files.exists(path);
     } catch (IOException e) {
-      throw new StorageException("snapshot: cannot look for " + path(last), e);
+      throw new StorageException("snapshot: cannot look for " + path, e);
     }
   }
 
@@ -75,9 +86,22 @@ public final class SnapshotStore {
    * @param origin whoever writes: each has one writing at a time, and beginning another drops it
    */
   public SnapshotWriter write(Snapshot snapshot, long origin) throws StorageException {
+    return write(snapshot, origin, path(snapshot.last()));
+  }
+
+  /**
+   * Begins to write a second file of a snapshot, which takes the place of the first if that is
+   * lost.
+   */
+  public SnapshotWriter writeCopy(Snapshot snapshot, long origin) throws StorageException {
+    return write(snapshot, origin, copyPath(snapshot.last()));
+  }
+
+  private SnapshotWriter write(Snapshot snapshot, long origin, Path target)
+      throws StorageException {
     String temporary = SnapshotFormat.name(snapshot.last()) + ".%016x.tmp".formatted(origin);
     return new SnapshotWriter(
-        files, directory.resolve(temporary), path(snapshot.last()), reserve, clusterId, snapshot);
+        files, directory.resolve(temporary), target, reserve, clusterId, snapshot);
   }
 
   /**
@@ -87,9 +111,13 @@ public final class SnapshotStore {
    * @throws DiskFullException if too many files are open
    */
   public SnapshotReader read(EntryId last) throws StorageException {
-    String name = SnapshotFormat.name(last);
+    return read(path(last));
+  }
+
+  private SnapshotReader read(Path path) throws StorageException {
+    String name = path.getFileName().toString();
     try {
-      return new SnapshotReader(files.openForRead(path(last)), name, clusterId);
+      return new SnapshotReader(files.openForRead(path), name, clusterId);
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
     } catch (IOException e) {
@@ -110,8 +138,20 @@ public final class SnapshotStore {
   }
 
   /**
+   * Reads the copy of a snapshot against its checksums.
+   *
+   * @throws DamagedException if it is not what was written
+   */
+  public void verifyCopy(EntryId last) throws StorageException {
+    try (SnapshotReader reader = read(copyPath(last))) {
+      reader.verify();
+    }
+  }
+
+  /**
    * Reads a whole snapshot against its checksums. If it is not what was written it gets the ending
-   * {@code .broken}, so that it is kept for whoever wants to look into it but never used.
+   * {@code .broken}, so that it is kept for whoever wants to look into it but never used, and its
+   * copy is tried.
    *
    * @param quarantined the message is added to it
    */
@@ -122,7 +162,7 @@ public final class SnapshotStore {
     } catch (DamagedException e) {
       quarantine(last);
       quarantined.add(e.getMessage());
-      return Optional.empty();
+      return promoteCopy(last) ? verifyOrQuarantine(last, quarantined) : Optional.empty();
     }
   }
 
@@ -132,6 +172,51 @@ public final class SnapshotStore {
       files.rename(path, path.resolveSibling(path.getFileName() + ".broken"));
     } catch (IOException e) {
       throw new StorageException("snapshot: cannot set aside " + path, e);
+    }
+  }
+
+  /** Puts each copy whose snapshot is missing in its place. */
+  public void promoteCopies() throws StorageException {
+    try {
+      for (String name : files.list(directory)) {
+        String original =
+            name.endsWith(COPY) ? name.substring(0, name.length() - COPY.length()) : "";
+        if (SnapshotFormat.isSnapshot(original) && !contains(SnapshotFormat.id(original))) {
+          promoteCopy(SnapshotFormat.id(original));
+        }
+      }
+    } catch (IOException e) {
+      throw new StorageException("snapshot: cannot list " + directory, e);
+    }
+  }
+
+  private boolean promoteCopy(EntryId last) throws StorageException {
+    if (!hasCopy(last)) {
+      return false;
+    }
+    try {
+      files.renameDurably(copyPath(last), path(last));
+      return true;
+    } catch (IOException e) {
+      throw new StorageException("snapshot: cannot rename " + copyPath(last), e);
+    }
+  }
+
+  /**
+   * Deletes the copy of a snapshot durably, if it has one.
+   *
+   * @throws DiskFullException if too many files are open
+   */
+  public void deleteCopy(EntryId last) throws StorageException {
+    try {
+      if (hasCopy(last)) {
+        files.delete(copyPath(last));
+        files.syncDirectory(directory);
+      }
+    } catch (NoDescriptorException e) {
+      throw new DiskFullException(e);
+    } catch (IOException e) {
+      throw new StorageException("snapshot: cannot delete " + copyPath(last), e);
     }
   }
 
@@ -151,8 +236,9 @@ public final class SnapshotStore {
     }
   }
 
-  /** Deletes a snapshot. */
+  /** Deletes a snapshot and its copy. */
   public void delete(EntryId last) throws StorageException {
+    deleteCopy(last);
     try {
       files.delete(path(last));
     } catch (IOException e) {
@@ -162,5 +248,9 @@ public final class SnapshotStore {
 
   private Path path(EntryId last) {
     return directory.resolve(SnapshotFormat.name(last));
+  }
+
+  private Path copyPath(EntryId last) {
+    return directory.resolve(SnapshotFormat.name(last) + COPY);
   }
 }

@@ -35,7 +35,7 @@ final class SpareSegments {
   private final Path directory;
   private final long segmentBytes;
   private final int keptMax;
-  private final SpaceReserve reserve;
+
   private final ByteBuffer zeros = ByteBuffer.allocateDirect(WRITE_BYTES);
   // All of the length of a segment; the next one first.
   private final Deque<Path> ready = new ArrayDeque<>();
@@ -43,14 +43,14 @@ final class SpareSegments {
   // The new segment being filled, null for none.
   private StoreFile file;
   private long filledBytes;
+  // Of the ready segments and the one being filled. Read without waiting for a step.
+  private volatile long bytes;
 
-  SpareSegments(
-      FileSystem files, Path directory, long segmentBytes, int keptMax, SpaceReserve reserve) {
+  SpareSegments(FileSystem files, Path directory, long segmentBytes, int keptMax) {
     this.files = files;
     this.directory = directory;
     this.segmentBytes = segmentBytes;
     this.keptMax = keptMax;
-    this.reserve = reserve;
   }
 
   /** Takes over the spare segments of an earlier process. */
@@ -65,6 +65,7 @@ final class SpareSegments {
         }
       }
     }
+    count();
   }
 
   private boolean isWanted(Path segment) throws IOException {
@@ -81,10 +82,10 @@ final class SpareSegments {
    *
    * @return whether nothing is left to do
    */
-  synchronized boolean prepare() throws StorageException {
+  synchronized boolean prepare(SpaceReserve reserve) throws StorageException {
     try {
       if (file != null || ready.isEmpty()) {
-        fill();
+        fill(reserve);
       }
       return file == null;
     } catch (IOException e) {
@@ -92,9 +93,9 @@ final class SpareSegments {
     }
   }
 
-  private void fill() throws IOException, DiskFullException {
+  private void fill(SpaceReserve reserve) throws IOException, DiskFullException {
     try {
-      fillStep();
+      fillStep(reserve);
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
     } catch (IOException e) {
@@ -103,13 +104,15 @@ final class SpareSegments {
       discard();
       reserve.need(segmentBytes);
       throw e;
+    } finally {
+      count();
     }
   }
 
-  private void fillStep() throws IOException, DiskFullException {
+  private void fillStep(SpaceReserve reserve) throws IOException, DiskFullException {
     Path path = directory.resolve(NEW);
+    reserve.need(file == null ? segmentBytes : segmentBytes - filledBytes);
     if (file == null) {
-      reserve.need(segmentBytes);
       if (files.exists(path)) {
         files.delete(path);
       }
@@ -145,9 +148,10 @@ final class SpareSegments {
    * @return the file, the caller's to close
    * @throws DiskFullException if there is no room, or too many files are open
    */
-  synchronized StoreFile promote(Path name, ByteBuffer head) throws IOException, DiskFullException {
+  synchronized StoreFile promote(Path name, ByteBuffer head, SpaceReserve reserve)
+      throws IOException, DiskFullException {
     while (ready.isEmpty()) {
-      fill();
+      fill(reserve);
     }
     Path spare = ready.peekFirst();
     try {
@@ -165,6 +169,7 @@ final class SpareSegments {
         throw e;
       }
       ready.removeFirst();
+      count();
       return promoted;
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
@@ -187,19 +192,27 @@ final class SpareSegments {
       files.rename(released, spare); // Without a sync for each: appends wait meanwhile.
       hasUnsyncedNames = true;
       ready.addLast(spare);
+      count();
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
     }
   }
 
-  /**
-   * Deletes spare segments when a good part of the reserve is used up. Values and snapshots use it,
-   * and the log does not become shorter before there is a snapshot.
-   */
-  synchronized void makeRoomForOthers() throws IOException {
-    while (!ready.isEmpty() && files.usableBytes(directory) < reserve.bytes() / 4 * 3) {
+  /** What the spare segments take on the disk. Any thread, without waiting. */
+  long bytes() {
+    return bytes;
+  }
+
+  private void count() {
+    bytes = ready.size() * segmentBytes + (file == null ? 0 : filledBytes);
+  }
+
+  /** Deletes spare segments, down to {@code kept} of them, until so many bytes are free. */
+  synchronized void makeRoomForOthers(long freeBytes, int kept) throws IOException {
+    while (ready.size() > kept && files.usableBytes(directory) < freeBytes) {
       files.delete(ready.getLast());
       ready.removeLast();
+      count();
     }
   }
 

@@ -43,7 +43,8 @@ public final class Wal implements AutoCloseable {
   private final LogOwner owner;
   private final WalOptions options;
   private final LongSupplier nanoClock;
-  private final SpaceReserve reserve;
+  private final SpaceReserve lastReserve;
+  private volatile SpaceReserve reserve;
   private final SpareSegments spares;
   private final WalStats stats = new WalStats();
   private final Frame.Checksums checksums = new Frame.Checksums();
@@ -86,9 +87,9 @@ public final class Wal implements AutoCloseable {
     this.owner = owner;
     this.options = options;
     this.nanoClock = nanoClock;
-    this.reserve = new SpaceReserve(files, directory, options.reserveBytes());
-    this.spares =
-        new SpareSegments(files, directory, options.segmentBytes(), options.sparesMax(), reserve);
+    this.lastReserve = new SpaceReserve(files, directory, options.reserveBytes());
+    this.reserve = lastReserve;
+    this.spares = new SpareSegments(files, directory, options.segmentBytes(), options.sparesMax());
   }
 
   /**
@@ -101,7 +102,7 @@ public final class Wal implements AutoCloseable {
       throws StorageException {
     Wal wal = new Wal(files, directory, owner, options, () -> 0);
     try {
-      wal.startSegment();
+      wal.startSegment(wal.reserve);
       wal.file.close();
     } catch (IOException e) {
       throw new StorageException("wal: cannot create a log in " + directory, e);
@@ -288,7 +289,8 @@ public final class Wal implements AutoCloseable {
     if (bytesMax == 0) {
       return;
     }
-    makeRoom(bytesMax, false);
+    // With one segment there is none that a snapshot could release.
+    makeRoom(bytesMax, false, sealed.isEmpty() ? lastReserve : reserve);
     try {
       long from = position;
       for (int i = 0; i < batches.size(); i++) {
@@ -391,7 +393,7 @@ public final class Wal implements AutoCloseable {
         last.index());
     // Values can pass for frames in a segment without salt. But release 0.1.0, which left it, can
     // have the log back until there is a snapshot that it does not read.
-    makeRoom(Frame.sizeOf(Record.Head.BYTES_MAX), isWithoutSalt() && spares.isReady());
+    makeRoom(Frame.sizeOf(Record.Head.BYTES_MAX), isWithoutSalt() && spares.isReady(), lastReserve);
     try {
       int offset = beginFrame(Record.Head.BYTES_MAX);
       Record.put(buffer, snapshot);
@@ -433,7 +435,7 @@ public final class Wal implements AutoCloseable {
    * @throws StorageException if the disk fails; not final, the next call starts afresh
    */
   public boolean prepare() throws StorageException {
-    return spares.prepare();
+    return spares.prepare(reserve);
   }
 
   /**
@@ -445,10 +447,30 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Gives the space of unused segments back when little of the disk is free; call it now and then.
+   * Leaves more of the disk free than {@link WalOptions#reserveBytes}. Only the mark of a snapshot,
+   * and a log of one segment, may still use it: both are needed to get space back.
    */
-  public void makeRoomForOthers() throws IOException {
-    spares.makeRoomForOthers();
+  public void leaveFree(long bytes) {
+    reserve = new SpaceReserve(files, directory, Math.max(bytes, lastReserve.bytes()));
+  }
+
+  /**
+   * Deletes spare segments until so many bytes of the disk are free. The last one goes only when
+   * less is free than the log leaves.
+   */
+  public void makeRoomForOthers(long freeBytes) throws IOException {
+    spares.makeRoomForOthers(freeBytes, 1);
+    spares.makeRoomForOthers(reserve.bytes(), 0);
+  }
+
+  /** What the spare segments take on the disk. */
+  public long spareBytes() {
+    return spares.bytes();
+  }
+
+  /** The lowest argument with which {@link #release} gives back a segment; 0 if none would. */
+  public long firstIndexReleasing() {
+    return sealed.isEmpty() ? 0 : sealed.peekFirst().highestIndex() + 1;
   }
 
   /** Reads entries that {@link WalRecovery} has left out, before any segment is released. */
@@ -541,19 +563,20 @@ public final class Wal implements AutoCloseable {
    * Starts a new segment if the one being written has no room, also for the end behind it, or is to
    * be left.
    */
-  private void makeRoom(long bytesWithoutEnd, boolean isLeft) throws StorageException {
+  private void makeRoom(long bytesWithoutEnd, boolean isLeft, SpaceReserve kept)
+      throws StorageException {
     long bytes = bytesWithoutEnd + END_BYTES;
     Checks.invariant(bytes <= APPEND_BYTES_MAX, "wal: append too large", bytes, APPEND_BYTES_MAX);
     long excess = Frame.sizeOf(Record.Head.BYTES_MAX) + bytes - options.segmentBytes();
     try {
       if (excess > 0) { // More than a segment holds: it gets one of its own, which grows.
-        reserve.need(excess + options.segmentBytes());
+        kept.need(excess + options.segmentBytes());
       }
       if ((isLeft || position + bytes > options.segmentBytes()) && position > headBytes) {
         if (position > forced) {
           sync();
         }
-        startSegment();
+        startSegment(kept);
       }
     } catch (IOException | RuntimeException | Error e) {
       throw fail("start segment " + WalReader.name(segment.sequence() + 1), e);
@@ -561,7 +584,7 @@ public final class Wal implements AutoCloseable {
   }
 
   /** Everything before must be forced: the head is the proof that it was. */
-  private void startSegment() throws IOException, DiskFullException {
+  private void startSegment(SpaceReserve kept) throws IOException, DiskFullException {
     SegmentId started = new SegmentId(segment.sequence() + 1, options.salts().getAsLong());
     Record.Head head = new Record.Head(owner, started.salt(), position, hardState, last, marks);
     buffer.position(Frame.HEADER_BYTES);
@@ -571,7 +594,7 @@ public final class Wal implements AutoCloseable {
     int bytes = buffer.flip().limit();
     StoreFile next;
     try {
-      next = spares.promote(directory.resolve(WalReader.name(started.sequence())), buffer);
+      next = spares.promote(directory.resolve(WalReader.name(started.sequence())), buffer, kept);
     } finally {
       buffer.clear();
     }

@@ -53,6 +53,11 @@ public record WalOptions(
     this(segmentBytes, reserveBytes, SECURE);
   }
 
+  /** The same with another reserve. */
+  public WalOptions withReserveBytes(long bytes) {
+    return new WalOptions(segmentBytes, bytes, sparesMax, tailBytes, salts);
+  }
+
   /**
    * The default for a store that may hold so much: shorter segments where that is less than 2 GiB.
    */

@@ -14,19 +14,19 @@ class SpareSegmentsTest {
   private static final int RESERVE_BYTES = 8_000;
 
   @Test
-  void aSpareSegmentGoesWhenOthersHaveUsedUpAPartOfTheReserve() throws Exception {
+  void aSpareSegmentGoesWhenOthersNeedItsSpace() throws Exception {
     SimulatedFileSystem files = new SimulatedFileSystem(new SplittableRandom(1));
     files.createDirectories(DIRECTORY);
     SpaceReserve reserve = new SpaceReserve(files, DIRECTORY, RESERVE_BYTES);
-    SpareSegments spares = new SpareSegments(files, DIRECTORY, SEGMENT_BYTES, 3, reserve);
-    assertThat(spares.prepare()).isTrue();
+    SpareSegments spares = new SpareSegments(files, DIRECTORY, SEGMENT_BYTES, 3);
+    assertThat(spares.prepare(reserve)).isTrue();
 
     files.capacity(SEGMENT_BYTES + 6_000);
-    spares.makeRoomForOthers();
+    spares.makeRoomForOthers(6_000, 0);
     assertThat(spares.isReady()).as("6,000 bytes are free").isTrue();
 
     files.capacity(SEGMENT_BYTES + 5_999);
-    spares.makeRoomForOthers();
+    spares.makeRoomForOthers(6_000, 0);
     assertThat(spares.isReady()).isFalse();
     assertThat(files.usableBytes(DIRECTORY)).isEqualTo(SEGMENT_BYTES + 5_999);
   }

@@ -1,0 +1,217 @@
+package io.balsa.engine.consensus;
+
+import io.balsa.data.MalformedException;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.RaftInput;
+import io.balsa.mvcc.command.Refusal;
+import io.balsa.raft.RawNode;
+import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.EntryType;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.Snapshot;
+import java.util.List;
+import java.util.ListIterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/**
+ * Keeps entries that store more out of the reserves of the members' disks. The log has one order: a
+ * put that a quorum cannot store would block the deletes behind it.
+ *
+ * <p>A follower with a full disk tells its leader at each tick, by a {@link Message.ProposeRefused}
+ * without proposals, which earlier releases ignore. The leader refuses growth when its own disk is
+ * full, or when no quorum has room. While a quorum has, a full follower stores what comes until
+ * half of its reserve is used. After that it lags, and is offered the leader's snapshots: once
+ * enough is deleted, one of them fits.
+ */
+final class FullDisks {
+  private static final String FULL = Refusal.DISK_FULL.name();
+  private static final String EXHAUSTED = "DISK_EXHAUSTED";
+  private static final String ROOM = "DISK_HAS_ROOM";
+  private static final int OFFER_ELECTION_TIMEOUTS = 10;
+
+  /** A follower whose disk is full. */
+  private static final class Follower {
+    private boolean isExhausted;
+    private int silentTicks;
+    private int offerTicks; // Until it is offered a snapshot again.
+  }
+
+  private final RaftLoopOptions options;
+  private final RawNode node;
+  private final LongPredicate isActive;
+  private final Consumer<Message> toPeers;
+  private final Map<Long, Follower> followers = new TreeMap<>();
+  private RaftInput.DiskSpace own = new RaftInput.DiskSpace(false);
+  private long roomBytes = Long.MAX_VALUE; // Less the values that were applied since it was told.
+  private long unappliedBytes; // Of the entries that this leader has taken.
+
+  FullDisks(
+      RaftLoopOptions options, RawNode node, LongPredicate isActive, Consumer<Message> toPeers) {
+    this.options = options;
+    this.node = node;
+    this.isActive = isActive;
+    this.toPeers = toPeers;
+  }
+
+  /** This member's disk was measured. */
+  void measured(RaftInput.DiskSpace space) {
+    boolean isNews = space.full() != own.full() || space.exhausted() != own.exhausted();
+    own = space;
+    roomBytes = space.roomBytes();
+    if (isNews) {
+      tellLeader();
+    }
+  }
+
+  /** Whether this member's disk is full. */
+  boolean isFull() {
+    return own.full();
+  }
+
+  /** Whether another member has reported its disk full. */
+  boolean isFull(long member) {
+    return followers.containsKey(member);
+  }
+
+  void tick() {
+    if (own.full()) {
+      tellLeader();
+    }
+    if (!node.isLeader()) {
+      unappliedBytes = 0;
+    }
+    for (Follower follower : followers.values()) {
+      follower.silentTicks++;
+      follower.offerTicks = Math.max(0, follower.offerTicks - 1);
+    }
+    followers.values().removeIf(follower -> follower.silentTicks > options.electionTicks());
+  }
+
+  private void tellLeader() {
+    if (!node.isLeader() && node.leader() != Message.NOBODY) {
+      toPeers.accept(
+          new Message.ProposeRefused(
+              options.memberId(),
+              node.leader(),
+              node.term(),
+              List.of(),
+              !own.full() ? ROOM : own.exhausted() ? EXHAUSTED : FULL,
+              ""));
+    }
+  }
+
+  /** Takes the message if it is a follower's report of its disk. */
+  boolean takeReport(Message.ProposeRefused message) {
+    if (!message.proposals().isEmpty()
+        || !List.of(FULL, EXHAUSTED, ROOM).contains(message.code())) {
+      return false;
+    }
+    if (message.code().equals(ROOM)) {
+      followers.remove(message.from());
+    } else {
+      Follower follower = followers.computeIfAbsent(message.from(), id -> new Follower());
+      follower.isExhausted = message.code().equals(EXHAUSTED);
+      follower.silentTicks = 0;
+    }
+    return true;
+  }
+
+  // ---- Proposals
+
+  /**
+   * Why this leader must refuse an entry that stores more; null if there is room.
+   *
+   * @param bytesBefore of entries that are taken with it, and come first
+   */
+  String refusalOfGrowth(long bytesBefore) {
+    if (own.full()) {
+      return "the leader's disk is full";
+    }
+    if (2 * (unappliedBytes + bytesBefore) > Math.max(0, roomBytes)) { // Log and values.
+      return "the leader's disk is full with the writes that are under way";
+    }
+    return followers.isEmpty() || isQuorum(member -> !isFull(member))
+        ? null
+        : "a follower's disk is full, and no quorum is left without it";
+  }
+
+  /** Whether the active voters that pass the test are a quorum, or all that there are. */
+  private boolean isQuorum(LongPredicate passes) {
+    List<Long> voters = node.status().configuration().voters();
+    int active = 0;
+    int passing = 0;
+    for (long voter : voters) {
+      if (voter == options.memberId() || isActive.test(voter)) {
+        active++;
+        passing += passes.test(voter) ? 1 : 0;
+      }
+    }
+    return passing > voters.size() / 2 || passing == active;
+  }
+
+  /** This leader has appended entries of so many bytes. */
+  void taken(long bytes) {
+    unappliedBytes += bytes;
+  }
+
+  /** Entries of so many bytes were applied. */
+  void applied(long bytes) {
+    unappliedBytes = Math.max(0, unappliedBytes - bytes);
+    roomBytes -= bytes;
+  }
+
+  /** Whether the entry may store more. */
+  static boolean isGrowing(Entry entry) {
+    if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
+      return false;
+    }
+    try {
+      return Envelope.decode(entry.data()).payload() instanceof Envelope.KeyValueCommand kv
+          && kv.command().isGrowing();
+    } catch (MalformedException e) {
+      return true; // Of a later release, or damaged: nothing says that it frees space.
+    }
+  }
+
+  // ---- Replication
+
+  /** Whether {@link #withhold} may have something to do. */
+  boolean hasFullFollowers() {
+    return !followers.isEmpty();
+  }
+
+  /**
+   * Takes out the appends that would use up a follower's reserve, unless the quorum needs it. The
+   * core repeats them, as it does when the network loses them.
+   *
+   * @param snapshot the newest that may be sent
+   */
+  void withhold(List<Message> outgoing, Optional<Snapshot> snapshot) {
+    for (ListIterator<Message> each = outgoing.listIterator(); each.hasNext(); ) {
+      if (each.next() instanceof Message.AppendRequest append
+          && isExhausted(append.to())
+          && isQuorum(member -> !isExhausted(member))
+          && append.entries().stream().anyMatch(FullDisks::isGrowing)) {
+        each.remove();
+        Follower follower = followers.get(append.to());
+        if (follower.offerTicks == 0
+            && snapshot.isPresent()
+            && snapshot.get().last().index() > append.previous().index()) {
+          follower.offerTicks = OFFER_ELECTION_TIMEOUTS * options.electionTicks();
+          each.add(
+              new Message.InstallSnapshot(
+                  append.from(), append.to(), append.term(), snapshot.get()));
+        }
+      }
+    }
+  }
+
+  private boolean isExhausted(long member) {
+    Follower follower = followers.get(member);
+    return follower != null && follower.isExhausted;
+  }
+}
