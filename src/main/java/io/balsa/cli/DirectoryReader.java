@@ -1,9 +1,11 @@
 package io.balsa.cli;
 
 import io.balsa.doctor.DirectoryFacts;
+import io.balsa.doctor.DirectoryFacts.Unfinished;
 import io.balsa.engine.disk.ValueInspector;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
+import io.balsa.storage.WalInspector;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
@@ -17,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -44,12 +47,15 @@ final class DirectoryReader {
     Optional<Identity> identity = Optional.empty();
     Optional<String> otherVersion = Optional.empty();
     List<String> damage = new ArrayList<>();
+    OptionalLong lastIndex = OptionalLong.empty();
     boolean isEtcd = Files.exists(directory.resolve("member/snap/db"));
     boolean hasData = !isEtcd && Files.exists(directory.resolve("member"));
     if (hasData) {
       try {
         identity = DataDir.identity(files, directory);
-        damage.addAll(ValueInspector.inspect(files, directory).damage());
+        WalInspector.Report report = ValueInspector.inspect(files, directory);
+        damage.addAll(report.damage());
+        lastIndex = OptionalLong.of(report.log().last().index());
       } catch (DamagedException e) {
         damage.add(e.getMessage());
       } catch (StorageException e) {
@@ -75,7 +81,23 @@ final class DirectoryReader {
                     own.name())),
         hasData,
         otherVersion,
-        damage);
+        damage,
+        unfinished(),
+        lastIndex);
+  }
+
+  private Unfinished unfinished() throws IOException {
+    if (files.exists(directory.resolve(DataDir.NEXT))) {
+      return Unfinished.REPLACEMENT;
+    }
+    if (DataDir.isRestoring(files, directory)) {
+      return Unfinished.RESTORE;
+    }
+    // After the replacement only leftovers are in it.
+    boolean isRecovering =
+        files.exists(directory.resolve(DataDir.RECOVERING))
+            && !files.exists(directory.resolve(DataDir.REPLACED));
+    return isRecovering ? Unfinished.RECOVERY : Unfinished.NONE;
   }
 
   /** Who has to use the files: who runs this command, or for the superuser the owner. */

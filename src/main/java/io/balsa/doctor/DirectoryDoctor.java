@@ -8,6 +8,7 @@ import static io.balsa.doctor.Finding.Severity.WARNING;
 
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.DirectoryFacts.Identity;
+import io.balsa.doctor.DirectoryFacts.Unfinished;
 import io.balsa.doctor.Finding.Certainty;
 import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
@@ -48,6 +49,8 @@ public final class DirectoryDoctor {
     doctor.otherData().ifPresent(findings::add);
     doctor.notInCluster().ifPresent(findings::add);
     doctor.emptied().ifPresent(findings::add);
+    doctor.unfinished().ifPresent(findings::add);
+    doctor.outdated().ifPresent(findings::add);
     findings.sort(Comparator.comparing(Finding::severity));
     return List.copyOf(findings);
   }
@@ -197,9 +200,82 @@ public final class DirectoryDoctor {
         steps);
   }
 
+  private Optional<Finding> unfinished() {
+    if (facts.holder().isPresent()) {
+      return Optional.empty(); // The command may still run.
+    }
+    return switch (facts.unfinished()) {
+      case NONE -> Optional.empty();
+      case RESTORE ->
+          warning(
+              CERTAIN,
+              "unfinished-restore",
+              "A restore into %s was not finished, so no member starts with it"
+                  .formatted(facts.path()),
+              List.of(
+                  Step.todo("Run the restore again: " + restoreHelp()),
+                  Step.todo(
+                      "Or, to start without the backup's data, delete restoring.tmp in "
+                          + facts.path())));
+      case RECOVERY ->
+          unfinishedRecovery(
+              "its old data is unchanged",
+              "Run it again: %s recover --help; or delete recovering.tmp in %s"
+                  .formatted(commands.balsa(), facts.path()));
+      case REPLACEMENT ->
+          unfinishedRecovery(
+              "the recovered data is whole", "Start the member: it puts that data in place");
+    };
+  }
+
+  private Optional<Finding> unfinishedRecovery(String state, String step) {
+    return Optional.of(
+        new Finding(
+            NOTICE,
+            CERTAIN,
+            "unfinished-recovery",
+            "A recovery of %s was not finished; %s".formatted(facts.path(), state),
+            List.of(Step.todo(step))));
+  }
+
+  /** The leader remembers what the member has acknowledged, for as long as it leads. */
+  private Optional<Finding> outdated() {
+    if (facts.identity().isEmpty()
+        || facts.lastIndex().isEmpty()
+        || !facts.damage().isEmpty()
+        || facts.holder().isPresent()) {
+      return Optional.empty();
+    }
+    Identity own = facts.identity().get();
+    long last = facts.lastIndex().getAsLong();
+    long acknowledged =
+        cluster.leader().filter(leader -> leader.clusterId().equals(own.clusterId())).stream()
+            .flatMap(leader -> leader.progress().stream())
+            .filter(progress -> progress.id().equals(own.id()))
+            .mapToLong(ClusterFacts.Progress::match)
+            .max()
+            .orElse(0);
+    Optional<Member> member = member(each -> each.id().equals(own.id()));
+    if (acknowledged <= last || member.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Step> steps = new ArrayList<>();
+    steps.add(
+        Step.todo(
+            "If the newer directory still exists, start %s with that. Otherwise:"
+                .formatted(own.name())));
+    steps.addAll(replace(member.get()));
+    return warning(
+        CERTAIN,
+        "old-copy",
+        "%s is an old copy: its log ends at entry %d, but %s has acknowledged entry %d"
+            .formatted(facts.path(), last, own.name(), acknowledged),
+        steps);
+  }
+
   /** An empty directory is right for a new member only. */
   private Optional<Finding> emptied() {
-    if (facts.hasData() || facts.isEtcd()) {
+    if (facts.hasData() || facts.isEtcd() || facts.unfinished() != Unfinished.NONE) {
       return Optional.empty();
     }
     return lost()

@@ -2,6 +2,7 @@ package io.balsa.doctor;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What was seen of a data directory.
@@ -16,6 +17,8 @@ import java.util.Optional;
  * @param hasData whether there is anything of a member, even if it is damaged
  * @param otherVersion which file has a format that this release does not read; empty for none
  * @param damage one message for each, with file and offset
+ * @param unfinished what an earlier process began in it and did not end
+ * @param lastIndex of its log; empty if it cannot be read
  */
 public record DirectoryFacts(
     String path,
@@ -27,11 +30,24 @@ public record DirectoryFacts(
     Optional<Identity> identity,
     boolean hasData,
     Optional<String> otherVersion,
-    List<String> damage) {
+    List<String> damage,
+    Unfinished unfinished,
+    OptionalLong lastIndex) {
   public DirectoryFacts {
     damage = List.copyOf(damage);
   }
 
   /** The member that the data belongs to. */
   public record Identity(String clusterId, String id, String name) {}
+
+  /** A command that was killed, unless it still runs. */
+  public enum Unfinished {
+    NONE,
+    /** There is no data yet. */
+    RESTORE,
+    /** The old data is unchanged. */
+    RECOVERY,
+    /** The recovered data is whole, and not in its place yet. */
+    REPLACEMENT
+  }
 }

@@ -20,7 +20,18 @@ public final class DataDir implements AutoCloseable {
   /** What {@link #replaceBy} keeps of the earlier data. */
   public static final String REPLACED = "member.replaced";
 
-  private static final String NEXT = "member.next";
+  /**
+   * Where a restore prepares the data. It is there from its first moment until the data is in
+   * place.
+   */
+  public static final String RESTORING = "restoring.tmp";
+
+  /** Where a recovery from a lost majority prepares the data that replaces the old. */
+  public static final String RECOVERING = "recovering.tmp";
+
+  /** The new data of a {@link #replaceBy} that the next {@link #open} completes. */
+  public static final String NEXT = "member.next";
+
   private static final int IDENTITY_BYTES_MAX = 64 << 10;
 
   private final FileSystem files;
@@ -95,6 +106,11 @@ public final class DataDir implements AutoCloseable {
     return files.exists(root.resolve("member")) || files.exists(root.resolve(NEXT));
   }
 
+  /** Whether a restore into the directory has begun and not ended. */
+  public static boolean isRestoring(FileSystem files, Path root) throws IOException {
+    return !isUsed(files, root) && files.exists(root.resolve(RESTORING));
+  }
+
   private static void createDurably(FileSystem files, Path directory) throws IOException {
     Path parent = directory.getParent();
     if (parent == null) {
@@ -162,7 +178,8 @@ public final class DataDir implements AutoCloseable {
    * Whose data is in it; empty in a fresh directory.
    *
    * @throws DamagedException if the identity file is missing beside data, or is not as written
-   * @throws StorageException if it is in another version of its format, or cannot be read
+   * @throws StorageException if it is in another version of its format, or cannot be read, or a
+   *     restore into the directory was not finished
    */
   public Optional<Identity> identity() throws StorageException {
     return identity(files, root);
@@ -173,6 +190,11 @@ public final class DataDir implements AutoCloseable {
     Path member = root.resolve("member");
     Path path = member.resolve("identity");
     try {
+      if (isRestoring(files, root)) {
+        throw new StorageException(
+            ("storage: a restore into %s was not finished: run \"snapshot restore\" again; to start without the backup's data, delete %s")
+                .formatted(root, root.resolve(RESTORING)));
+      }
       if (!files.exists(member)) {
         return Optional.empty();
       }

@@ -107,22 +107,30 @@ public final class Restoration {
       throws StorageException {
     Path directory = config.dataDir().toAbsolutePath().normalize();
     refuseUsed(directory);
-    Contents contents = inspect(file, reading, PASSES);
+    Contents contents;
     boolean isNew = !Files.exists(directory);
     boolean isDone = false;
     LocalFileSystem files = new LocalFileSystem();
     DataDir taken = DataDir.open(files, directory);
     try {
       refuseUsed(directory);
-      Path draft = taken.root().resolve("restoring.tmp");
-      Drafts.delete(draft); // Left by an interrupted run.
+      // First of all: if this process is killed, no member may take the directory for empty.
+      Path marker = taken.root().resolve(DataDir.RESTORING);
+      boolean wasInterrupted = files.exists(marker);
+      files.createDirectories(marker);
+      files.syncDirectory(directory);
+      Path draft = marker.resolve("draft");
       try {
+        for (String left : files.list(marker)) {
+          Drafts.delete(marker.resolve(left));
+        }
+        contents = inspect(file, reading, PASSES);
         write(file, contents, config, reading, draft);
         Drafts.giveToOwner(directory, directory.resolve("lock"), draft);
         files.renameDurably(draft.resolve("member"), directory.resolve("member"));
         isDone = true;
       } finally {
-        Drafts.delete(draft);
+        Drafts.delete(isDone || !wasInterrupted ? marker : draft);
       }
     } catch (OutOfMemoryError e) {
       throw tooLarge(file);

@@ -153,4 +153,27 @@ class DoctorDirectoryTest {
       assertThat(shell.waitFor()).as(output).isZero();
     }
   }
+
+  @Test
+  void namesAnUnfinishedRestore(@TempDir Path killed) throws Exception {
+    Files.createDirectory(killed.resolve("restoring.tmp"));
+
+    Console console = doctor(killed.toString());
+
+    assertThat(console.out())
+        .startsWith("warning: A restore into " + killed + " was not finished")
+        .contains("Run the restore again");
+    assertThat(console.exitCode()).isEqualTo(4);
+  }
+
+  @Test
+  void namesAnUnfinishedRecovery() throws Exception {
+    Files.createDirectory(directory.resolve("recovering.tmp"));
+    assertThat(doctor(directory.toString()).out())
+        .contains("was not finished; its old data is unchanged");
+
+    Files.move(directory.resolve("member"), directory.resolve("member.next"));
+    assertThat(doctor(directory.toString()).out())
+        .contains("was not finished; the recovered data is whole");
+  }
 }

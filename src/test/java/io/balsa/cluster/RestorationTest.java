@@ -2,6 +2,7 @@ package io.balsa.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;
@@ -13,6 +14,7 @@ import io.balsa.verticle.Restoration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -32,10 +34,14 @@ class RestorationTest {
   }
 
   private void restore() throws Exception {
+    restore(Restoration.Reading.DEFAULT);
+  }
+
+  private void restore(Restoration.Reading reading) throws Exception {
     MemberConfig config =
         MemberConfig.of(
             Settings.of(Map.of(Flag.NAME, "n1", Flag.DATA_DIR, volume.toString()), Map.of()));
-    Restoration.restore(directory.resolve("backup.snap"), config);
+    Restoration.restore(directory.resolve("backup.snap"), config, reading);
   }
 
   /** The directory itself stays: it may be a mount point, or below one that belongs to others. */
@@ -104,5 +110,36 @@ class RestorationTest {
     Files.write(directory.resolve("backup.snap"), new byte[1056]);
     assertThatThrownBy(this::restore).hasMessageContaining("checksum mismatch");
     assertThat(volume).doesNotExist();
+  }
+
+  @Test
+  void fromItsFirstMomentNoMemberTakesTheDirectoryForEmpty() throws Exception {
+    List<Throwable> starts = new ArrayList<>();
+
+    restore(
+        new Restoration.Reading(
+            false,
+            (done, total) ->
+                starts.add(catchThrowable(() -> DataDir.identity(new LocalFileSystem(), volume)))));
+
+    assertThat(starts)
+        .isNotEmpty()
+        .allSatisfy(
+            start ->
+                assertThat(start)
+                    .hasMessageContaining("was not finished: run \"snapshot restore\" again"));
+    assertThat(DataDir.identity(new LocalFileSystem(), volume)).isPresent();
+  }
+
+  @Test
+  void anInterruptedOneStaysUnfinishedWhenItsRepetitionFails() throws Exception {
+    Files.createDirectories(volume.resolve("restoring.tmp"));
+    Files.write(directory.resolve("backup.snap"), new byte[1056]);
+
+    assertThatThrownBy(this::restore).hasMessageContaining("checksum mismatch");
+
+    try (DataDir taken = DataDir.open(new LocalFileSystem(), volume)) {
+      assertThatThrownBy(taken::identity).hasMessageContaining("was not finished");
+    }
   }
 }

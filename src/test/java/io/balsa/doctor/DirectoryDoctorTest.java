@@ -6,6 +6,7 @@ import io.balsa.doctor.DirectoryFacts.Identity;
 import io.balsa.doctor.Finding.Step;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class DirectoryDoctorTest {
@@ -21,6 +22,7 @@ class DirectoryDoctorTest {
   private Optional<String> wrongFile = Optional.empty();
   private long freeBytes = 1L << 30;
   private boolean isEtcd;
+  private OptionalLong lastIndex = OptionalLong.of(499);
   private Optional<Identity> identity = Optional.of(new Identity("c1", "n3id", "n3"));
   private boolean hasData = true;
   private Optional<String> otherVersion = Optional.empty();
@@ -39,7 +41,9 @@ class DirectoryDoctorTest {
             identity,
             hasData,
             otherVersion,
-            damage),
+            damage,
+            DirectoryFacts.Unfinished.NONE,
+            lastIndex),
         cluster,
         COMMANDS);
   }
@@ -146,5 +150,15 @@ class DirectoryDoctorTest {
     wrongFile = Optional.empty();
     freeBytes = 12 << 20;
     assertThat(worst()).isEqualTo("CERTAIN disk-full: The disk with data/n3 is full: 12 MiB free");
+  }
+
+  @Test
+  void aLogThatLacksWhatTheMemberAcknowledgedIsAnOldCopy() {
+    lastIndex = OptionalLong.of(498);
+
+    assertThat(worst())
+        .isEqualTo(
+            "CERTAIN old-copy: data/n3 is an old copy: its log ends at entry 498, but n3 has acknowledged entry 499");
+    assertThat(findings().get(0).steps()).containsSequence(REJOIN);
   }
 }

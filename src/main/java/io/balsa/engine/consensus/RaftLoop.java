@@ -285,7 +285,23 @@ public final class RaftLoop {
       logger.debug("message ignored from={} reason={}", hex(message.from()), e.reason());
     } catch (ProposalDroppedException e) {
       throw new InvariantException("raft loop: proposals do not reach the core by step");
+    } catch (InvariantException e) {
+      throw message instanceof Message.Heartbeat heartbeat && heartbeat.commit() > log.lastIndex()
+          ? logLost(heartbeat, e)
+          : e;
     }
+  }
+
+  /**
+   * A heartbeat commits no more than the member has acknowledged. It must not simply catch up: it
+   * may have forgotten votes too, and until it had caught up it could elect a leader that lacks
+   * committed entries.
+   */
+  private InvariantException logLost(Message.Heartbeat heartbeat, InvariantException found) {
+    return new InvariantException(
+        ("this member has acknowledged entry %d, but its log ends at %d: its data directory is an old copy, or its disk has lost writes. It must not vote with that log. Start it with the newer directory if that exists; otherwise 1. remove it: balsa member remove %x 2. move its data directory away 3. add it again with balsa member add 4. start it with --initial-cluster-state existing. \"balsa doctor DATA-DIR --endpoints OTHER\" prints these commands (%s)")
+            .formatted(
+                heartbeat.commit(), log.lastIndex(), options.memberId(), found.getMessage()));
   }
 
   // ---- From the disk writer and the replica
