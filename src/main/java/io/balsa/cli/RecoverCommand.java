@@ -1,8 +1,10 @@
 package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
+import io.balsa.engine.disk.ValueInspector;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
+import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.LostMajority;
 import io.balsa.verticle.LostMajority.Contents;
@@ -65,6 +67,10 @@ final class RecoverCommand implements Callable<Integer> {
         return BalsaCommand.OK;
       }
       explain(out, old, contents);
+      // The new cluster takes the value files as they are, and has nobody to repair them from.
+      ValueInspector.inspect(new LocalFileSystem(), directory)
+          .damage()
+          .forEach(damage -> out.println("damage: " + damage));
       if (!yes && !isAgreed(out)) {
         throw new CommandException("not confirmed, nothing was changed");
       }

@@ -52,6 +52,7 @@ final class EngineMember implements Outbox {
   ValueKeeper keeper;
   Replica replica;
   MemberStore store;
+  long tailBytes; // Of the log that a start does not replay; 0 for the default.
   boolean alive;
   boolean removed;
   RaftView view;
@@ -75,11 +76,17 @@ final class EngineMember implements Outbox {
   }
 
   void start() throws StorageException {
+    WalOptions plain = new WalOptions(64 << 10, 0);
     store =
         MemberStore.open(
             DataDir.open(files, DIRECTORY),
             new Identity(EngineCluster.CLUSTER, id, self.name()),
-            new WalOptions(64 << 10, 0),
+            new WalOptions(
+                64 << 10,
+                0,
+                plain.sparesMax(),
+                tailBytes == 0 ? plain.tailBytes() : tailBytes,
+                plain.salts()),
             System::nanoTime);
     Recovery recovery =
         (Recovery.isBlank(store) && !founders.isEmpty()

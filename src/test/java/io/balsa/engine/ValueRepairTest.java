@@ -150,4 +150,26 @@ class ValueRepairTest {
     assertThat(cluster.value(member, "key7", true)).isEqualTo(value(7));
     assertThat(member.files.exists(file)).isTrue();
   }
+
+  @Test
+  void aReplayLeavesAnEntryThatNeedsACorruptValueToTheRunningMember() throws Exception {
+    cluster.snapshotEntries = 1_000_000;
+    member.crash(1);
+    member.start();
+    Op keep = new Op.Put(Bytes.utf8("key7"), Bytes.EMPTY, 0, false, true, false);
+    cluster.call(cluster.leader(), new Request.Write(keep));
+    for (int i = 0; i < 5; i++) {
+      put("later", "v" + i);
+    }
+    member.crash(1);
+    corrupt(member, 7);
+    member.tailBytes = 1;
+
+    member.start();
+
+    assertThat(member.replica.appliedIndex())
+        .isLessThan(member.store.recovered().indexBeforeEntries());
+    assertThat(cluster.value(member, "later", false)).isEqualTo("v4");
+    assertThat(cluster.value(member, "key7", true)).isEqualTo(value(7));
+  }
 }

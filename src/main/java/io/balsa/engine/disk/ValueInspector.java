@@ -40,7 +40,7 @@ public final class ValueInspector {
   private static final int READ_BYTES_MAX = 1 << 20;
   private static final int DAMAGE_LISTED_MAX = 20;
   private static final String ADVICE =
-      "values: %d damaged in all, the other values are there: a running member repairs a corrupt"
+      "values: %d damaged in all: a running member repairs a corrupt"
           + " value from another member when it reads it; for a missing or cut-off segment, remove the member from"
           + " the cluster, empty the directory and let it join anew; without other members, overwrite or"
           + " delete the keys that cannot be read, or restore a backup";
@@ -137,7 +137,7 @@ public final class ValueInspector {
         files.mustHave(segment.getKey(), segment.getValue());
       } catch (DamagedException e) {
         incomplete.add(segment.getKey());
-        report(e);
+        report(e.getMessage());
       }
     }
   }
@@ -179,7 +179,7 @@ public final class ValueInspector {
           neighbours.stream().mapToInt(Value::length).toArray());
     } catch (DamagedException e) {
       if (neighbours.size() == 1) {
-        report(e);
+        report(e.getMessage() + "; the other values are there");
       } else {
         for (Value value : neighbours) {
           check(List.of(value));
@@ -188,9 +188,9 @@ public final class ValueInspector {
     }
   }
 
-  private void report(DamagedException e) {
+  private void report(String message) {
     if (damaged++ < DAMAGE_LISTED_MAX) {
-      damage.add(e.getMessage());
+      damage.add(message);
     }
   }
 }

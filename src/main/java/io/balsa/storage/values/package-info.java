@@ -25,7 +25,8 @@
  * <tr><th>what</th><th>what happens</th></tr>
  * <tr><td>a changed bit, a value that is cut off or in the wrong place, a wrong length</td><td>a
  * {@link io.balsa.storage.file.DamagedException} names file and byte when the value is read; nothing
- * is changed, and other values can still be read</td></tr>
+ * is changed, other values can still be read, and {@link
+ * io.balsa.storage.values.ValueFiles#repair} writes a copy over it</td></tr>
  * <tr><td>a missing segment</td><td>a {@link io.balsa.storage.file.StorageException} names
  * it</td></tr>
  * <tr><td>damage in a value that is not read</td><td>nothing: it is not detected before {@code balsa

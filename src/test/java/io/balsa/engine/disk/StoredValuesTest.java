@@ -7,6 +7,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
+import io.balsa.mvcc.CorruptValueException;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.values.ValueFiles;
@@ -351,5 +352,25 @@ class StoredValuesTest {
     deliver();
 
     assertThat(files.segments()).isEqualTo(values.segments()).isEqualTo(Map.of(1L, 40_000L * 260));
+  }
+
+  @Test
+  void anUnreadableValueFailsItsReadersAndNoOthers() throws StorageException {
+    List<Long> old = addOld(2, MIB);
+    find(old.get(0));
+    values.fetch();
+    inputs.clear();
+
+    values.unreadable(old.get(0), "corrupt at byte 0");
+
+    assertThat(values.isFetching()).isFalse();
+    assertThatThrownBy(() -> find(old.get(0)))
+        .isInstanceOf(CorruptValueException.class)
+        .hasMessage("corrupt at byte 0");
+    find(old.get(1));
+    values.fetch();
+    work();
+    deliver();
+    assertThat(find(old.get(1))).isEqualTo(added.get(old.get(1)));
   }
 }
