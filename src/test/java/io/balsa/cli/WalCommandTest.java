@@ -107,7 +107,7 @@ class WalCommandTest {
                       "damage: values: checksum mismatch in 0000000000000001.values at byte 208: ");
               assertThat(lines.get(1))
                   .startsWith("damage: values: 1 damaged in all")
-                  .contains("remove it from the cluster, empty the directory and let it join anew");
+                  .contains("repairs a corrupt value from another member");
               assertThat(lines.get(2)).isEqualTo("damaged");
             });
     assertThat(console.err()).isEmpty();

@@ -16,6 +16,7 @@ import io.balsa.mvcc.command.OpResult;
 import io.balsa.raft.message.Message;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
+import io.balsa.storage.wal.WalOptions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +42,7 @@ final class EngineCluster {
   long catchUpBytes = 1 << 20;
   long snapshotEntries = 1_000_000;
   long leaseCheckpointMillis = 300_000;
+  WalOptions walOptions = new WalOptions(64 << 10, 0);
   ValueOptions valueOptions = ValueOptions.of(0);
   private final List<MemberInfo> founders = new ArrayList<>();
   private final List<Sent> network = new ArrayList<>();

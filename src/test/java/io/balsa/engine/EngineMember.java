@@ -17,7 +17,6 @@ import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
-import io.balsa.storage.wal.WalOptions;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -52,7 +51,6 @@ final class EngineMember implements Outbox {
   ValueKeeper keeper;
   Replica replica;
   MemberStore store;
-  long tailBytes; // Of the log that a start does not replay; 0 for the default.
   boolean alive;
   boolean removed;
   RaftView view;
@@ -76,17 +74,12 @@ final class EngineMember implements Outbox {
   }
 
   void start() throws StorageException {
-    WalOptions plain = new WalOptions(64 << 10, 0);
+
     store =
         MemberStore.open(
             DataDir.open(files, DIRECTORY),
             new Identity(EngineCluster.CLUSTER, id, self.name()),
-            new WalOptions(
-                64 << 10,
-                0,
-                plain.sparesMax(),
-                tailBytes == 0 ? plain.tailBytes() : tailBytes,
-                plain.salts()),
+            cluster.walOptions,
             System::nanoTime);
     Recovery recovery =
         (Recovery.isBlank(store) && !founders.isEmpty()

@@ -100,6 +100,22 @@ class ReceivedSnapshotTest {
   }
 
   @Test
+  void theValuesOfTheStateThatItReplacesGoAtOnce() throws Exception {
+    install();
+    cluster.cutOff(member.id);
+    for (int i = 0; i < 2 * KEYS; i++) {
+      cluster.call(
+          cluster.leader(),
+          new Request.Write(Op.Put.of(Bytes.utf8("k"), Bytes.utf8("v".repeat(200)), 0)));
+      cluster.ticks(1);
+    }
+
+    install();
+
+    assertThat(bytesIn("values")).isBetween(2_000_000L, 2_100_000L);
+  }
+
+  @Test
   void itIsPassedOnAsItCame() throws Exception {
     receive(Integer.MAX_VALUE);
 

@@ -11,6 +11,7 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.raft.message.EntryId;
 import io.balsa.storage.file.StorageException;
+import io.balsa.storage.wal.WalOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -163,7 +164,8 @@ class ValueRepairTest {
     }
     member.crash(1);
     corrupt(member, 7);
-    member.tailBytes = 1;
+    WalOptions wal = cluster.walOptions;
+    cluster.walOptions = new WalOptions(wal.segmentBytes(), 0, wal.sparesMax(), 1, wal.salts());
 
     member.start();
 

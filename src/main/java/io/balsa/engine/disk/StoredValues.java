@@ -108,10 +108,19 @@ public final class StoredValues implements Values {
     retired.keySet().removeAll(named.keySet());
   }
 
-  /** The state of a received snapshot has its values in these segments, which are new here. */
-  public void adoptReceived(SortedMap<Long, Long> named) {
+  /**
+   * The state of a received snapshot replaces the present one.
+   *
+   * @param named its segments, which are new here
+   * @return the segments of the present state, which are retired now
+   */
+  public SortedMap<Long, Long> replace(SortedMap<Long, Long> named) {
+    completeSegment();
+    SortedMap<Long, Long> old = completeSegments();
+    retire(old.keySet());
     complete.putAll(named);
     bytesEver += bytes(named);
+    return old;
   }
 
   public ValueOptions options() {

@@ -7,6 +7,7 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.raft.message.Snapshot;
+import java.util.SortedMap;
 
 /** Restores a state from a received snapshot, a part at a time. Its values are in place already. */
 final class Installation {
@@ -16,14 +17,14 @@ final class Installation {
   private final Snapshot snapshot;
   private final StateMachine.Loader loader;
   private final long ticket;
-  private final StoredValues values;
+
   private final Outbox out;
 
   Installation(Snapshot snapshot, long ticket, StoredValues values, Outbox out) {
     this.snapshot = snapshot;
     this.loader = new StateMachine.Loader(snapshot, values);
     this.ticket = ticket;
-    this.values = values;
+
     this.out = out;
     read(0);
   }
@@ -31,6 +32,11 @@ final class Installation {
   private void read(long offset) {
     out.toDisk(
         new DiskInput.ReadSnapshot(DiskInput.REPLICA, ticket, snapshot.last(), offset, PART_BYTES));
+  }
+
+  /** The segments of the restored state, with their lengths. */
+  SortedMap<Long, Long> segments() {
+    return loader.segments();
   }
 
   boolean awaits(SnapshotIo answer) {
@@ -52,12 +58,7 @@ final class Installation {
     }
     try {
       loader.accept(part.data());
-      if (!part.end()) {
-        return null;
-      }
-      StateMachine state = loader.finish();
-      values.adoptReceived(loader.segments());
-      return state;
+      return part.end() ? loader.finish() : null;
     } catch (MalformedException e) {
       throw failed(e.getMessage());
     }

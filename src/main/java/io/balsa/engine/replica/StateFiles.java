@@ -51,6 +51,7 @@ final class StateFiles {
       } else {
         StateMachine restored = installation.accept(io.answer());
         if (restored != null) {
+          sweep.replaced(values.replace(installation.segments()), state.machine);
           installation = null;
           received.remove(restored.applied().index());
           installed.accept(restored);
@@ -113,7 +114,7 @@ final class StateFiles {
     if (!stopped && !isInstalling()) {
       sweep.step(state.machine, snapshots.isTaking());
     }
-    sweep.delete(revisionNeeded);
+    sweep.delete(revisionNeeded, snapshots.newestAlone());
   }
 
   /** Whether {@link #reclaim} can do something without new input. */
@@ -128,7 +129,7 @@ final class StateFiles {
   void tick() {
     snapshots.tick();
     repair.tick();
-    sweep.tick();
+    sweep.tick(state.view.diskFull(), state.view.diskUse().freeBytes());
   }
 
   void stop() {
