@@ -24,6 +24,8 @@ import java.util.function.Predicate;
 public final class DirectoryDoctor {
   private static final long FREE_BYTES_MIN = 128L << 20; // A segment of the log, and the reserve.
 
+  private static final String SINGLE_VALUE = "; the other values are there";
+
   private final DirectoryFacts facts;
   private final ClusterFacts cluster;
   private final Commands commands;
@@ -70,11 +72,22 @@ public final class DirectoryDoctor {
         facts.identity().isPresent()
             ? member(each -> each.id().equals(facts.identity().get().id()))
             : lost();
+    List<Step> steps = withoutOthers();
+    if (member.isPresent() && cluster.serves() && cluster.members().size() > 1) {
+      boolean areValues = facts.damage().stream().allMatch(each -> each.endsWith(SINGLE_VALUE));
+      steps =
+          areValues
+              ? List.of(
+                  Step.todo(
+                      "Run %s: it fetches a corrupt value from another member when the value is read"
+                          .formatted(member.get().label())))
+              : replace(member.get());
+    }
     return warning(
         CERTAIN,
         "damaged",
         "%s is damaged: %s%s".formatted(facts.path(), facts.damage().get(0), more),
-        member.isPresent() && cluster.serves() ? replace(member.get()) : withoutOthers());
+        steps);
   }
 
   /** From the other members, who must be enough without this one. */

@@ -92,13 +92,18 @@ public sealed interface RaftInput {
    * The disk was measured.
    *
    * @param full whether commands that store more must be refused
-   * @param exhausted whether what is left must be kept from other members' commands too
    * @param roomBytes that may be written before it is full
+   * @param reserveBytes that may be written before the rest must be left to what frees space
    */
-  record DiskSpace(boolean full, boolean exhausted, long roomBytes) implements RaftInput {
+  record DiskSpace(boolean full, long roomBytes, long reserveBytes) implements RaftInput {
     /** A disk that has just become full, or one with room for anything. */
     public DiskSpace(boolean full) {
-      this(full, false, full ? 0 : Long.MAX_VALUE);
+      this(full, full ? 0 : Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    /** Whether the leader should send no more commands that store more. */
+    public boolean exhausted() {
+      return reserveBytes < 0;
     }
   }
 

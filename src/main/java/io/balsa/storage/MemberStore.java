@@ -537,7 +537,7 @@ public final class MemberStore implements AutoCloseable {
     long free = usable + Math.min(wal.spareBytes(), Long.MAX_VALUE - usable);
     long bytes = free - reserve.fullBytes();
     isFull = bytes < (isFull ? reserve.hysteresisBytes() : 0);
-    return new DiskRoom(bytes, isFull, free < reserve.exhaustedBytes());
+    return new DiskRoom(bytes, isFull, free - reserve.exhaustedBytes());
   }
 
   /** What was written and how long syncs took. Any thread. */

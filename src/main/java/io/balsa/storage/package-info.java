@@ -7,6 +7,7 @@
  * data-dir/member/identity               whose directory this is
  * data-dir/member/wal/SEQUENCE.wal       the log: {@link io.balsa.storage.wal}
  * data-dir/member/snap/TERM-INDEX.snap   the states: {@link io.balsa.storage.snapshot}
+ * data-dir/member/snap/NAME.snap.copy    stands for the older state while no entry comes
  * data-dir/member/values/NUMBER.values   the values: {@link io.balsa.storage.values}
  * data-dir/member.replaced               what {@link io.balsa.storage.DataDir#replaceBy} replaced
  * </pre>
@@ -17,7 +18,9 @@
  * log, and then appends the batches that raft hands out. A snapshot is written whole before a batch
  * may install it or {@link io.balsa.storage.MemberStore#release} may refer to it. After a {@link
  * io.balsa.storage.file.StorageException} from an append the member acknowledges nothing more and
- * stops; after a {@link io.balsa.storage.file.DiskFullException} it refuses writes and tries again.
+ * stops; after a {@link io.balsa.storage.file.DiskFullException} it waits and tries again.
+ *
+ * <p><b>A full disk</b> keeps a reserve for what frees space: {@link io.balsa.storage.DiskReserve}.
  *
  * <p><b>Damage.</b> Everything that is read back is checked, and everything but the values is read
  * back at a start, parts of a snapshot also when they are sent to a peer. Values are checked each

@@ -161,4 +161,14 @@ class DirectoryDoctorTest {
             "CERTAIN old-copy: data/n3 is an old copy: its log ends at entry 498, but n3 has acknowledged entry 499");
     assertThat(findings().get(0).steps()).containsSequence(REJOIN);
   }
+
+  @Test
+  void aCorruptValueNeedsNoReplacement() {
+    damage = List.of("values: checksum mismatch in 1.values at byte 8; the other values are there");
+
+    assertThat(findings().get(0).steps())
+        .containsExactly(
+            Step.todo(
+                "Run n3: it fetches a corrupt value from another member when the value is read"));
+  }
 }

@@ -31,6 +31,8 @@ final class FullDisks {
   private static final String FULL = Refusal.DISK_FULL.name();
   private static final String EXHAUSTED = "DISK_EXHAUSTED";
   private static final String ROOM = "DISK_HAS_ROOM";
+  // So small a part of a message is always taken, lest deletes go one at a time.
+  private static final int SMALL_PER_MESSAGE = 64;
   private static final int OFFER_ELECTION_TIMEOUTS = 10;
 
   /** A follower whose disk is full. */
@@ -178,6 +180,39 @@ final class FullDisks {
   }
 
   // ---- Replication
+
+  /**
+   * As much of an append as this member's disk has room for; null for nothing. The log cannot skip
+   * entries that it has taken, so a backlog must not come in faster than the disk is measured.
+   *
+   * @param unstoredBytes of entries that wait for the disk
+   */
+  Message.AppendRequest fitting(Message.AppendRequest append, long unstoredBytes) {
+    // Each byte is written twice, and the values of stored entries may be yet to come.
+    long left =
+        Math.max(own.reserveBytes() / 4, options.messageBytesMax() / SMALL_PER_MESSAGE)
+            - unstoredBytes;
+    List<Entry> entries = append.entries();
+    int count = 0;
+    for (; count < entries.size(); count++) {
+      left -= entries.get(count).data().length();
+      if (left < 0 && (count > 0 || unstoredBytes > 0)) {
+        break;
+      }
+    }
+    if (count == entries.size()) {
+      return append;
+    }
+    return count == 0
+        ? null
+        : new Message.AppendRequest(
+            append.from(),
+            append.to(),
+            append.term(),
+            append.previous(),
+            entries.subList(0, count),
+            append.commit());
+  }
 
   /** Whether {@link #withhold} may have something to do. */
   boolean hasFullFollowers() {

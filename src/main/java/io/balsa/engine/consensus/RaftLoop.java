@@ -254,10 +254,19 @@ public final class RaftLoop {
       }
     } else if (!mustDrop(message)) {
       if (message instanceof Message.AppendRequest append) {
-        arrivedBytes += MemberLog.heapBytes(append.entries());
+        append(append);
+      } else {
+        step(message);
       }
-      step(message);
       catchUp.advance(message.from());
+    }
+  }
+
+  private void append(Message.AppendRequest sent) {
+    Message.AppendRequest append = disks.fitting(sent, storage.entryBytes() + arrivedBytes);
+    if (append != null) {
+      arrivedBytes += MemberLog.heapBytes(append.entries());
+      step(append);
     }
   }
 

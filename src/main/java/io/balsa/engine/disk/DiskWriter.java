@@ -176,7 +176,7 @@ public final class DiskWriter implements AutoCloseable {
       LOG.debug("free space not found reason={}", e.getMessage());
     }
     boolean isFull = room.isFull() || withoutRoom != null || preparationWaits;
-    out.toRaft(new RaftInput.DiskSpace(isFull, room.isExhausted(), room.bytes()));
+    out.toRaft(new RaftInput.DiskSpace(isFull, room.bytes(), room.reserveBytes()));
   }
 
   /** On a full disk the log is kept only as far back as a start needs it. */

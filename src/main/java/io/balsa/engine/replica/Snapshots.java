@@ -145,7 +145,7 @@ final class Snapshots {
   void tick() {
     // A snapshot has what the index has, mostly in less space.
     long bytes = Math.max(lastBytes, state.machine.store().indexBytes());
-    if (Math.abs(bytes - expectedBytes) > expectedBytes / 8) {
+    if (Math.abs(bytes - expectedBytes) > Math.max(PART_BYTES, expectedBytes / 8)) {
       expectedBytes = bytes;
       state.out.toDisk(new DiskInput.ExpectSnapshot(bytes));
     }
@@ -240,10 +240,10 @@ final class Snapshots {
         isCopy);
     lastBytes = bytes;
     state.counts.snapshotsTaken++;
+    owesCopy = !isCopy && taking.index() == state.view.lastSnapshot() && (hasCopy || !newestLost);
+    hasCopy = isCopy;
     newestLost &= isCopy;
     newest = taking;
-    hasCopy = isCopy;
-    owesCopy = !isCopy && taking.index() == state.view.lastSnapshot();
     indexWanted = 0;
     state.out.toRaft(new RaftInput.SnapshotTaken(snapshot));
     end();

@@ -64,8 +64,13 @@ final class ValueSweep {
     }
   }
 
-  /** Segments that were retired when this entry was the last one applied. */
-  private record Retired(List<Long> segments, long bytes, long applied, long revision) {}
+  /**
+   * Segments that were retired when this entry was the last one applied.
+   *
+   * @param movedBytes of their values, which take space twice until they are deleted
+   */
+  private record Retired(
+      List<Long> segments, long bytes, long movedBytes, long applied, long revision) {}
 
   /** What a walk found in the segments that were complete at its start. */
   private static final class Census implements Relocation.Places {
@@ -73,7 +78,8 @@ final class ValueSweep {
     private final long[] lengths;
     private final long[] alive;
     private final boolean[] leaving;
-    private final boolean moves;
+    private boolean moves;
+    private long movedBytes;
     private long aliveElsewhere;
 
     Census(SortedMap<Long, Long> complete, List<Long> sparse) {
@@ -127,6 +133,7 @@ final class ValueSweep {
   private boolean hasCountedAll; // Also what was in the segment being written.
   private List<Long> sparse = List.of(); // So little is alive in them that it is worth moving.
   private long sparseDeadBytes;
+  private long sparseAliveBytes;
   private int patienceTicks; // Until sparse segments are a reason for another walk.
 
   // As it was when the last walk began; at the start what needs none, because it is retired.
@@ -140,7 +147,7 @@ final class ValueSweep {
   private long tickClientBytes;
   private long tickReachableBytes;
   private int idleTicks;
-  private long freeBytes = Long.MAX_VALUE;
+  private long freeBytes;
   private boolean hasTicked; // Since the last step.
 
   private final Deque<Retired> retired = new ArrayDeque<>();
@@ -150,16 +157,21 @@ final class ValueSweep {
   ValueSweep(StoredValues values, StateMachine state) {
     this.values = values;
     this.clientBytesAllowedFor = clientBytes();
-    retired(values.retiredSegments(), state);
+    retired(values.retiredSegments(), 0, state);
     this.clientBytesBefore = retired.stream().mapToLong(Retired::bytes).sum();
   }
 
-  private void retired(SortedMap<Long, Long> segments, StateMachine state) {
+  private void retired(SortedMap<Long, Long> segments, long movedBytes, StateMachine state) {
     if (!segments.isEmpty()) {
       long bytes = bytes(segments);
       long revision = state.store().revision();
       retired.add(
-          new Retired(List.copyOf(segments.keySet()), bytes, state.applied().index(), revision));
+          new Retired(
+              List.copyOf(segments.keySet()),
+              bytes,
+              movedBytes,
+              state.applied().index(),
+              revision));
     }
   }
 
@@ -169,7 +181,7 @@ final class ValueSweep {
    * @param segments of the old state, retired with it
    */
   void replaced(SortedMap<Long, Long> segments, StateMachine old) {
-    retired(segments, old);
+    retired(segments, 0, old);
     counted = List.of();
     sparse = List.of();
     sparseDeadBytes = 0;
@@ -183,10 +195,6 @@ final class ValueSweep {
   /** What the values that can be reached take on the disk. */
   private static long reachableBytes(Store store) {
     return store.valueBytes() + store.values() * ValueRecord.sizeOf(0);
-  }
-
-  void tick() {
-    tick(false, Long.MAX_VALUE);
   }
 
   /** Time passes, with a disk in this condition. */
@@ -231,6 +239,7 @@ final class ValueSweep {
       allowedVersions -= STEP_VERSIONS;
       long moved = values.bytesEver() - before;
       movedEver += moved;
+      census.movedBytes += moved;
       allowedBytes -= moved;
       if (!hasMore) {
         end(state);
@@ -260,7 +269,17 @@ final class ValueSweep {
     tickReachableBytes = reachableBytes(store);
     uncountedBytes =
         isThorough() && !hasCountedAll ? bytes(values.segments()) - tickReachableBytes : 0;
-    chooseSparse(store);
+    if (walk == null) {
+      chooseSparse(store);
+    } else if (sparseAliveBytes - census.movedBytes > movableBytes(store)) {
+      census.moves =
+          false; // Clients have taken the room. Values that find none stop the snapshots.
+    }
+  }
+
+  /** What moved values may take of the disk: the snapshots and the log need room too. */
+  private long movableBytes(Store store) {
+    return (freeBytes - store.indexBytes()) / 2;
   }
 
   private boolean isThorough() {
@@ -269,17 +288,16 @@ final class ValueSweep {
 
   /** Chooses the segments that the next walk empties, as many as the disk has room for. */
   private void chooseSparse(Store store) {
-    long room = (freeBytes - store.indexBytes()) / 2; // The snapshots come on top.
-    if (isDiskFull && isMuch(retired.stream().mapToLong(Retired::bytes).sum())) {
-      room = 0; // Until the last moves have paid off.
-    }
+    long room = movableBytes(store) - retired.stream().mapToLong(Retired::movedBytes).sum();
     sparse = new ArrayList<>();
     sparseDeadBytes = 0;
+    sparseAliveBytes = 0;
     for (Counted each : counted) {
       if (isSparse(each) && each.alive() <= room) {
         room -= each.alive();
         sparse.add(each.segment());
         sparseDeadBytes += each.dead();
+        sparseAliveBytes += each.alive();
       }
     }
   }
@@ -337,10 +355,10 @@ final class ValueSweep {
     counted.sort(Comparator.comparingDouble(each -> (double) each.alive() / each.length()));
     aliveBytes = census.aliveBytes();
     patienceTicks = PATIENCE_TICKS;
+    values.retire(dead.keySet());
+    retired(dead, census.movedBytes, state);
     walk = null;
     census = null;
-    values.retire(dead.keySet());
-    retired(dead, state);
     chooseSparse(state.store());
   }
 
@@ -379,10 +397,6 @@ final class ValueSweep {
         && retired.element().revision() < revisionNeeded) {
       values.delete(retired.remove().segments());
     }
-  }
-
-  void delete(long revisionNeeded) {
-    delete(revisionNeeded, Snapshots.Taken.NONE);
   }
 
   /** Whether a snapshot on the disk may name one of the segments. */
