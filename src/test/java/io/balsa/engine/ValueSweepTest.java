@@ -39,7 +39,7 @@ class ValueSweepTest {
     cluster.snapshotEntries = snapshotEntries;
     cluster.founders(1);
     member = cluster.leader();
-    cluster.ticks(10); // No value is moved before the free space was measured.
+    cluster.ticks(1); // No value is moved before the free space was measured.
     versions = new int[keys];
     for (int key = 0; key < keys; key++) {
       overwrite(key);

@@ -220,29 +220,47 @@ final class FullDisks {
   }
 
   /**
-   * Takes out the appends that would use up a follower's reserve, unless the quorum needs it. The
-   * core repeats them, as it does when the network loses them.
+   * Takes out the appends that would use up a follower's reserve, unless the quorum needs it, and
+   * snapshots that follow each other too soon. The core repeats them, as it does when the network
+   * loses them.
    *
    * @param snapshot the newest that may be sent
    */
   void withhold(List<Message> outgoing, Optional<Snapshot> snapshot) {
     for (ListIterator<Message> each = outgoing.listIterator(); each.hasNext(); ) {
-      if (each.next() instanceof Message.AppendRequest append
+      Message message = each.next();
+      if (message instanceof Message.InstallSnapshot
+          && isFull(message.to())
+          && !takeOffer(message.to())) {
+        each.remove();
+        node.reportSnapshot(message.to(), false);
+      } else if (message instanceof Message.AppendRequest append
           && isExhausted(append.to())
           && isQuorum(member -> !isExhausted(member))
           && append.entries().stream().anyMatch(FullDisks::isGrowing)) {
         each.remove();
-        Follower follower = followers.get(append.to());
-        if (follower.offerTicks == 0
-            && snapshot.isPresent()
-            && snapshot.get().last().index() > append.previous().index()) {
-          follower.offerTicks = OFFER_ELECTION_TIMEOUTS * options.electionTicks();
+        if (snapshot.isPresent()
+            && snapshot.get().last().index() > append.previous().index()
+            && takeOffer(append.to())) {
           each.add(
               new Message.InstallSnapshot(
                   append.from(), append.to(), append.term(), snapshot.get()));
         }
       }
     }
+  }
+
+  /**
+   * Whether a full follower may be sent a snapshot now. One that does not fit fills its reserve in
+   * vain.
+   */
+  private boolean takeOffer(long member) {
+    Follower follower = followers.get(member);
+    if (follower.offerTicks > 0) {
+      return false;
+    }
+    follower.offerTicks = OFFER_ELECTION_TIMEOUTS * options.electionTicks();
+    return true;
   }
 
   private boolean isExhausted(long member) {

@@ -187,7 +187,7 @@ public final class RaftLoop {
     node.tick();
     disks.tick();
     catchUp.tick(activity::isActive, diskUse);
-    if (ticks % options.ticksPerSecond() == 0) {
+    if (ticks == 1 || ticks % options.ticksPerSecond() == 0) { // The disk may be full at the start.
       out.toDisk(new DiskInput.Report());
     }
     maybeMoveLeadership();
