@@ -1,7 +1,8 @@
 package io.balsa.mvcc;
 
-import io.balsa.mvcc.command.Compare;
+import io.balsa.data.Bytes;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Op.DeleteRange;
 import io.balsa.mvcc.command.Op.Put;
@@ -10,244 +11,210 @@ import io.balsa.mvcc.command.Op.Txn;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Ops;
 import io.balsa.mvcc.command.Refusal;
+import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.command.Result.Refused;
+import io.balsa.mvcc.command.View;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Runs one operation in two passes: the first decides the whole path and finds every reason to
- * refuse, the second cannot fail. So nothing is ever undone. This works because a key is put once
- * at most on one path, and the deletions before are known: so it is known before the first write
- * whether a put may keep the old value.
+ * Applies one write in steps. First the whole path is decided and every reason to refuse is found;
+ * then the leaves run, and cannot fail. So nothing is ever undone. This works because a key is put
+ * once at most on one path, and the deletions before are known.
+ *
+ * <p>What the write reads for its answer is only noted, with the point in the history at which it
+ * is to be read: see {@link Result.Unread}.
  */
-final class Execution {
+final class Execution implements Store.Applying {
+  // An answer whose items take more is certainly too large for a session to remember.
+  private static final Answer.Limits REMEMBERED =
+      new Answer.Limits(4L * Once.ANSWER_BYTES_MAX, 16 << 20, null);
+
   private final Store store;
-  private final KeyTree tree;
-  private final RangeReader reader;
-  private final Leases leases;
-  private final Items items;
+  private final Op op;
+  private final Once once;
+  private final Work work;
+  private final Path path;
 
-  // Whether the conditions of each transaction on the path hold, in the order in which they come.
-  private final BitSet decisions = new BitSet();
-  private int decided;
-  private int next;
-
-  // On the path, before the put that is looked at.
-  private final List<KeyRange> deletions = new ArrayList<>();
-
-  Execution(Store store, KeyTree tree, RangeReader reader, Leases leases, Items items) {
-    this.store = store;
-    this.tree = tree;
-    this.reader = reader;
-    this.leases = leases;
-    this.items = items;
-  }
-
-  /** Decides the path; the reason to refuse, or null. */
-  Refused prepare(Op op) {
-    if (op instanceof Txn txn) {
-      if (Ops.isWrittenTwice(txn)) {
-        return new Refused(
-            Refusal.DUPLICATE_KEY, "a key is written twice on one path of the transaction");
-      }
-      decided = 0;
-      decide(txn);
-      return check(txn);
-    }
-    if (op instanceof Put put) {
-      Refused refused = checkLease(put);
-      return refused != null ? refused : checkKept(put);
-    }
-    return op instanceof Range range ? store.checkRevision(range.revision()) : null;
-  }
+  private List<OpResult> results; // Of the leaves that have run; null until the path is checked.
+  private List<Result.Lookup> lookups = List.of();
+  private KeyWalk deletion; // Of the leaf under way.
+  private Result written;
+  private Answer remembered;
+  private boolean waiting;
 
   /**
-   * Looks at every value that {@link #run} will need, so that it finds none missing halfway. What
-   * the operation itself will put is at hand then.
+   * Begins one.
+   *
+   * @param once under which the answer is remembered, or null
    */
-  void lookAhead(Op op) {
-    lookAhead(op, 0);
-    next = 0;
+  Execution(Store store, Op op, Once once, WorkLimits limits) {
+    this.store = store;
+    this.op = op;
+    this.once = once;
+    this.work = new Work(limits, store.keys());
+    this.path = new Path(store, op, work);
   }
 
-  /** Returns how many keys are deleted up to here: those may let others into a later range. */
-  private long lookAhead(Op op, long deletedBefore) {
-    long deleted = deletedBefore;
-    if (op instanceof Put put) {
-      if (put.previous() || put.ignoreValue()) {
-        reader.find(KeyRange.of(put.key()), Long.MAX_VALUE, 1).forEach(items::value);
-      }
-    } else if (op instanceof DeleteRange delete) {
-      if (delete.previous()) {
-        reader.find(delete.keys(), Long.MAX_VALUE, Long.MAX_VALUE).forEach(items::value);
-      }
-      deleted += reader.count(delete.keys(), Long.MAX_VALUE);
-    } else if (op instanceof Range range) {
-      reader.lookAhead(range, deleted);
-    } else {
-      for (Op each : path((Txn) op)) {
-        deleted = lookAhead(each, deleted);
-      }
-    }
-    return deleted;
+  /** Why an operation is refused whatever the store holds, or null. */
+  static Refused check(Op op) {
+    return op instanceof Txn txn && Ops.isWrittenTwice(txn)
+        ? new Refused(Refusal.DUPLICATE_KEY, "a key is written twice on one path of the transaction")
+        : null;
   }
 
-  /** Does what {@link #prepare} has found to be possible. */
-  OpResult run(Op op) {
-    if (op instanceof Put put) {
-      return store.put(put);
+  @Override
+  public Result step(Effort effort) {
+    waiting = false;
+    if (results == null) {
+      if (!path.step(effort)) {
+        return null;
+      }
+      Refused refused = work.isExceeded() ? work.refusal() : checkPath();
+      if (refused != null) {
+        return refused;
+      }
+      results = new ArrayList<>(path.leaves().size());
     }
-    if (op instanceof DeleteRange delete) {
-      return store.delete(delete);
+    while (results.size() < path.leaves().size()) {
+      OpResult result = effort.isSpent() ? null : run(path.leaves().get(results.size()), effort);
+      if (result == null) {
+        return null;
+      }
+      results.add(result);
     }
-    if (op instanceof Range range) {
-      return reader.read(range);
+    if (written == null) {
+      long revision = store.revisionAfterCommit();
+      OpResult result = path.result(results);
+      written =
+          lookups.isEmpty()
+              ? new Result.Written(revision, result)
+              : new Result.Unread(revision, result, lookups);
     }
-    Txn txn = (Txn) op;
-    boolean succeeded = decisions.get(next++);
-    List<Op> ops = succeeded ? txn.then() : txn.otherwise();
-    List<OpResult> results = new ArrayList<>(ops.size());
-    for (Op each : ops) {
-      results.add(run(each));
-    }
-    return new OpResult.Txn(succeeded, results);
+    return once == null ? written : remember(effort);
   }
 
-  private void decide(Txn txn) {
-    boolean succeeded = holds(txn.compares());
-    decisions.set(decided++, succeeded);
-    for (Op op : succeeded ? txn.then() : txn.otherwise()) {
-      if (op instanceof Txn nested) {
-        decide(nested);
-      }
-    }
+  @Override
+  public boolean isWaiting() {
+    return waiting || path.isWaiting() || (remembered != null && remembered.isWaiting());
   }
 
   /** Of several reasons etcd's comes first: of any put before that of any range. */
-  private Refused check(Txn txn) {
-    next = 0;
-    Refused refused = checkPuts(txn);
-    deletions.clear();
-    next = 0;
-    if (refused == null) {
-      refused = checkRanges(txn);
-      next = 0;
-    }
-    return refused;
-  }
-
-  private Refused checkPuts(Txn txn) {
-    Refused refused = null;
-    for (Op op : path(txn)) {
-      if (op instanceof Put put) {
-        refused = checkPut(put);
-      } else if (op instanceof DeleteRange delete) {
-        deletions.add(delete.keys());
-      } else if (op instanceof Txn nested) {
-        refused = checkPuts(nested);
-      }
-      if (refused != null) {
-        return refused;
+  private Refused checkPath() {
+    List<Op> leaves = path.leaves();
+    for (int i = 0; i < leaves.size(); i++) {
+      if (leaves.get(i) instanceof Put put) {
+        Refused kept = checkKept(put, leaves.subList(0, i));
+        Refused lease = checkLease(put);
+        if (kept != null || lease != null) { // Alone, the lease comes first.
+          return lease == null || (kept != null && op instanceof Txn) ? kept : lease;
+        }
       }
     }
-    return null;
+    Refused refused = new ReadableRevisions(store).check(op, leaves);
+    return refused != null ? refused : work.refusal();
   }
 
-  private Refused checkRanges(Txn txn) {
-    Refused refused = null;
-    for (Op op : path(txn)) {
-      if (op instanceof Range range) {
-        refused = store.checkRevisionOfPart(range.revision());
-      } else if (op instanceof Txn nested) {
-        refused = checkRanges(nested);
-      }
-      if (refused != null) {
-        return refused;
-      }
+  private Refused checkKept(Put put, List<Op> before) {
+    if (!put.ignoreValue() && !put.ignoreLease()) {
+      return null;
     }
-    return null;
-  }
-
-  /** The operations of the transaction that is next on the path. */
-  private List<Op> path(Txn txn) {
-    return decisions.get(next++) ? txn.then() : txn.otherwise();
-  }
-
-  /** As a part of a transaction; alone, the other reason comes first. */
-  private Refused checkPut(Put put) {
-    Refused refused = checkKept(put);
-    return refused != null ? refused : checkLease(put);
-  }
-
-  private Refused checkKept(Put put) {
-    if (put.ignoreValue() || put.ignoreLease()) {
-      Version newest = tree.locate(put.key());
-      boolean deleted = deletions.stream().anyMatch(range -> range.contains(put.key()));
-      if (newest == null || newest.isDeletion() || deleted) {
-        return new Refused(
-            Refusal.KEY_NOT_FOUND, "a put that keeps the old value or lease needs an existing key");
-      }
+    Version newest = store.tree().locate(put.key());
+    boolean deleted =
+        before.stream()
+            .anyMatch(leaf -> leaf instanceof DeleteRange each && each.keys().contains(put.key()));
+    if (newest == null || newest.isDeletion() || deleted) {
+      return new Refused(
+          Refusal.KEY_NOT_FOUND, "a put that keeps the old value or lease needs an existing key");
+    }
+    if (put.ignoreValue()) {
+      work.reads(newest);
     }
     return null;
   }
 
   private Refused checkLease(Put put) {
-    if (put.lease() != 0 && !put.ignoreLease() && !leases.contains(put.lease())) {
-      return Store.noLease(put.lease());
-    }
-    return null;
+    return put.lease() != 0 && !put.ignoreLease() && !store.leaseTable().contains(put.lease())
+        ? Store.noLease(put.lease())
+        : null;
   }
 
-  private boolean holds(List<Compare> compares) {
-    for (Compare compare : compares) {
-      if (!holds(compare)) {
-        return false;
+  /** The result of a leaf without its items; null if it is not finished. */
+  private OpResult run(Op leaf, Effort effort) {
+    if (leaf instanceof Put put) {
+      return put(put, effort);
+    }
+    if (leaf instanceof DeleteRange delete) {
+      return delete(delete, effort);
+    }
+    lookUp((Range) leaf);
+    return OpResult.Ranged.NONE;
+  }
+
+  private OpResult put(Put put, Effort effort) {
+    Version newest = store.tree().locate(put.key());
+    Bytes value = put.value();
+    if (put.ignoreValue()) {
+      Optional<Bytes> kept = store.items().value(newest);
+      waiting = kept.isEmpty();
+      if (waiting) {
+        return null;
       }
+      value = kept.get();
     }
-    return true;
+    if (put.previous() && newest != null && !newest.isDeletion()) {
+      lookUp(Range.of(KeyRange.of(put.key()), 0, 0, false));
+    }
+    effort.spend(put.key().length() + value.length());
+    Version after = store.put(newest, put.key(), value, put.ignoreLease() ? newest.lease : put.lease());
+    return new OpResult.Put(after.modRevision, after.version, null);
   }
 
-  private boolean holds(Compare compare) {
-    if (compare.keys().isSingle()) {
-      Version newest = tree.locate(compare.keys().key());
-      return holds(compare, newest == null || newest.isDeletion() ? null : newest);
+  private OpResult delete(DeleteRange delete, Effort effort) {
+    if (deletion == null) {
+      deletion = new KeyWalk(store, delete.keys(), View.NEWEST);
     }
-    boolean[] seen = new boolean[1];
-    boolean[] holds = {true};
-    tree.visit(
-        compare.keys().key(),
-        RangeReader.highest(compare.keys()),
-        newest -> {
-          if (!newest.isDeletion()) {
-            seen[0] = true;
-            holds[0] = holds(compare, newest);
-          }
-          return holds[0];
-        });
-    return seen[0] ? holds[0] : holds(compare, null);
+    List<Version> found = new ArrayList<>();
+    deletion.visit(effort, found::add);
+    if (delete.previous() && !found.isEmpty() && found.size() == deletion.count()) {
+      lookUp(Range.of(delete.keys(), 0, 0, false)); // Before the first of them goes.
+    }
+    for (Version before : found) {
+      store.tree().locate(before.key);
+      store.delete(before);
+    }
+    if (!deletion.isAtEnd()) {
+      return null;
+    }
+    OpResult result = new OpResult.Deleted(deletion.count(), List.of());
+    deletion = null;
+    return result;
   }
 
-  /** Of one key; null is a missing one. */
-  private boolean holds(Compare compare, Version found) {
-    int order =
-        switch (compare.target()) {
-          case VERSION -> Long.compare(found == null ? 0 : found.version, compare.number());
-          case CREATE_REVISION ->
-              Long.compare(found == null ? 0 : found.createRevision, compare.number());
-          case MOD_REVISION ->
-              Long.compare(found == null ? 0 : found.modRevision, compare.number());
-          case LEASE -> Long.compare(found == null ? 0 : found.lease, compare.number());
-          case VALUE -> found == null ? 0 : items.value(found).compareTo(compare.value());
-        };
-    if (found == null && compare.target() == Compare.Target.VALUE) {
-      return false;
+  /** Notes that the leaf under way answers with what this range has now. */
+  private void lookUp(Range range) {
+    lookups = lookups.isEmpty() ? new ArrayList<>() : lookups;
+    lookups.add(new Result.Lookup(results.size(), range, store.history().present()));
+  }
+
+  /** A short answer is part of the session's state, so every member has to read it. */
+  private Result remember(Effort effort) {
+    Result whole = written;
+    if (written instanceof Result.Unread unread) {
+      if (remembered == null) {
+        remembered = new Answer(store, unread, REMEMBERED);
+      }
+      if (!remembered.step(effort)) {
+        return null;
+      }
+      whole = remembered.result();
     }
-    return switch (compare.operator()) {
-      case EQUAL -> order == 0;
-      case NOT_EQUAL -> order != 0;
-      case GREATER -> order > 0;
-      case LESS -> order < 0;
-    };
+    if (whole instanceof Result.Written known) {
+      store.remember(once, known.revision(), known.result());
+      return known;
+    }
+    store.remember(once, store.revisionAfterCommit(), null);
+    return written;
   }
 }

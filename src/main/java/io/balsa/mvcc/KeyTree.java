@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.mvcc.command.KeyRange;
 import io.balsa.data.Bytes;
 import java.util.Arrays;
 
@@ -20,7 +21,10 @@ final class KeyTree {
   interface Visitor {
     /** Whether to go on. */
     boolean visit(Version version);
-  }
+
+/** Whether to pass over a part of the range with so many live keys, none of them newer. */
+default boolean skips(long live, long newestRevision) { return false; }
+}
 
   /** What is below a branch, or the root. */
   abstract static class Node {
@@ -288,12 +292,10 @@ final class KeyTree {
     return visit(root, low, high, visitor);
   }
 
-  /** How many of these keys were live at {@code revision}. */
-  long count(Bytes low, Bytes high, long revision, History history) {
-    return count(root, low, high, revision, history);
-  }
+  /** The exclusive upper end of a range that is not a single key; null for none. */
+static Bytes highest(KeyRange keys) { return keys.isUnbounded() ? null : keys.end(); }
 
-  /** No version of these keys is newer than this. */
+/** No version of these keys is newer than this. */
   long newestRevision(Bytes low, Bytes high) {
     return newestRevision(root, low, high);
   }
@@ -337,8 +339,7 @@ final class KeyTree {
     return true;
   }
 
-  private static boolean visit(Node node, Bytes low, Bytes high, Visitor visitor) {
-    if (node instanceof Leaf leaf) {
+  private static boolean visit(Node node, Bytes low, Bytes high, Visitor visitor) { if (low == null && high == null && visitor.skips(node.live, node.newestRevision)) { return true; } if (node instanceof Leaf leaf) {
       int end = high == null ? leaf.size : leaf.from(high);
       for (int i = low == null ? 0 : leaf.from(low); i < end; i++) {
         if (!visitor.visit(leaf.version(i))) {
@@ -356,37 +357,6 @@ final class KeyTree {
       }
     }
     return true;
-  }
-
-  private static long count(Node node, Bytes low, Bytes high, long revision, History history) {
-    if (low == null && high == null && node.newestRevision <= revision) {
-      return node.live;
-    }
-    long count = 0;
-    if (node instanceof Leaf leaf) {
-      int end = high == null ? leaf.size : leaf.from(high);
-      for (int i = low == null ? 0 : leaf.from(low); i < end; i++) {
-        boolean live =
-            leaf.modRevision(i) <= revision
-                ? leaf.isLive(i)
-                : history.at(leaf.version(i), revision) != null;
-        count += live ? 1 : 0;
-      }
-      return count;
-    }
-    Branch branch = (Branch) node;
-    int first = low == null ? 0 : branch.childFor(low);
-    int last = high == null ? branch.size - 1 : branch.childFor(high);
-    for (int i = first; i <= last; i++) {
-      count +=
-          count(
-              branch.children[i],
-              i == first ? low : null,
-              i == last ? high : null,
-              revision,
-              history);
-    }
-    return count;
   }
 
   private static long newestRevision(Node node, Bytes low, Bytes high) {

@@ -35,6 +35,7 @@ final class Leases {
 
   private final Map<Long, Entry> entries = new TreeMap<>();
   private long attachedKeys;
+private long attachedKeyBytes; // Of the copies that the entries hold.
   // Counts all grants and renewals, and so makes every value of Lease.renewals unique.
   private long sequence;
 
@@ -51,7 +52,10 @@ final class Leases {
     return entries.size() * LEASE_BYTES + attachedKeys * KEY_PLACE_BYTES;
   }
 
-  long sequence() {
+  /** The heap that it really takes: each attached key is a copy. */
+long heapBytes() { return bytes() + attachedKeyBytes; }
+
+long sequence() {
     return sequence;
   }
 
@@ -84,7 +88,10 @@ final class Leases {
     return entry == null ? List.of() : List.copyOf(entry.keys);
   }
 
-  Lease grant(long id, long ttlSeconds) {
+  /** The lowest key attached to a lease that exists, or null. */
+Bytes firstKey(long id) { return entries.get(id).keys.ceiling(Bytes.EMPTY); }
+
+Lease grant(long id, long ttlSeconds) {
     return restore(new Lease(id, ttlSeconds, ++sequence));
   }
 
@@ -104,22 +111,21 @@ final class Leases {
     entries.get(id).remainingSeconds = remainingSeconds;
   }
 
-  void end(long id) {
-    attachedKeys -= entries.remove(id).keys.size();
-  }
+  /** Its keys must be detached. */
+void end(long id) { entries.remove(id); }
 
   /** A lease of 0, or one that has ended, is none. */
   void attach(long id, Bytes key) {
     Entry entry = id == 0 ? null : entries.get(id);
     if (entry != null && entry.keys.add(key)) {
-      attachedKeys++;
+      attachedKeys++; attachedKeyBytes += Version.heapBytes(key.length());
     }
   }
 
   void detach(long id, Bytes key) {
     Entry entry = id == 0 ? null : entries.get(id);
     if (entry != null && entry.keys.remove(key)) {
-      attachedKeys--;
+      attachedKeys--; attachedKeyBytes -= Version.heapBytes(key.length());
     }
   }
 }

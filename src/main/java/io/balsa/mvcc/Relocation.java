@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import java.util.Optional;
 import io.balsa.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,9 +75,9 @@ public final class Relocation {
     long positionBefore = position;
     int changesBefore = changes;
     versionsLeft = versionsMax;
-    bytesLeft = bytesMax;
+    bytesLeft = bytesMax; waiting = false;
     boolean isDone = takeKeys() && takeHistory() && takeChanges(compactRevision);
-    waiting = store.items().wasMissing();
+    
     if (waiting) {
       keyAt = keyBefore;
       revision = revisionBefore;
@@ -161,8 +162,10 @@ public final class Relocation {
     if (version != null && version.length > 0) {
       boolean leaves = places.mustLeave(version.place);
       bytesLeft -= leaves ? version.length : 0;
-      Bytes value = leaves ? store.items().value(version) : null;
-      alive.add(new Found(version, newer, value, isChange));
-    }
-  }
+      alive.add(new Found(version, newer, leaves ? valueToMove(version) : null, isChange)); } }
+
+/** Null if it is missing, or corrupt: that stays where it is, and keeps its segment. */
+private Bytes valueToMove(Version version) {
+try { Optional<Bytes> value = store.items().value(version); waiting |= value.isEmpty(); return value.orElse(null);
+} catch (CorruptValueException e) { return null; } }
 }

@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.mvcc.command.OpResult;
 import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
@@ -79,15 +80,15 @@ final class Sessions {
     return isAt(answers, place(answers, once.sequence()), once.sequence());
   }
 
-  /** Remembers the answer to a new write, in place of that of the lowest sequence if need be. */
-  Answer add(Once once, Written written) {
-    boolean small = OpResultCodec.bytesMax(written.result()) <= Once.ANSWER_BYTES_MAX;
-    Answer answer =
-        new Answer(
-            once.sequence(),
-            written.revision(),
-            small ? OpResultCodec.encode(written.result()) : Bytes.EMPTY);
-    add(once.session(), answer);
+  /**
+ * Remembers the answer to a new write, in place of that of the lowest sequence if need be.
+ *
+ * @param result null if it is known to be too large
+ */
+Answer add(Once once, long revision, OpResult result) {
+boolean small = result != null && OpResultCodec.bytesMax(result) <= Once.ANSWER_BYTES_MAX;
+Answer answer = new Answer(once.sequence(), revision, small ? OpResultCodec.encode(result) : Bytes.EMPTY);
+add(once.session(), answer);
     return answer;
   }
 

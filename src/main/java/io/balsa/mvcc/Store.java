@@ -24,7 +24,9 @@ import java.util.Optional;
  * revision, however many keys it changes; a command that changes none, or is refused, takes none. A
  * refusal is a {@link Result.Refused} and leaves everything as it was.
  *
- * <p>Where a value is missing ({@link Values}), the answer is null, and nothing was changed.
+ * <p>A command is applied in steps of bounded work, and reads values only to compare or keep them. Between
+ * the steps readers see the store as it was before the command. Reads, and the items that a write answers
+ * with, are an {@link Answer}.
  *
  * <p>One thread only. The caller applies the commands in the order of the log, and calls {@link
  * #compactStep} from time to time: a compaction is in force at once, but its memory comes back in
@@ -40,21 +42,33 @@ public final class Store {
   private static final int EFFECT_ANSWER = 7;
   private static final int EFFECT_LEASE_CHECKPOINT = 8;
 
-  // Of a range, which may have more keys than copies of them have room.
-  private static final int DELETED_TOGETHER = 1_000;
+  // What the deletion of a key takes in the history: beside its bytes, or beside what the tree takes.
+private static final int DELETION_BYTES = 48;
+private static final int DELETION_BYTES_BEYOND_TREE = 28;
 
-  private final KeyTree tree;
+/** A command that may take several steps. */
+interface Applying {
+/** Goes on; the result, or null if there is more to do. */
+Result step(Effort effort);
+
+/** Whether the last step has found a value missing. */
+default boolean isWaiting() { return false; }
+}
+
+private final KeyTree tree;
   private final Leases leases;
   private final Sessions sessions;
   private final StateHash hash = new StateHash();
   private final Items items;
-  private final RangeReader reader;
-  private final Execution execution;
+  
   private final History history;
   private final Sweep sweep;
   private long revision;
   private long compactRevision;
   private final Tally live = new Tally();
+private long liveKeyBytes;
+private Applying applying; // Null between commands.
+private long hashBefore; // That command.
 
   /** An empty store at revision 1, with its values in memory. */
   public Store() {
@@ -75,7 +89,7 @@ public final class Store {
   Store(long compactRevision, Store from) {
     this(compactRevision, from.items, from.tree, from.leases, from.sessions);
     while (from.sweep.step(from.revision + 1, Integer.MAX_VALUE)) {} // Leaves no deletion.
-    live.add(from.live);
+    live.add(from.live); liveKeyBytes = from.liveKeyBytes;
     hash.restore(from.stateHash());
   }
 
@@ -88,73 +102,59 @@ public final class Store {
     revision = Math.max(1, compactRevision);
     history = new History(compactRevision, revision);
     sweep = new Sweep(tree, history, compactRevision);
-    reader = new RangeReader(tree, history, items);
-    execution = new Execution(this, tree, reader, leases, items);
-  }
+    }
 
-  /**
-   * Applies the next command of the log.
-   *
-   * @return null if a value is missing that it needs: apply it again when that is at hand
-   */
-  public Result apply(Command command) {
-    if (command instanceof Command.Write write) {
-      return write(write.op());
-    }
-    if (command instanceof Command.WriteOnce write) {
-      return writeOnce(write.once(), write.op());
-    }
-    if (command instanceof Command.Compact compact) {
-      return compact(compact.revision());
-    }
-    if (command instanceof Command.LeaseKeepAlive keepAlive) {
-      return renew(keepAlive.id());
-    }
-    if (command instanceof Command.LeaseGrant grant) {
-      return grant(grant);
-    }
-    if (command instanceof Command.LeaseRevoke revoke) {
-      return leases.contains(revoke.id()) ? end(revoke.id()) : noLease(revoke.id());
-    }
-    if (command instanceof Command.LeaseCheckpoint checkpoint) {
-      return record(checkpoint);
-    }
-    return expire((Command.LeaseExpire) command);
-  }
+/** As the other, in as few steps as missing values allow, and without limits. */
+public Result apply(Command command) { return apply(command, WorkLimits.NONE, new Effort(Long.MAX_VALUE)); }
 
-  /** As {@link #read(Op, long)}, however much it is. */
-  public Result read(Op op) {
-    return read(op, Long.MAX_VALUE);
-  }
+/**
+ * Applies the next command of the log, or does the next step of it.
+ *
+ * @return null if it is not finished: call again with the same command, and if the store {@link #isWaiting} once the missing values are fetched
+ * @throws CorruptValueException if it needs a value that cannot be had
+ */
+public Result apply(Command command, WorkLimits limits, Effort effort) {
+if (applying == null) {
+hashBefore = hash.value();
+applying = begin(command, limits);
+}
+Result result = applying.step(effort);
+if (result != null) { applying = null; commit(); }
+return result;
+}
 
-  /**
-   * Answers a range, or a transaction that writes on none of its paths: {@link Result.Written} or
-   * {@link Result.Refused}.
-   *
-   * @param bytesMax what the answer may take in memory, about
-   * @return null if a value is missing: ask again when it is at hand
-   * @throws IllegalArgumentException if {@code op} may write, see {@link Ops#isReadOnly}
-   */
-  public Result read(Op op, long bytesMax) {
-    Checks.argument(Ops.isReadOnly(op), "a read must not write: %s", op.getClass().getSimpleName());
-    items.limit(bytesMax);
-    Refused refused = execution.prepare(op);
-    Result result = refused != null ? refused : new Result.Written(revision, execution.run(op));
-    boolean hadRoom = items.hadRoom();
-    items.limit(Long.MAX_VALUE);
-    if (items.wasMissing() && hadRoom) {
-      return null;
-    }
-    return hadRoom
-        ? result
-        : new Refused(
-            Refusal.ANSWER_TOO_LARGE,
-            "the answer would take more than "
-                + bytesMax
-                + " bytes of memory: ask for less, with a limit or a smaller range");
-  }
+private Applying begin(Command command, WorkLimits limits) {
+if (command instanceof Command.Write write) { return write(write.op(), null, limits); }
+if (command instanceof Command.WriteOnce write) {
+Result known = knownAnswer(write.once());
+return known != null ? effort -> known : write(write.op(), write.once(), limits);
+}
+if (command instanceof Command.LeaseRevoke revoke) {
+return leases.contains(revoke.id()) ? end(revoke.id()) : effort -> noLease(revoke.id());
+}
+if (command instanceof Command.LeaseExpire expire) { return expire(expire); }
+return effort -> applyAtOnce(command);
+}
 
-  /**
+private Result applyAtOnce(Command command) {
+if (command instanceof Command.Compact compact) { return compact(compact.revision()); }
+if (command instanceof Command.LeaseKeepAlive keepAlive) { return renew(keepAlive.id()); }
+return command instanceof Command.LeaseGrant grant ? grant(grant) : record((Command.LeaseCheckpoint) command);
+}
+
+/** Whether a command is begun and not finished. */
+public boolean isApplying() { return applying != null; }
+
+/** Whether that command has found a value missing. */
+public boolean isWaiting() { return applying != null && applying.isWaiting(); }
+
+/**
+ * Whether that command has made some of its changes. An {@link Answer}, a hash and a watch do not see them.
+ * But the keys of leases must not be read then, no snapshot be begun, and no value be moved.
+ */
+public boolean isChanging() { return history.isInRevision(); }
+
+/**
    * Whether the write of this name was applied and its session goes on. No says little: it may be
    * forgotten, and another member may have applied it already.
    */
@@ -192,9 +192,7 @@ public final class Store {
   }
 
   /** A hash over every effect since the beginning: equal wherever the same log was applied. */
-  public long stateHash() {
-    return hash.value();
-  }
+  public long stateHash() { return applying == null ? hash.value() : hashBefore; }
 
   /** How many keys there are. */
   public long keys() {
@@ -231,8 +229,26 @@ public final class Store {
 
   /** The heap, in bytes, that everything but the values takes on this member: nearly exact. */
   public long indexBytes() {
-    return tree.heapBytes() + history.heapBytes() + leases.bytes() + sessions.bytes();
-  }
+    return tree.heapBytes() + history.heapBytes() + leases.heapBytes() + sessions.bytes(); }
+
+/** Of {@link #indexBytes}, what the changes take, including those that a reader keeps from being swept. */
+public long historyIndexBytes() { return history.heapBytes(); }
+
+/** By how much {@link #indexBytes} grows at most if all keys are deleted, until that is compacted. */
+public long deletionBytes() {
+return Math.min(liveKeyBytes + DELETION_BYTES * keys(), tree.heapBytes() + DELETION_BYTES_BEYOND_TREE * keys()); }
+
+/** Whether deleted keys are in the index that a compaction to the present revision frees. */
+public boolean hasDeletionsToCompact() { return history.held().deletions > history.lastDeletions().deletions; }
+
+/** As {@link #historyBytes}, of the keys that the present revision deleted: they stay until there is another. */
+public long lastDeletionsBytes() { return history.lastDeletions().bytes; }
+
+/** The lowest revision to which a compaction leaves about {@code bytes} of {@link #historyIndexBytes}. */
+public long revisionKeeping(long bytes) { return history.revisionKeeping(bytes); }
+
+/** Whether a key exists now. */
+public boolean contains(Bytes key) { Version newest = tree.locate(key); return newest != null && !newest.isDeletion(); }
 
   /**
    * The estimated heap, in bytes, of what is there only for reads of the past and for watches: what
@@ -291,7 +307,7 @@ public final class Store {
       Version newest = tree.locate(keys.key());
       return newest == null ? 0 : newest.modRevision;
     }
-    return tree.newestRevision(keys.key(), RangeReader.highest(keys));
+    return tree.newestRevision(keys.key(), KeyTree.highest(keys));
   }
 
   /**
@@ -329,47 +345,25 @@ public final class Store {
     return new StoreHash(this, upTo);
   }
 
-  private Result write(Op op) {
-    items.hold();
-    try {
-      Refused refused = execution.prepare(op);
-      if (refused == null) {
-        execution.lookAhead(op);
-      }
-      if (items.wasMissing()) {
-        return null;
-      }
-      if (refused != null) {
-        return refused;
-      }
-      OpResult result = execution.run(op);
-      commit();
-      return new Result.Written(revision, result);
-    } finally {
-      items.release();
-    }
-  }
+  private Applying write(Op op, Once once, WorkLimits limits) {
+Refused refused = Execution.check(op);
+return refused != null ? effort -> refused : new Execution(this, op, once, limits);
+}
 
-  private Result writeOnce(Once once, Op op) {
-    if (!leases.contains(once.session())) {
-      return new Refused(
-          Refusal.LEASE_NOT_FOUND,
-          once + " may have been applied before: the session has ended, or there never was one");
-    }
-    Result before = sessions.answer(once);
-    if (before != null) {
-      return before;
-    }
-    Result result = write(op);
-    if (result instanceof Result.Written written) {
-      Sessions.Answer answer = sessions.add(once, written);
-      hash.add(EFFECT_ANSWER).add(once.session()).add(answer.sequence());
-      hash.add(answer.revision()).add(answer.result());
-    }
-    return result;
-  }
+/** What a write is answered that must not be applied; null if it is a new one. */
+private Result knownAnswer(Once once) {
+return leases.contains(once.session()) ? sessions.answer(once) : new Refused(Refusal.LEASE_NOT_FOUND,
+ once + " may have been applied before: the session has ended, or there never was one");
+}
 
-  private Result compact(long to) {
+/** As {@link Sessions#add(Once, long, OpResult)}. */
+void remember(Once once, long at, OpResult result) {
+Sessions.Answer answer = sessions.add(once, at, result);
+hash.add(EFFECT_ANSWER).add(once.session()).add(answer.sequence());
+hash.add(answer.revision()).add(answer.result());
+}
+
+private Result compact(long to) {
     if (to <= compactRevision) {
       return new Refused(
           Refusal.COMPACTED, "compaction to " + to + ": already compacted to " + compactRevision);
@@ -401,15 +395,13 @@ public final class Store {
     return lease(leases.renew(id));
   }
 
-  private Result expire(Command.LeaseExpire expire) {
-    Lease lease = leases.get(expire.id());
-    if (lease == null) {
-      return noLease(expire.id());
-    }
-    return lease.renewals() == expire.renewals() ? end(expire.id()) : lease(lease);
-  }
+  private Applying expire(Command.LeaseExpire expire) {
+Lease lease = leases.get(expire.id());
+if (lease == null) { return effort -> noLease(expire.id()); }
+return lease.renewals() == expire.renewals() ? end(expire.id()) : effort -> lease(lease);
+}
 
-  private Result record(Command.LeaseCheckpoint checkpoint) {
+private Result record(Command.LeaseCheckpoint checkpoint) {
     long recorded = 0;
     for (Command.Remaining left : checkpoint.leases()) {
       Lease lease = leases.get(left.id());
@@ -425,50 +417,26 @@ public final class Store {
     return new Result.Recorded(recorded);
   }
 
-  private Result end(long id) {
-    List<Bytes> keys = leases.keys(id);
-    for (Bytes key : keys) {
-      delete(tree.locate(key));
-    }
-    leases.end(id);
-    sessions.end(id);
-    hash.add(EFFECT_LEASE_END).add(id);
-    commit();
-    return new Result.LeaseEnded(id, keys.size());
-  }
+  private Applying end(long id) {
+long keysBefore = keys();
+return effort -> {
+for (Bytes key = leases.firstKey(id); key != null; key = leases.firstKey(id)) {
+if (effort.isSpent()) { return null; }
+effort.spend(key.length());
+delete(tree.locate(key));
+}
+leases.end(id); sessions.end(id);
+hash.add(EFFECT_LEASE_END).add(id);
+return new Result.LeaseEnded(id, keysBefore - keys());
+};
+}
 
-  private static Result lease(Lease lease) {
+private static Result lease(Lease lease) {
     return new Result.Lease(lease.id(), lease.ttlSeconds());
   }
 
   static Refused noLease(long id) {
     return new Refused(Refusal.LEASE_NOT_FOUND, "no lease " + Long.toHexString(id));
-  }
-
-  /** Why nothing can be read at {@code at}, or null. */
-  public Refused checkRevision(long at) {
-    if (at > revision) {
-      return new Refused(
-          Refusal.FUTURE_REVISION, "revision " + at + " is in the future: newest is " + revision);
-    }
-    if (at > 0 && at < compactRevision) {
-      return new Refused(
-          Refusal.COMPACTED, "revision " + at + " is compacted: lowest is " + compactRevision);
-    }
-    return null;
-  }
-
-  /**
-   * As the other, for a read inside a transaction: there etcd takes a negative revision for a
-   * compacted one, unless it is the -1 that it holds for compacted before the first compaction.
-   */
-  Refused checkRevisionOfPart(long at) {
-    if (at < -1 || (at == -1 && compactRevision > 0)) {
-      return new Refused(
-          Refusal.COMPACTED,
-          "revision " + at + " in a transaction: must be 0 for now, or " + compactRevision + " on");
-    }
-    return checkRevision(at);
   }
 
   Items items() {
@@ -515,7 +483,7 @@ public final class Store {
   /** Adds an item that was current at the compact revision; its key was located last. */
   void restore(Version item) {
     live.addPut(item);
-    live.bytes += item.keyBytes();
+    live.bytes += item.keyBytes(); liveKeyBytes += item.key.length();
     leases.attach(item.lease, item.key);
     tree.place(item);
   }
@@ -524,42 +492,14 @@ public final class Store {
     hash.restore(value);
   }
 
-  OpResult.Put put(Op.Put put) {
-    Version newest = tree.locate(put.key());
-    Version before = newest == null || newest.isDeletion() ? null : newest;
-    Bytes value = put.ignoreValue() ? items.value(before) : put.value();
-    long lease = put.ignoreLease() ? before.lease : put.lease();
-    Version after = put(newest, put.key(), items.add(value), value.length(), lease);
-    hash.add(EFFECT_PUT).add(after.modRevision).add(after.key).add(value).add(lease);
-    return new OpResult.Put(
-        after.modRevision,
-        after.version,
-        put.previous() && before != null ? items.item(before) : null);
-  }
+  /** Puts the key that was located last. */
+Version put(Version newest, Bytes key, Bytes value, long lease) {
+Version after = put(newest, key, items.add(value), value.length(), lease);
+hash.add(EFFECT_PUT).add(after.modRevision).add(after.key).add(value).add(lease);
+return after;
+}
 
-  OpResult.Deleted delete(Op.DeleteRange delete) {
-    List<KeyValue> previous = new ArrayList<>();
-    long deleted = 0;
-    KeyRange left = delete.keys();
-    List<Version> found;
-    do {
-      found = reader.find(left, Long.MAX_VALUE, DELETED_TOGETHER);
-      for (Version before : found) {
-        if (delete.previous()) {
-          previous.add(items.item(before));
-        }
-        tree.locate(before.key);
-        delete(before);
-      }
-      deleted += found.size();
-      if (found.size() == DELETED_TOGETHER) {
-        left = new KeyRange(found.get(found.size() - 1).key.append(0), left.end());
-      }
-    } while (found.size() == DELETED_TOGETHER);
-    return new OpResult.Deleted(deleted, previous);
-  }
-
-  /** Puts the key that was located last, with a value that is kept. */
+/** Puts the key that was located last, with a value that is kept. */
   Version put(Version newest, Bytes key, long place, int length, long lease) {
     boolean alive = newest != null && !newest.isDeletion();
     long next = revision + 1;
@@ -579,7 +519,7 @@ public final class Store {
         leases.detach(newest.lease, key);
       }
     } else {
-      live.bytes += after.keyBytes();
+      live.bytes += after.keyBytes(); liveKeyBytes += key.length();
     }
     live.addPut(after);
     leases.attach(lease, key);
@@ -592,14 +532,16 @@ public final class Store {
   void delete(Version before) {
     Version after = new Version(before.key, revision + 1, history.makeRoom(before.key));
     live.subtractPut(before);
-    live.bytes -= before.keyBytes();
+    live.bytes -= before.keyBytes(); liveKeyBytes -= before.key.length();
     leases.detach(before.lease, before.key);
     tree.place(after);
     history.add(after, before);
     hash.add(EFFECT_DELETE).add(after.modRevision).add(before.key);
   }
 
-  /** Ends the command under way: what it changed becomes one revision. */
+  long revisionAfterCommit() { return isChanging() ? revision + 1 : revision; }
+
+/** Ends the command under way: what it changed becomes one revision. */
   void commit() {
     revision = history.commit();
   }

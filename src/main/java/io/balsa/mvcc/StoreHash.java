@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import java.util.Optional;
 import io.balsa.data.Bytes;
 
 /**
@@ -11,9 +12,9 @@ import io.balsa.data.Bytes;
  * it still needs.
  */
 public final class StoreHash implements AutoCloseable {
-  private static final int VALUE_BYTES = 4096; // Of a value count as much as one more version.
+  private static final int UNIT_BYTES = 1024; // Of key and value count as one more version.
 
-  private final Store store;
+private final Store store;
   private final long revision;
   private final long compactRevision;
   private final StateHash hash = new StateHash();
@@ -47,12 +48,12 @@ public final class StoreHash implements AutoCloseable {
    * @return whether there is more to do
    */
   public boolean step(int versionsMax) {
-    budget = versionsMax;
+    budget = versionsMax; waiting = false;
     long hashBefore = hash.value();
     Bytes keyBefore = keyAt;
     Version lastBefore = last;
     boolean done = addOlder() && store.tree().visit(keyAt, null, this::visit);
-    waiting = store.items().wasMissing();
+    
     if (waiting) {
       hash.restore(hashBefore);
       keyAt = keyBefore;
@@ -110,7 +111,7 @@ public final class StoreHash implements AutoCloseable {
   }
 
   private void add(Version version) {
-    budget = Math.max(0, budget - 1 - Math.max(0, version.length) / VALUE_BYTES);
+    budget = Math.max(0, budget - 1 - (version.key.length() + Math.max(0, version.length)) / UNIT_BYTES);
     boolean oldest = version.modRevision <= compactRevision;
     // What was gone at the compact revision is swept sooner on one member than on another.
     if (version.modRevision <= revision && !(oldest && version.isDeletion())) {
@@ -123,7 +124,7 @@ public final class StoreHash implements AutoCloseable {
     hash.add(version.key).add(version.modRevision);
     if (!version.isDeletion()) {
       hash.add(version.createRevision).add(version.version).add(version.lease);
-      hash.add(store.items().value(version));
+      Optional<Bytes> value = store.items().value(version); value.ifPresent(hash::add); waiting |= value.isEmpty();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.mvcc.command.View;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
@@ -297,7 +298,7 @@ public final class StoreSnapshot implements AutoCloseable {
 
   /** Not if the compact revision itself deleted it again: then only a watch can see it. */
   private boolean isItem(Version put) {
-    Version item = store.history().at(store.tree().locate(put.key), compactRevision);
+    Version item = store.history().at(store.tree().locate(put.key), View.after(compactRevision), Effort.step());
     return item != null && item.modRevision == compactRevision; // No revision puts a key twice.
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import java.util.TreeMap;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,9 +11,9 @@ import java.util.List;
 final class Sweep {
   private final KeyTree tree;
   private final History history;
-  // The compact revisions of open snapshots: what those still read must not go.
-  private final List<Long> floors = new ArrayList<>();
-  // Swept are all changes below this revision, and of its own so many, up to this position.
+  // How many readers began at each compact revision: what those still read must not go.
+private final TreeMap<Long, Integer> floors = new TreeMap<>();
+// Swept are all changes below this revision, and of its own so many, up to this position.
   private long revision;
   private int changes;
   private long position;
@@ -25,25 +26,21 @@ final class Sweep {
 
   /** Keeps what can be read at {@code floor}, the present compact revision, until released. */
   void hold(long floor) {
-    floors.add(floor);
+    floors.merge(floor, 1, Integer::sum);
   }
 
   void release(long floor) {
-    floors.remove(Long.valueOf(floor));
+    floors.computeIfPresent(floor, (any, readers) -> readers == 1 ? null : readers - 1);
   }
 
   /** Looks at no more than {@code versionsMax} versions; whether there is more to do. */
   boolean step(long compactRevision, int versionsMax) {
-    long target = compactRevision;
-    for (long floor : floors) {
-      target = Math.min(target, floor);
-    }
-    int budget = versionsMax;
+    long target = floors.isEmpty() ? compactRevision : Math.min(compactRevision, floors.firstKey());
+int budget = versionsMax;
     while (revision < target && budget > 0) {
       budget -= sweep(history.chunk(revision), budget);
     }
-    history.forget(revision);
-    return revision < target;
+    return history.forget(revision, versionsMax) || revision < target;
   }
 
   /** Goes on with the revision, through so many changes at most; how many it were. */

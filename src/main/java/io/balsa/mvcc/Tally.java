@@ -4,19 +4,20 @@ package io.balsa.mvcc;
 final class Tally {
   long bytes; // See Version#bytes.
   long versions;
-  long values; // That are not empty.
+  long deletions; // Among the versions.
+long values; // That are not empty.
   long valueBytes;
 
   void add(Tally other) {
     bytes += other.bytes;
-    versions += other.versions;
+    versions += other.versions; deletions += other.deletions;
     values += other.values;
     valueBytes += other.valueBytes;
   }
 
   void subtract(Tally other) {
     bytes -= other.bytes;
-    versions -= other.versions;
+    versions -= other.versions; deletions -= other.deletions;
     values -= other.values;
     valueBytes -= other.valueBytes;
   }
@@ -28,7 +29,10 @@ final class Tally {
     valueBytes += put.length;
   }
 
-  void subtractPut(Version put) {
+  /** The history keeps a key with each change. */
+void addOverwritten(Version put) { addPut(put); bytes += put.key.length(); }
+
+void subtractPut(Version put) {
     bytes -= put.bytes();
     versions--;
     values -= put.length > 0 ? 1 : 0;
@@ -37,7 +41,6 @@ final class Tally {
 
   /** A deletion is kept with its key, which has no other version. */
   void addDeletion(Version deletion) {
-    bytes += deletion.bytes() + deletion.keyBytes();
-    versions++;
+    bytes += deletion.bytes() + deletion.keyBytes(); versions++; deletions++;
   }
 }

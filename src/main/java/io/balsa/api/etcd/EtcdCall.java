@@ -1,5 +1,6 @@
 package io.balsa.api.etcd;
 
+import io.vertx.core.Future;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.balsa.api.ApiOptions;
@@ -153,7 +154,10 @@ abstract class EtcdCall extends InboundCall {
     ask(asked, reply -> then.accept(Errors.expect(kind, reply)));
   }
 
-  private void ask(Request asked, Credentials by, Consumer<Reply> then) {
+  /** Asks the replica; the reply is taken even if the call has ended. */
+final Future<Reply> askAnyway(Request asked) { return askReplica(asked, timeoutMillis(), credentials()); }
+
+private void ask(Request asked, Credentials by, Consumer<Reply> then) {
     askReplica(asked, timeoutMillis(), by)
         .onSuccess(
             reply -> {

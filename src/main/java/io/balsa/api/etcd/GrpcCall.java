@@ -166,9 +166,7 @@ final class GrpcCall extends UnaryCall {
   }
 
   @Override
-  RangeFormat rangeFormat() {
-    return RangeFormat.MESSAGE;
-  }
+  AnswerFormat.Factory answerFormat() { return AnswerFormat::message; }
 
   @Override
   Future<Void> writePart(ProtoWriter message) {

@@ -82,9 +82,7 @@ final class JsonCall extends UnaryCall {
   }
 
   @Override
-  RangeFormat rangeFormat() {
-    return RangeFormat.JSON;
-  }
+  AnswerFormat.Factory answerFormat() { return (header, answer) -> AnswerFormat.json(route.response(), header, answer); }
 
   @Override
   Future<Void> writePart(ProtoWriter message) {

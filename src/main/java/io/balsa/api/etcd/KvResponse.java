@@ -1,5 +1,8 @@
 package io.balsa.api.etcd;
 
+import io.balsa.mvcc.command.Result;
+import java.util.ArrayList;
+import java.util.Arrays;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Answers;
@@ -19,6 +22,10 @@ final class KvResponse {
   private long revision; // Of the store at the current part of a transaction.
   private long[] revisions; // Of each part that is not a transaction itself, in order.
   private int parts;
+// Of an answer in parts: the sections that are not passed yet, and where their items belong.
+private List<Result.Section> sections;
+private final List<Integer> gaps = new ArrayList<>(0); // Counted from the end, the last first.
+private int gapBytes;
 
   private KvResponse(int capacity) {
     this.out = new ProtoWriter(capacity);
@@ -30,20 +37,38 @@ final class KvResponse {
    * @param revision of the store after it
    */
   static ProtoWriter of(Answers.Header header, long revision, OpResult result) {
-    KvResponse response = new KvResponse(HEADER_BYTES + capacity(result));
-    if (result instanceof OpResult.Txn txn) {
-      response.revision = changes(txn) ? revision - 1 : revision;
-      response.revisions = new long[parts(txn)];
-      response.follow(txn, revision);
-      response.txn(txn);
-    } else {
-      response.body(result);
-    }
-    header(response.out, header, revision);
-    return response.out;
-  }
+    return new KvResponse(HEADER_BYTES + capacity(result)).write(header, revision, result);
+}
 
-  /** Writes the header, which is the first field of every response. */
+/**
+ * What a response has beside its items: the bytes before those of each section, and after the last.
+ * The caller has checked that the whole is shorter than 2 GiB.
+ */
+static List<byte[]> around(Answers.Header header, Result.InParts answer) {
+KvResponse response = new KvResponse(HEADER_BYTES + capacity(answer.outline()));
+response.sections = new ArrayList<>(answer.sections());
+byte[] all = response.write(header, answer.revision(), answer.outline()).toArray();
+List<byte[]> pieces = new ArrayList<>();
+int from = 0;
+for (int i = response.gaps.size() - 1; i >= -1; i--) {
+int to = i < 0 ? all.length : all.length - response.gaps.get(i);
+pieces.add(Arrays.copyOfRange(all, from, to));
+from = to;
+}
+return pieces;
+}
+
+private ProtoWriter write(Answers.Header header, long after, OpResult result) {
+if (result instanceof OpResult.Txn txn) {
+revision = changes(txn) ? after - 1 : after;
+revisions = new long[parts(txn)];
+follow(txn, after);
+txn(txn);
+} else { body(result); }
+return header(out, header, after);
+}
+
+/** Writes the header, which is the first field of every response. */
   static ProtoWriter header(ProtoWriter out, Answers.Header header, long revision) {
     int before = out.size();
     return out.number(4, header.term())
@@ -58,9 +83,7 @@ final class KvResponse {
       out.number(4, ranged.count()).bool(3, ranged.more());
       items(2, ranged.items());
     } else if (result instanceof OpResult.Put put) {
-      if (put.previous() != null) {
-        item(2, put.previous());
-      }
+      items(2, put.previous() == null ? List.of() : List.of(put.previous()));
     } else {
       OpResult.Deleted deleted = (OpResult.Deleted) result;
       items(3, deleted.previous());
@@ -85,19 +108,18 @@ final class KvResponse {
   private void txn(OpResult.Txn txn) {
     for (int i = txn.results().size() - 1; i >= 0; i--) {
       OpResult result = txn.results().get(i);
-      int beforeOp = out.size();
-      int beforeBody = out.size();
+      int before = out.size() + gapBytes;
       if (result instanceof OpResult.Txn nested) {
         txn(nested);
         emptyHeader();
-        out.message(4, beforeBody);
+        out.message(4, before - gapBytes);
       } else {
         body(result);
         int beforeHeader = out.size();
         out.number(3, revisions[--parts]).message(1, beforeHeader);
-        out.message(kind(result), beforeBody);
+        out.message(kind(result), before - gapBytes);
       }
-      out.message(3, beforeOp);
+      out.message(3, before - gapBytes);
     }
     out.bool(2, txn.succeeded());
   }
@@ -130,21 +152,16 @@ final class KvResponse {
   }
 
   private void items(int field, List<KeyValue> items) {
-    items(out, field, items);
-  }
+    if (sections == null) { items(out, field, items); } else { gaps.add(out.size()); gapBytes += (int) sections.remove(sections.size() - 1).bytes(); } }
 
-  private void item(int field, KeyValue item) {
-    item(out, field, item);
-  }
+/** Pairs alone, in the field that this put, deletion or range has for them. */
+static ProtoWriter pairs(OpResult leaf, List<KeyValue> items) {
+ProtoWriter out = new ProtoWriter(capacity(items));
+items(out, leaf instanceof OpResult.Deleted ? 3 : 2, items);
+return out;
+}
 
-  /** The pairs of a range response alone. */
-  static ProtoWriter pairs(List<KeyValue> items) {
-    ProtoWriter out = new ProtoWriter(capacity(items));
-    items(out, 2, items);
-    return out;
-  }
-
-  /** What follows the pairs of a range response. */
+/** What follows the pairs of a range response. */
   static ProtoWriter rangeEnd(long count, boolean more) {
     return new ProtoWriter(ITEM_BYTES).number(4, count).bool(3, more);
   }

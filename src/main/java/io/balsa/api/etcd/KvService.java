@@ -1,5 +1,6 @@
 package io.balsa.api.etcd;
 
+import io.balsa.mvcc.command.Precondition;
 import io.balsa.api.EventLoopState;
 import io.balsa.api.etcd.proto.etcdserverpb.CompactionRequest;
 import io.balsa.data.ProtoWriter;
@@ -16,10 +17,12 @@ import java.util.Map;
 final class KvService {
   private static final String NAME = "/etcdserverpb.KV/";
 
-  // That an answer takes in memory. A longer one comes in parts.
-  private static final long SHORT_RANGE_BYTES = 1 << 20;
+  // What an answer may take in memory to come in one piece. That of a write cannot be refused.
+private static final Request.InParts SHORT_READ = new Request.InParts(1 << 20, KvResponse::itemBytes);
+private static final Request.InParts SHORT_WRITE = new Request.InParts(UnaryCall.LONG_ANSWER_BYTES, KvResponse::itemBytes);
+private static final Request.InParts ALWAYS = new Request.InParts(-1, KvResponse::itemBytes);
 
-  private final EventLoopState loop;
+private final EventLoopState loop;
 
   KvService(EventLoopState loop) {
     this.loop = loop;
@@ -46,35 +49,26 @@ final class KvService {
     if (!isRead && message.length > loop.options().request().maxBytes()) {
       throw Errors.tooLarge();
     }
-    if (read.op() instanceof Op.Range range && range.isInKeyOrder()) {
-      serve(call, range, read.serializable());
-    } else {
-      call.ask(
-          isRead ? new Request.Read(read.op(), read.serializable()) : new Request.Write(read.op()),
-          Reply.Done.class,
-          reply -> call.reply(KvResponse.of(call.header(), reply.revision(), reply.result())));
-    }
-  }
+    ask(call, isRead ? new Request.Read(read.op(), read.serializable(), SHORT_READ) : new Request.Write(read.op(), Precondition.NONE, null, SHORT_WRITE), call.answerFormat());
+}
 
-  /** Answers a short range at once. A long one, or one that must wait for room, comes in parts. */
-  private static void serve(UnaryCall call, Op.Range range, boolean serializable) {
-    call.ask(
-        new Request.Read(range, serializable, SHORT_RANGE_BYTES),
-        reply -> {
-          if (!Errors.is(reply, Refusal.ANSWER_TOO_LARGE)) {
-            Reply.Done done = Errors.expect(Reply.Done.class, reply);
-            ProtoWriter answer = KvResponse.of(call.header(), done.revision(), done.result());
-            if (answer.size() < UnaryCall.LONG_ANSWER_BYTES
-                || call.loop().limits().hasRoomForAnswer(answer.size())) {
-              call.reply(answer);
-              return;
-            }
-          }
-          LongRange.serve(call, range, serializable, call.rangeFormat());
-        });
-  }
+/** Sends a short answer at once. A long one, or a read that must wait for room, comes in parts. */
+private static void ask(UnaryCall call, Request request, AnswerFormat.Factory format) {
+call.askAnyway(request).onSuccess(reply -> {
+if (reply instanceof Reply.AnswerOpened opened) { LongAnswer.send(call, opened, format);
+} else if (!call.isClosed()) { call.run(() -> reply(call, request, Errors.expect(Reply.Done.class, reply))); }
+});
+}
 
-  /** Reads a range as etcd 3.7 does, which takes neither another order nor filters. */
+private static void reply(UnaryCall call, Request request, Reply.Done done) {
+ProtoWriter answer = KvResponse.of(call.header(), done.revision(), done.result());
+if (answer.size() >= UnaryCall.LONG_ANSWER_BYTES && !call.loop().limits().hasRoomForAnswer(answer.size())
+ && request instanceof Request.Read read && read.inParts() != ALWAYS) {
+ask(call, new Request.Read(read.op(), read.serializable(), ALWAYS), call.answerFormat());
+} else { call.reply(answer); }
+}
+
+/** Reads a range as etcd 3.7 does, which takes neither another order nor filters. */
   private static void stream(UnaryCall call, KvRequest.Read read) {
     Op.Range range = (Op.Range) read.op();
     Ops.check(range, 0)
@@ -86,7 +80,7 @@ final class KvService {
       throw new StatusException(
           GrpcCode.UNIMPLEMENTED, "etcdserver: a stream of a range has no other order or filters");
     }
-    LongRange.serve(call, range, read.serializable(), RangeFormat.MESSAGES);
+    ask(call, new Request.Read(range, read.serializable(), ALWAYS), AnswerFormat::messages);
   }
 
   private static void compact(UnaryCall call, CompactionRequest request) {

@@ -56,8 +56,8 @@ abstract class UnaryCall extends EtcdCall {
   /** Sets the headers of a response in parts, if they are not sent yet. */
   abstract void head();
 
-  /** How the parts of a long range are written. */
-  abstract RangeFormat rangeFormat();
+  /** How the parts of a long answer are written. */
+abstract AnswerFormat.Factory answerFormat();
 
   /**
    * How long the client waits, in milliseconds; 0 for no limit.

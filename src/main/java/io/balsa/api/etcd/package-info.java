@@ -26,7 +26,7 @@
  *   done      the client has sent its last one    the session may still send, then ends the call
  * </pre>
  *
- * <p>No answer is refused for its length alone. A long range is a {@code LongRange}: its index is
+ * <p>No answer is refused for its length alone. A long range is a {@code LongAnswer}: its index is
  * measured, and then it is sent in parts, which all show one revision. An answer in another order
  * than that of the keys, or of a transaction, is put together in memory, and refused if too many
  * others wait for their clients.

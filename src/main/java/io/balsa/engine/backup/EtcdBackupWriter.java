@@ -109,7 +109,10 @@ public final class EtcdBackupWriter implements AutoCloseable {
         : layout.bytes() - written;
   }
 
-  /** Whether the last part was taken. */
+  /** Whether it keeps parts of the history that are compacted. */
+public boolean isCompacted() { return store.compactRevision() > changes.compactRevision(); }
+
+/** Whether the last part was taken. */
   public boolean isAtEnd() {
     return layout != null && written == layout.bytes();
   }

@@ -15,7 +15,10 @@ public final class ContentFrames {
   /** Only this member can read it: it names value segments, then stands one of the others. */
   public static final int FORMAT_VERSION_OF_PLACES = 3;
 
-  private Bytes bytes = Bytes.EMPTY;
+  /** From cluster version 3 on: it has users and roles, and the cluster's own state. */
+public static final int FORMAT_VERSION_WITH_CLUSTER = 4;
+
+private Bytes bytes = Bytes.EMPTY;
   private int position; // Where the next frame begins.
 
   /** Adds the next bytes of the content. */
@@ -61,8 +64,7 @@ public final class ContentFrames {
       }
       version = reader.u8();
     }
-    if (version != FORMAT_VERSION && version != FORMAT_VERSION_WITH_AUTH) {
-      throw new OtherVersionException(version, FORMAT_VERSION_OF_PLACES);
+    if (version != FORMAT_VERSION && version != FORMAT_VERSION_WITH_AUTH && version != FORMAT_VERSION_WITH_CLUSTER) { throw new OtherVersionException(version, FORMAT_VERSION_WITH_CLUSTER);
     }
     return version;
   }

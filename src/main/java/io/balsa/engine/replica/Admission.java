@@ -51,11 +51,11 @@ final class Admission {
     if (request instanceof Request.Change change) {
       return change.command() instanceof Command.LeaseGrant grant
           ? grant(asked, grant)
-          : add(asked, change.command(), null);
+          : add(asked, change.command(), 0, null);
     }
     if (request instanceof Request.Auth auth) {
       return add(
-          asked, Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())), null, null);
+          asked, Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())), 0, null, null);
     }
     if (request instanceof Request.MemberAdd member) {
       return addMember(asked, member);
@@ -105,8 +105,13 @@ final class Admission {
       return state.quota.refuse(growth);
     }
     Command command = once == null ? new Command.Write(op) : new Command.WriteOnce(once, op);
-    return add(asked, command, WriteKind.of(write));
-  }
+    long indexBytes = Growth.ofIndex(op, key -> false);
+if (indexBytes > 0 && !state.index.hasRoom(indexBytes + proposals.indexBytes()) && !isRepeated(once)) {
+long newBytes = Growth.ofIndex(op, state.machine.store()::contains);
+Reply refusal = state.index.check(newBytes, indexBytes, proposals.indexBytes());
+if (refusal != null) { return refusal; }
+}
+return add(asked, command, indexBytes, WriteKind.of(write)); }
 
   private static String fault(Once once, Op op) {
     if (once.session() == 0) {
@@ -133,12 +138,13 @@ final class Admission {
     if (!state.quota.hasRoom(LEASE_BYTES, proposals.bytes())) {
       return state.quota.refuse(LEASE_BYTES);
     }
-    long id = grant.id();
-    while (id == 0 || (grant.id() == 0 && state.machine.store().lease(id).isPresent())) {
+    Reply refusal = state.index.hasRoom(LEASE_BYTES + proposals.indexBytes()) ? null : state.index.check(LEASE_BYTES, LEASE_BYTES, proposals.indexBytes());
+if (refusal != null) { return refusal; }
+long id = grant.id(); while (id == 0 || (grant.id() == 0 && state.machine.store().lease(id).isPresent())) {
       id = random.nextLong() >>> 1;
     }
     long ttlSeconds = Math.max(grant.ttlSeconds(), state.options.leaseTtlSecondsMin);
-    return add(asked, new Command.LeaseGrant(id, ttlSeconds), null);
+    return add(asked, new Command.LeaseGrant(id, ttlSeconds), LEASE_BYTES, null);
   }
 
   private Reply addMember(ClientRequest asked, Request.MemberAdd add) {
@@ -168,10 +174,10 @@ final class Admission {
 
   private Reply change(ClientRequest asked, OperationType type, MemberInfo about, boolean force) {
     Bytes payload = Envelope.encode(new Envelope.Change(about, force));
-    return add(asked, payload, ConfChange.of(type, about.id()), null);
+    return add(asked, payload, 0, ConfChange.of(type, about.id()), null);
   }
 
-  private Reply add(ClientRequest asked, Command command, WriteKind kind) {
+  private Reply add(ClientRequest asked, Command command, long indexBytes, WriteKind kind) {
     if (state.view.diskFull() && command.isGrowing()) {
       return new Reply.Refused(
           Refusal.DISK_FULL,
@@ -182,7 +188,7 @@ final class Admission {
       return refusal; // Under overload, nothing is encoded.
     }
     Bytes payload = Envelope.encode(new Envelope.KeyValueCommand(command, inLog(asked.by())));
-    return add(asked, payload, null, kind);
+    return add(asked, payload, indexBytes, null, kind);
   }
 
   /** The user for the log; most clusters have none. */
@@ -190,14 +196,12 @@ final class Admission {
     return by.isUser() || state.machine.auth().isEnabled() ? by : Credentials.NOBODY;
   }
 
-  private Reply add(ClientRequest asked, Bytes payload, ConfChange change, WriteKind kind) {
+  private Reply add(ClientRequest asked, Bytes payload, long indexBytes, ConfChange change, WriteKind kind) {
     Reply refusal = overload(asked.caller().client());
     if (refusal == null) {
       proposals.add(
           new Proposals.Pending(
-              asked.caller(),
-              payload,
-              change,
+              asked.caller(), payload, indexBytes, change,
               kind,
               asked.trace(),
               asked.sinceNanos(),

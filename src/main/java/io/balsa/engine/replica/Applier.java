@@ -1,5 +1,7 @@
 package io.balsa.engine.replica;
 
+import io.balsa.mvcc.Effort;
+import io.balsa.engine.Envelope;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.request.Reply;
@@ -30,6 +32,12 @@ final class Applier {
   private final LeaderDuties duties;
   private final Tokens tokens;
   private final StateReader reader;
+private final AnswerQueue unanswered;
+private final Notices notices;
+
+/** Takes the notices of members as they are applied. */
+interface Notices { void applied(long origin, Envelope.Notice notice); }
+
 
   /**
    * Entries to apply.
@@ -41,7 +49,7 @@ final class Applier {
   private final Deque<Batch> batches = new ArrayDeque<>();
   private List<ConfChange> changes = List.of(); // Of the batch that is being applied.
   private int done; // Entries of it.
-  private boolean waiting; // For a value that the next entry needs.
+  
   private boolean membersChanged = true;
   private boolean removed;
 
@@ -50,7 +58,7 @@ final class Applier {
       Proposals proposals,
       LeaderDuties duties,
       Tokens tokens,
-      StateReader reader) {
+      StateReader reader, AnswerQueue unanswered, Notices notices) { this.unanswered = unanswered; this.notices = notices;
     this.self = state.options.self.id();
     this.stepEntriesMax = state.options.applyEntriesMax;
     this.state = state;
@@ -73,12 +81,12 @@ final class Applier {
    * this state would remove log entries that the loop still reads.
    */
   boolean isWithinBatch() {
-    return done > 0;
+    return done > 0 || state.machine.store().isChanging();
   }
 
   /** Whether the next entry needs a value that was missing. */
   boolean isWaiting() {
-    return waiting;
+    return state.machine.store().isWaiting();
   }
 
   /**
@@ -88,20 +96,18 @@ final class Applier {
   void step() {
     int entries = 0;
     long bytes = 0;
-    waiting = false;
+    Effort effort = Effort.step();
     while (!batches.isEmpty()) {
       Message.StorageApply batch = batches.element().apply();
       while (done < batch.entries().size()) {
-        if (entries == stepEntriesMax || bytes >= STEP_BYTES_MAX) {
+        if (entries == stepEntriesMax || bytes >= STEP_BYTES_MAX || effort.isSpent()) {
           return;
         }
         Entry entry = batch.entries().get(done);
-        if (!apply(entry)) {
-          waiting = true;
-          return;
-        }
-        done++;
-        entries++;
+        boolean wasChanging = state.machine.store().isChanging();
+if (!apply(entry, effort)) { return; } done++;
+entries = wasChanging ? stepEntriesMax : entries + 1; // Others have waited for its end.
+
         bytes += entry.data().length();
       }
       batches.remove();
@@ -111,11 +117,11 @@ final class Applier {
     }
   }
 
-  /** Returns false if a value is missing: the entry was not applied. */
-  private boolean apply(Entry entry) {
+  /** Returns false if the entry needs more steps. */
+private boolean apply(Entry entry, Effort effort) {
     StateMachine.Outcome outcome = null;
     if (entry.index() > state.machine.applied().index()) { // Or an installed snapshot has it.
-      outcome = state.machine.apply(entry);
+      outcome = state.machine.apply(entry, effort);
       if (outcome == null) {
         return false;
       }
@@ -149,9 +155,7 @@ final class Applier {
       if (pending != null) {
         state.history.written(state.nowNanos - pending.sinceNanos());
         state.slow.applied(pending, batches.element().sinceNanos(), state.nowNanos);
-        state.answers.answer(pending.caller(), reader.applied(applied.result(), pending.kind()));
-      }
-    } else if (outcome instanceof StateMachine.Outcome.AuthApplied applied) {
+        answer(pending, applied.result()); } } else if (outcome instanceof StateMachine.Outcome.Noticed noticed) { waitingFor(entry, outcome); notices.applied(noticed.origin(), noticed.notice()); } else if (outcome instanceof StateMachine.Outcome.AuthApplied applied) {
       state.counts.proposalsApplied++;
       if (applied.answer() instanceof AuthAnswer.Token token) {
         tokens.add(token, state.nowNanos);
@@ -171,7 +175,13 @@ final class Applier {
     }
   }
 
-  private Proposals.Pending waitingFor(Entry entry, StateMachine.Outcome outcome) {
+  private void answer(Proposals.Pending pending, Result result) {
+if (result instanceof Result.Unread unread) {
+unanswered.add(ClientRequest.applied(pending, state.nowNanos), reader.begin(unread, pending.kind()));
+} else { state.answers.answer(pending.caller(), reader.applied(result, pending.kind())); }
+}
+
+private Proposals.Pending waitingFor(Entry entry, StateMachine.Outcome outcome) {
     return outcome.origin() == self
         ? proposals.applied(outcome.number(), entry.data(), state.nowNanos)
         : null;

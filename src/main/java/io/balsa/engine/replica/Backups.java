@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.mvcc.Effort;
 import io.balsa.data.Bytes;
 import io.balsa.engine.backup.EtcdBackupWriter;
 import io.balsa.engine.backup.EtcdBackupWriter.Origin;
@@ -33,23 +34,19 @@ final class Backups {
     }
   }
 
-  private final long clusterId;
-  private final Map<Long, Open> open = new LinkedHashMap<>();
+  private final ReplicaState replica;
+private final Map<Long, Open> open = new LinkedHashMap<>();
   private long last;
 
-  Backups(long clusterId) {
-    this.clusterId = clusterId;
-  }
+  Backups(ReplicaState replica) { this.replica = replica; }
 
   /** Begins a backup of the present state, the {@link #newest}. Returns null, or a refusal. */
   Reply open(String address, StateMachine state, long nowNanos) {
-    if (open.size() >= OPEN_MAX) {
-      return new Reply.Refused(
-          Refusal.TOO_MANY_REQUESTS, OPEN_MAX + " snapshots are being read, no more are begun");
+    if (open.size() >= OPEN_MAX || (!open.isEmpty() && !replica.index.hasRoomForCopies(open.size() + 1))) { return new Reply.Refused( Refusal.TOO_MANY_REQUESTS, open.size() + " snapshots are being read, no more are begun");
     }
     EtcdBackupWriter writer =
         new EtcdBackupWriter(
-            new Origin(clusterId, state.applied(), state.membership().confState()),
+            new Origin(replica.clusterId(), state.applied(), state.membership().confState()),
             state.store(),
             state.auth().state());
     Open opened = new Open(address, writer, state.store().revision());
@@ -67,12 +64,21 @@ final class Backups {
     return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().revision;
   }
 
-  /** Gives the next part; null if values are missing: ask again later. */
-  Reply next(String address, long backup, long nowNanos) {
+  /** The work for the next part. */
+AnswerWork next(String address, long backup) {
+return new AnswerWork() {
+@Override public Reply step(Effort effort) { return next(address, backup, replica.nowNanos); }
+
+@Override public boolean isWaiting() { return true; // A step that gives no part has missed values.
+}
+};
+}
+
+private Reply next(String address, long backup, long nowNanos) {
     Open found = open.get(backup);
     if (found == null || !found.address.equals(address)) {
       return new Reply.Refused(
-          Refusal.INVALID, "snapshot %d is not being read, or no longer".formatted(backup));
+          Refusal.INVALID, "snapshot %d is not being read: it was idle, or kept more compacted history than the index has room for".formatted(backup));
     }
     found.usedNanos = nowNanos;
     Bytes part = found.writer.next();
@@ -97,7 +103,7 @@ final class Backups {
   }
 
   void tick(long nowNanos) {
-    closeIf(each -> nowNanos - each.usedNanos > IDLE_NANOS_MAX);
+    closeIf(each -> nowNanos - each.usedNanos > IDLE_NANOS_MAX || (each.writer.isCompacted() && replica.index.isHistoryFull()));
   }
 
   void closeAll(String address) {

@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.mvcc.CorruptValueException;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreHash;
@@ -62,7 +63,10 @@ final class Hashes {
 
   void step() {
     Waiting first = waiting.peek();
-    if (first != null && !first.hash().step(STEP_VERSIONS)) {
+    boolean isDone;
+try { isDone = first != null && !first.hash().step(STEP_VERSIONS); } catch (CorruptValueException e) {
+waiting.remove().hash().close(); answers.answer(first.caller(), new Reply.Refused(Refusal.VALUE_CORRUPT, e.getMessage())); return; }
+if (isDone) {
       waiting.remove();
       StoreHash hash = first.hash();
       answers.answer(

@@ -34,7 +34,7 @@ final class LeaderDuties {
   private LeaseClock leases;
   private long leadingTerm; // 0 while this member does not lead.
   private long compactAskedNanos;
-  private boolean compactAsked;
+  private long compactAsked; // The revision; it is applied once the store has reached it.
   private long lastLookNanos;
 
   LeaderDuties(ReplicaState state, LeaseNote note) {
@@ -103,10 +103,10 @@ final class LeaderDuties {
     if (!remaining.isEmpty()) {
       commands.add(new Command.LeaseCheckpoint(remaining));
     }
-    if (!compactAsked || nowNanos - compactAskedNanos >= RETRY_NANOS) {
+    if (compactAsked <= store.compactRevision() || nowNanos - compactAskedNanos >= RETRY_NANOS) {
       long compactTo = compactTo(store, nowNanos);
       if (compactTo > store.compactRevision()) {
-        compactAsked = true;
+        compactAsked = compactTo;
         compactAskedNanos = nowNanos;
         commands.add(new Command.Compact(compactTo));
       }
@@ -141,7 +141,8 @@ final class LeaderDuties {
       long surplus = store.historyBytes() - state.options.historyBytes;
       to = store.revisionFreeing(surplus + state.options.historyBytes / HISTORY_SHARE);
     }
-    return switch (state.options.autoCompaction.mode()) {
+    to = Math.max(to, state.index.compactTo());
+return switch (state.options.autoCompaction.mode()) {
       case NONE -> to;
       case PERIODIC -> Math.max(to, periodic(nowNanos));
       case REVISION -> Math.max(to, byRevision(store, nowNanos));

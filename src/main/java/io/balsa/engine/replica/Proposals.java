@@ -29,8 +29,8 @@ import java.util.random.RandomGenerator;
 final class Proposals {
   /** A proposal and its caller. */
   static final class Pending {
-    private final Caller caller;
-    private final Bytes payload;
+    private final Caller caller; private final Bytes payload;
+private final long indexBytes;
     private final ConfChange change;
     private final WriteKind kind;
     private final Trace trace;
@@ -47,18 +47,17 @@ final class Proposals {
      * @param payload as {@link Envelope#encode} gives it
      * @param change null for a normal entry
      * @param kind null for what is not a write of keys
+     * @param indexBytes by which it can enlarge the index
      * @param trace null if it is not traced
      */
-    Pending(
-        Caller caller,
-        Bytes payload,
+Pending(Caller caller, Bytes payload, long indexBytes,
         ConfChange change,
         WriteKind kind,
         Trace trace,
         long sinceNanos,
         long deadlineNanos) {
       this.caller = caller;
-      this.payload = payload;
+      this.payload = payload; this.indexBytes = indexBytes;
       this.change = change;
       this.kind = kind;
       this.trace = trace;
@@ -75,7 +74,9 @@ final class Proposals {
       return kind;
     }
 
-    /** When the caller asked. */
+    long deadlineNanos() { return deadlineNanos; }
+
+/** When the caller asked. */
     long sinceNanos() {
       return sinceNanos;
     }
@@ -130,7 +131,8 @@ final class Proposals {
   private Map<Long, Trace> traces = Map.of(); // Of what was sent last, by number.
 
   private long bytes;
-  private long nextNumber;
+  private long indexBytes;
+private long nextNumber;
 
   /** Without a limit on the bytes that are sent. */
   Proposals(long self, long firstNumber, RandomGenerator random) {
@@ -163,7 +165,10 @@ final class Proposals {
     return bytes;
   }
 
-  /** How many there are of a client. */
+  /** By how much all of them can enlarge the index. */
+long indexBytes() { return indexBytes; }
+
+/** How many there are of a client. */
   int sizeOf(Client client) {
     return waiting.openOf(client);
   }
@@ -174,12 +179,11 @@ final class Proposals {
   }
 
   /** Whether {@link #send} has something to send. */
-  boolean canSend() {
-    return !own.isEmpty() || (sent.hasRoom() && !(again.isEmpty() && waiting.isEmpty()));
+  boolean canSend(boolean ofClients) { return !own.isEmpty() || (ofClients && sent.hasRoom() && !(again.isEmpty() && waiting.isEmpty()));
   }
 
   void add(Pending pending) {
-    bytes += pending.bytes();
+    bytes += pending.bytes(); indexBytes += pending.indexBytes;
     waiting.add(pending.caller.client(), pending);
   }
 
@@ -191,10 +195,12 @@ final class Proposals {
     own.add(payload);
   }
 
-  /** Numbers the next proposals and sends them to the leader of {@code term}. */
-  List<Entry> send(long term, long nowNanos) {
-    List<Entry> batch = new ArrayList<>();
-    while (sent.hasRoom()) {
+  /**
+ * Numbers the next proposals and sends them to the leader of {@code term}.
+ *
+ * @param ofClients false sends only this member's own
+ */
+  List<Entry> send(long term, boolean ofClients, long nowNanos) { List<Entry> batch = new ArrayList<>(); while (ofClients && sent.hasRoom()) {
       Pending pending = again.isEmpty() ? waiting.poll() : again.remove();
       if (pending == null) {
         break;
@@ -344,7 +350,7 @@ final class Proposals {
   }
 
   private Pending finished(Pending pending) {
-    bytes -= pending.bytes();
+    bytes -= pending.bytes(); indexBytes -= pending.indexBytes;
     waiting.close(pending.caller.client());
     return pending;
   }

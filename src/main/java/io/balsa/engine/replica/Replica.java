@@ -1,5 +1,7 @@
 package io.balsa.engine.replica;
 
+import io.balsa.engine.LogMemory;
+import io.balsa.mvcc.Store;
 import io.balsa.data.Bytes;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
@@ -51,16 +53,17 @@ public final class Replica {
   private final StatusReport status;
   private final Hashes hashes;
   private final Backups backups;
-  private final PinnedRanges ranges;
+  private final ClusterDuties cluster;
   private final StoredValues values;
 
-  private final StalledReads stalled;
+  private final AnswerQueue unanswered;
 
   private long publishedNanos;
   private boolean published; // In the present term.
   private boolean introduced; // In this run: what the log says otherwise since is meant so.
   private boolean stopped;
-  private boolean sweeping;
+  private boolean diverged;
+private boolean sweeping;
   private long authJudged; // The hash of the auth state by which the open watches were judged.
 
   /**
@@ -87,23 +90,21 @@ public final class Replica {
     this.values = recovery.values();
     values.handOver(out::toValues);
 
-    this.stalled = new StalledReads(options.readsMax, values::isCrowded);
-    this.proposals = new Proposals(self, firstNumber, random);
-    this.reads = new Reads(random.nextLong());
+    OpenAnswers open = new OpenAnswers(state.answerMemory);
+this.unanswered = new AnswerQueue(state, values, open);
+this.cluster = new ClusterDuties(state, random);
+long proposedBytes = LogMemory.of(options.budget.logBytes()).proposedBytes();
+this.proposals = new Proposals(self, firstNumber, proposedBytes, random);
+this.reads = new Reads(random.nextLong());
     this.watches = new WatchDesk(state.machine.store(), options, answers);
     this.duties = new LeaderDuties(state, recovery.leases());
-    this.reader =
-        new StateReader(
-            options.clusterId, state, values.options().answerBytesMax(), duties::leases);
-    Tokens tokens = new Tokens();
-    this.applier = new Applier(state, proposals, duties, tokens, reader);
+    this.reader = new StateReader(state, duties::leases);
+Tokens tokens = new Tokens();
+    this.applier = new Applier(state, proposals, duties, tokens, reader, unanswered, this::noticed);
     this.files = new StateFiles(state, values, this::installed);
     this.status = new StatusReport(state, values);
-    this.backups = new Backups(options.clusterId);
-    this.ranges =
-        new PinnedRanges(
-            answers, Math.min(options.historyBytes, values.options().answerBytesMax()));
-    this.requests =
+    this.backups = new Backups(state);
+this.requests =
         new RequestHandler(
             state,
             reader,
@@ -113,9 +114,7 @@ public final class Replica {
             this::status,
             hashes,
             backups,
-            ranges,
-            reads,
-            stalled);
+            open, reads, unanswered);
   }
 
   /** Takes one input. */
@@ -142,7 +141,7 @@ public final class Replica {
     } else if (input instanceof ReplicaInput.ClientGone gone) {
       watches.closeAll(gone.answerTo());
       backups.closeAll(gone.answerTo());
-      ranges.closeAll(gone.answerTo());
+      unanswered.forget(gone.answerTo());
       answers.forget(gone.answerTo());
     } else if (input instanceof ReplicaInput.Stop) {
       stop();
@@ -153,53 +152,55 @@ public final class Replica {
 
   /** Does what the inputs of a turn asked for, and sends what came of them. */
   public void flush() {
-    boolean isSettled = !values.isFetching() && requests.serveStalled();
+    
     if (canApply()) {
       applier.step();
     }
-    requests.serveReads();
+    unanswered.step(); requests.serveReads();
     if (!stopped) {
       propose();
     }
-    if (!applier.isWithinBatch()) {
+    if (!applier.isWithinBatch() && !state.machine.cluster().awaitsHistory()) {
       files.maybeTakeSnapshot();
     }
     sweeping = state.machine.store().compactStep(SWEEP_VERSIONS);
     judgeWatches();
     hashes.step();
-    ranges.step(state.nowNanos);
+    
     watches.poll(state.machine.store().revision());
     applier.tellPeers();
     answers.send(header(), proposals.writeShare(), out);
-    giveValuesBack();
-    fetchValues(isSettled && !applier.isWaiting());
-    applier.tellRemoved(); // Last: who asked for it has been answered.
-  }
+    unanswered.sent();
+files.reclaim(this::oldestRevisionRead);
+fetchValues();
+applier.tellRemoved(); // Last: who asked for it has been answered.
+}
 
-  /**
-   * Has all values brought in that are missing, if none are on their way.
-   *
-   * @param isSettled whether all is done that the last ones were brought in for
-   */
-  private void fetchValues(boolean isSettled) {
-    if (!values.isFetching()) {
-      if (isSettled) {
-        values.settled();
-      }
-      if (values.isMissing()) {
-        values.fetch();
-      }
-    }
-  }
+/** Releases the values that were fetched for this turn, and fetches those that are missing. */
+private void fetchValues() {
+if (!values.isFetching()) { values.settled(); if (values.isMissing()) { values.fetch(); } }
+}
 
-  private void giveValuesBack() {
-    files.reclaim(
-        Math.min(
-            Math.min(watches.nextRevision(), ranges.oldestRevision()),
-            Math.min(hashes.oldestRevision(), backups.oldestRevision())));
-  }
+/** Whoever may still read values has begun at this revision or later. */
+private long oldestRevisionRead() {
+Store store = state.machine.store();
+long oldest = Math.min(watches.nextRevision(), unanswered.oldestRevision());
+oldest = Math.min(oldest, Math.min(hashes.oldestRevision(), backups.oldestRevision()));
+return store.isApplying() ? Math.min(oldest, store.revision()) : oldest;
+}
 
-  /** Judges open watches after a change of users, before they deliver later changes. */
+private void noticed(long origin, Envelope.Notice notice) {
+cluster.applied(origin, state.machine.applied().term(), notice);
+state.checks.applied(origin, notice);
+if (notice instanceof Envelope.NewHistory) { watches.moveTo(state.machine.store()); out.leadership(leadership()); }
+if (state.checks.hasDiverged() && !diverged) {
+diverged = true;
+out.toRaft(new RaftInput.Diverged());
+endRequests(requests.diverged());
+}
+}
+
+/** Judges open watches after a change of users, before they deliver later changes. */
   private void judgeWatches() {
     if (authJudged != state.machine.auth().stateHash()) {
       authJudged = state.machine.auth().stateHash();
@@ -209,7 +210,7 @@ public final class Replica {
 
   private Answers.Header header() {
     return new Answers.Header(
-        options.clusterId, self, state.machine.store().revision(), state.view.term());
+        state.clusterId(), self, state.machine.store().revision(), state.view.term());
   }
 
   /** Whether {@link #flush} should be called again without a new input. */
@@ -218,17 +219,17 @@ public final class Replica {
     return sweeping
         || (hashes.hasWork() && (isHere || !hashes.isWaiting()))
         || (watches.hasWork() && (isHere || !watches.isWaiting()))
-        || (isHere && stalled.hasWork())
+        || unanswered.hasWork()
         || files.hasWork()
-        || ranges.hasWork()
+        
         || canApply();
   }
 
-  /** Entries wait while a snapshot is installed, because they follow it. */
+  /** Entries wait for a snapshot that they follow, for values to be read, and for those to be written. */
   private boolean canApply() {
     return applier.hasWork()
         && !files.isInstalling()
-        && !(applier.isWaiting() && values.isFetching());
+        && !values.isBehind() && !(applier.isWaiting() && values.isFetching());
   }
 
   /** The index of the last entry applied. */
@@ -237,7 +238,7 @@ public final class Replica {
   }
 
   private Reply.MemberStatus status() {
-    return status.of(proposals.size(), watches, files.isInstalling(), stopped);
+    return status.of(proposals, watches, files.isInstalling(), stopped);
   }
 
   // ---- Consensus
@@ -246,8 +247,8 @@ public final class Replica {
   private void propose() {
     RaftView view = state.view;
     if (state.knowsLeader() && !view.transferring()) {
-      if (proposals.canSend()) {
-        List<Entry> entries = proposals.send(view.term(), state.nowNanos);
+      boolean takesClients = !state.machine.cluster().awaitsHistory();
+if (proposals.canSend(takesClients)) { List<Entry> entries = proposals.send(view.term(), takesClients, state.nowNanos);
         out.toRaft(new RaftInput.Propose(view.term(), entries, proposals.takeTraces()));
       }
     } else {
@@ -285,8 +286,7 @@ public final class Replica {
   private Leadership leadership() {
     long leader = state.view.leader();
     return new Leadership(
-        options.clusterId,
-        member(self),
+        state.clusterId(), member(self),
         leader == Message.NOBODY ? null : member(leader),
         state.view.term());
   }
@@ -315,7 +315,7 @@ public final class Replica {
   /** Continues with the state of an installed snapshot. */
   private void installed(StateMachine restored) {
 
-    counts.snapshotsInstalled++;
+    counts.snapshotsInstalled++; state.checks.restart();
     state.machine = restored;
     watches.moveTo(restored.store());
     duties.restart(restored.store(), state.nowNanos);
@@ -357,11 +357,13 @@ public final class Replica {
     watches.tick(now);
     if (!stopped) {
       for (Command command : duties.due(state.machine.store(), now)) {
-        proposals.addOwn(Envelope.encode(new Envelope.KeyValueCommand(command)));
+        proposeOwn(new Envelope.KeyValueCommand(command));
       }
       publish();
-    }
-  }
+if (state.knowsLeader()) {
+cluster.propose(this::proposeOwn); state.checks.propose(this::proposeOwn); } } }
+
+private void proposeOwn(Envelope.Payload payload) { proposals.addOwn(Envelope.encode(payload)); }
 
   private String noLeader() {
     return state.knowsLeader()
@@ -389,8 +391,7 @@ public final class Replica {
     if (!published || state.nowNanos - publishedNanos >= PUBLISH_RETRY_NANOS) {
       published = true;
       publishedNanos = state.nowNanos;
-      Bytes payload = Envelope.encode(new Envelope.Publish(options.self));
-      proposals.addOwn(payload);
+      proposeOwn(new Envelope.Publish(options.self));
     }
   }
 
@@ -399,15 +400,16 @@ public final class Replica {
     duties.stop();
     files.stop();
     proposals.dropOwn();
-    for (Proposals.Pending pending : proposals.takeIf(each -> true)) {
-      answers.answer(
-          pending.caller(),
-          new Reply.Refused(Refusal.STOPPING, pending.isSent(), RequestHandler.STOPPING));
-    }
-    requests.stop();
-  }
+endRequests(new Reply.Refused(Refusal.STOPPING, RequestHandler.STOPPING));
+}
 
-  /** The refusal of this name; a leader of a later version may have others. */
+private void endRequests(Reply.Refused refused) {
+for (Proposals.Pending pending : proposals.takeIf(each -> true)) {
+answers.answer(pending.caller(), new Reply.Refused(refused.refusal(), pending.isSent(), refused.detail())); }
+requests.endAll(refused);
+}
+
+/** The refusal of this name; a leader of a later version may have others. */
   private static Refusal refusal(String code) {
     for (Refusal refusal : Refusal.values()) {
       if (refusal.name().equals(code)) {

@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.engine.ClusterVersion;
 import io.balsa.data.Checks;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
@@ -10,6 +11,8 @@ public final class ReplicaOptions {
   final MemberInfo self; // As this member wants to be known.
 
   MemoryBudget budget = new MemoryBudget(2L << 30);
+
+  int release = ClusterVersion.LATEST; // The highest cluster version that it reports.
 
   // Of what waits at once; more is refused.
   int pendingMax = 40_000; // Proposals of clients. A client that is alone may use half of it.
@@ -108,7 +111,8 @@ public final class ReplicaOptions {
 
   /** Sets the memory that the member may use. */
   public ReplicaOptions withBudget(MemoryBudget budget) {
-    this.budget = budget;
+    this.budget = budget; this.pendingBytesMax = Math.min(pendingBytesMax, budget.requestBytes() / 4); // Each is held twice.
+
     return this;
   }
 }

@@ -14,7 +14,10 @@ final class ReplicaState {
   final Counts counts = new Counts();
   final SampleHistory history = new SampleHistory();
   final Quota quota = new Quota(this);
-  final SlowRequests slow;
+  final IndexQuota index = new IndexQuota(this);
+final SlowRequests slow;
+final HashChecks checks;
+final AnswerMemory answerMemory;
 
   /** Everything applied so far; replaced when a snapshot is installed. */
   StateMachine machine;
@@ -33,7 +36,7 @@ final class ReplicaState {
     this.options = options;
     this.out = out;
     this.machine = machine;
-    this.nowNanos = nowNanos;
+    this.nowNanos = nowNanos; this.checks = new HashChecks(this); this.answerMemory = new AnswerMemory(options.budget);
     this.slow = new SlowRequests(options.self.id(), options.slowRequestNanos, nowNanos);
     this.view =
         new RaftView(
@@ -57,4 +60,7 @@ final class ReplicaState {
   boolean knowsLeader() {
     return view.leader() != 0;
   }
+
+/** The id that clients see. */
+long clusterId() { return machine.cluster().clusterId(options.clusterId); }
 }

@@ -35,7 +35,7 @@ final class RequestAccess {
   private static boolean isForUsers(Request request) {
     return request instanceof Request.Write
         || request instanceof Request.Read
-        || request instanceof Request.RangeOpen
+        
         || (request instanceof Request.Change change && isOfLease(change.command()))
         || request instanceof Request.LeaseGet
         || request instanceof Request.LeaseList

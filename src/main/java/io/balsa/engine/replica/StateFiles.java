@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import java.util.function.LongSupplier;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
@@ -105,22 +106,21 @@ final class StateFiles {
   }
 
   /**
-   * Does a step towards freeing the space of dead values. Only between two entries.
+   * Does a step towards freeing the space of dead values. Values stay where they are while an entry changes keys.
    *
    * @param revisionNeeded as {@link ValueSweep#delete}
    */
-  void reclaim(long revisionNeeded) {
-    repair.step();
-    if (!stopped && !isInstalling()) {
+  void reclaim(LongSupplier revisionNeeded) { repair.step(); if (mayMoveValues()) {
       sweep.step(state.machine, snapshots.isTaking());
     }
-    sweep.delete(revisionNeeded, snapshots.newestAlone());
+    if (sweep.hasRetired()) { sweep.delete(revisionNeeded.getAsLong(), snapshots.newestAlone()); }
   }
 
   /** Whether {@link #reclaim} can do something without new input. */
   boolean hasWork() {
-    return sweep.hasWork() || repair.hasWork();
-  }
+    return (mayMoveValues() && sweep.hasWork()) || repair.hasWork(); }
+
+private boolean mayMoveValues() { return !stopped && !isInstalling() && !state.machine.store().isChanging() && !state.machine.cluster().awaitsHistory(); }
 
   boolean isInstalling() {
     return installation != null;

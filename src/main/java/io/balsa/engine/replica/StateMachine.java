@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.mvcc.Effort;
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
@@ -38,19 +39,17 @@ import java.util.TreeMap;
 final class StateMachine {
   private static final int SLICE_BYTES = 64 * 1024;
 
-  private final Store store;
   private final Auth auth;
-  private final Access access;
+private final ClusterState cluster;
   private final Membership membership;
   private final ProposalNumbers numbers;
-  private EntryId applied;
+  private Store store; // Replaced when the history of a restored cluster begins.
+private EntryId applied;
+private Envelope underWay; // Of the entry whose command is begun and not finished.
 
-  private StateMachine(
-      Store store, Auth auth, Membership membership, ProposalNumbers numbers, EntryId applied) {
-    this.store = store;
-    this.auth = auth;
-    this.access = new Access(auth, store);
-    this.membership = membership;
+private StateMachine(Store store, Auth auth, ClusterState cluster, Membership membership, ProposalNumbers numbers, EntryId applied) {
+this.store = store; this.auth = auth; this.cluster = cluster;
+this.membership = membership;
     this.numbers = numbers;
     this.applied = applied;
   }
@@ -67,10 +66,7 @@ final class StateMachine {
 
   /** The state before any command of a cluster that begins with these keys and users. */
   static StateMachine genesis(
-      Snapshot snapshot, Collection<MemberInfo> founders, Store keys, Auth users) {
-    return new StateMachine(
-        keys,
-        users,
+      Snapshot snapshot, Collection<MemberInfo> founders, Store keys, Auth users) { return new StateMachine(keys, users, new ClusterState(),
         new Membership(snapshot.confState(), founders),
         new ProposalNumbers(),
         snapshot.last());
@@ -89,7 +85,10 @@ final class StateMachine {
     /** A change of users and roles was applied. */
     record AuthApplied(long origin, long number, AuthAnswer answer) implements Outcome {}
 
-    /** Member data were published. */
+    /** A member has told the others something. */
+record Noticed(long origin, long number, Envelope.Notice notice) implements Outcome {}
+
+/** Member data were published. */
     record Published(long origin, long number) implements Outcome {}
 
     /** The membership changed. */
@@ -118,8 +117,9 @@ final class StateMachine {
 
   /** Checks permissions by the present state. */
   Access access() {
-    return access;
-  }
+    return new Access(auth, store); }
+
+ClusterState cluster() { return cluster; }
 
   /**
    * A hash of everything that clients can change: equal on all members that applied the same log.
@@ -140,19 +140,22 @@ final class StateMachine {
     return numbers.last(origin);
   }
 
-  /**
-   * Applies the next entry of the log.
-   *
-   * @return null if a value is missing that it needs: nothing was done, apply it again later
-   */
-  Outcome apply(Entry entry) {
-    Checks.invariant(
+  /** As the other, with the effort of one step. */
+Outcome apply(Entry entry) { return apply(entry, Effort.step()); }
+
+/**
+ * Applies the next entry of the log, or does the next step of it.
+ *
+ * @return null if it is not finished: call again with the same entry, as {@link Store#apply} says
+ */
+Outcome apply(Entry entry, Effort effort) {
+Checks.invariant(
         entry.index() == applied.index() + 1 && entry.term() >= applied.term(),
         "entry applied out of order, index and applied index",
         entry.index(),
         applied.index());
     try {
-      Outcome outcome = entry.type() == EntryType.NORMAL ? applyNormal(entry) : applyChange(entry);
+      Outcome outcome = entry.type() == EntryType.NORMAL ? applyNormal(entry, effort) : applyChange(entry);
       if (outcome != null) {
         applied = entry.id();
       }
@@ -162,27 +165,27 @@ final class StateMachine {
     }
   }
 
-  private Outcome applyNormal(Entry entry) throws MalformedException {
+  private Outcome applyNormal(Entry entry, Effort effort) throws MalformedException {
     if (entry.data().isEmpty()) {
       return new Outcome.Nothing(0, 0);
     }
-    Envelope envelope = Envelope.decode(entry.data());
+    Envelope envelope = underWay != null ? underWay : Envelope.decode(entry.data());
     if (!isNew(envelope)) {
       return new Outcome.Nothing(envelope.origin(), envelope.number());
     }
-    Outcome outcome = apply(envelope, entry);
+    Outcome outcome = apply(envelope, entry, effort); underWay = outcome == null ? envelope : null;
     if (outcome != null) {
       took(envelope);
     }
     return outcome;
   }
 
-  private Outcome apply(Envelope envelope, Entry entry) {
+  private Outcome apply(Envelope envelope, Entry entry, Effort effort) throws MalformedException {
     if (envelope.payload() instanceof Envelope.KeyValueCommand kv) {
-      Refusal denied = auth.isEnabled() ? access.check(kv.by(), kv.command()) : null;
+      Refusal denied = auth.isEnabled() && underWay == null ? access().check(kv.by(), kv.command()) : null;
       Result result =
           denied == null
-              ? store.apply(kv.command())
+              ? store.apply(kv.command(), cluster.workLimits(), effort)
               : new Result.Refused(denied, denied.etcdText());
       if (result == null) {
         return null;
@@ -197,8 +200,23 @@ final class StateMachine {
       membership.publish(publish.member());
       return new Outcome.Published(envelope.origin(), envelope.number());
     }
-    throw new InvariantException("configuration change in a normal entry: " + entry.id());
-  }
+    if (envelope.payload() instanceof Envelope.Notice notice) {
+take(envelope.origin(), notice);
+return new Outcome.Noticed(envelope.origin(), envelope.number(), notice);
+}
+throw new InvariantException("configuration change in a normal entry: " + entry.id()); }
+
+private void take(long origin, Envelope.Notice notice) throws MalformedException {
+if (notice instanceof Envelope.Upgrade upgrade) { cluster.raise(upgrade.version());
+} else if (notice instanceof Envelope.NewHistory history && cluster.awaitsHistory()) {
+cluster.beginHistory(history.id());
+store = StoreLoader.goOnAt(Math.max(history.revision(), store.revision()), store);
+} else if (notice instanceof Envelope.IndexShare share) { cluster.indexBytesMax().put(origin, share.bytes());
+} else if (notice instanceof Envelope.Diverged diverged) {
+cluster.divergedSince().compute(origin, (member, since) -> diverged.sinceIndex() == 0 ? null : diverged.sinceIndex());
+}
+cluster.keep(membership.members().keySet());
+}
 
   private Outcome applyChange(Entry entry) throws MalformedException {
     ConfChange change = ConfChange.decode(entry.data());
@@ -223,7 +241,7 @@ final class StateMachine {
       return new Outcome.ChangeRefused(
           envelope.origin(), envelope.number(), cancel(change), refusal);
     }
-    membership.take(change, about);
+    membership.take(change, about); cluster.keep(membership.members().keySet());
     return new Outcome.Reconfigured(envelope.origin(), envelope.number(), change, about);
   }
 
@@ -276,14 +294,14 @@ final class StateMachine {
     ByteWriter writer = new ByteWriter(1024);
     writer.u8(ContentFrames.FORMAT_VERSION_OF_PLACES).varint(segments.size());
     segments.forEach((segment, length) -> writer.varint(segment).varint(length));
-    boolean hasAuth = auth.stateHash() != 0; // Without, members of the version before read it too.
-    writer.u8(hasAuth ? ContentFrames.FORMAT_VERSION_WITH_AUTH : ContentFrames.FORMAT_VERSION);
-    membership.encode(writer);
-    numbers.encode(writer);
-    if (hasAuth) {
-      auth.encode(writer);
-    }
-    return writer.toBytes();
+    // The oldest format that holds the state, so that members of earlier releases read it.
+int version = auth.stateHash() == 0 ? ContentFrames.FORMAT_VERSION : ContentFrames.FORMAT_VERSION_WITH_AUTH;
+writer.u8(cluster.isVersioned() ? ContentFrames.FORMAT_VERSION_WITH_CLUSTER : version);
+membership.encode(writer);
+numbers.encode(writer);
+if (cluster.isVersioned() || auth.stateHash() != 0) { auth.encode(writer); }
+if (cluster.isVersioned()) { cluster.encode(writer); }
+return writer.toBytes();
   }
 
   /** The content of a snapshot as a row of frames: the length in four bytes, then the slice. */
@@ -334,6 +352,7 @@ final class StateMachine {
     private final SortedMap<Long, Long> segments = new TreeMap<>();
     private final ContentFrames frames = new ContentFrames();
     private Auth auth = new Auth();
+private ClusterState cluster = new ClusterState();
     private Membership membership;
     private ProposalNumbers numbers;
 
@@ -368,9 +387,7 @@ final class StateMachine {
       int version = ContentFrames.readVersion(reader, segments);
       membership = Membership.decode(snapshot.confState(), reader);
       numbers = ProposalNumbers.decode(reader);
-      if (version == ContentFrames.FORMAT_VERSION_WITH_AUTH) {
-        auth = Auth.decode(reader);
-      }
+      if (version != ContentFrames.FORMAT_VERSION) { auth = Auth.decode(reader); } if (version == ContentFrames.FORMAT_VERSION_WITH_CLUSTER) { cluster = ClusterState.decode(reader); }
       reader.expectEnd();
     }
 
@@ -379,7 +396,7 @@ final class StateMachine {
         throw new MalformedException(
             "snapshot: content ends early, %d bytes of a frame left".formatted(frames.remaining()));
       }
-      return new StateMachine(keys.finish(), auth, membership, numbers, snapshot.last());
+      return new StateMachine(keys.finish(), auth, cluster, membership, numbers, snapshot.last());
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.balsa.engine.replica;
 
+import io.balsa.mvcc.Answer;
+import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WriteKind;
@@ -20,24 +22,33 @@ import java.util.function.Supplier;
 
 /** Answers clients from the present state. */
 final class StateReader {
-  private final long clusterId;
+private static final int KEY_BYTES = 64; // In an answer, beside its own.
+
+
   private final ReplicaState state;
-  private final long answerBytesMax;
-  private final Supplier<LeaseClock> leases;
+private final Supplier<LeaseClock> leases;
+private long lastAnswer;
 
-  StateReader(
-      long clusterId, ReplicaState state, long answerBytesMax, Supplier<LeaseClock> leases) {
-    this.clusterId = clusterId;
-    this.state = state;
-    this.answerBytesMax = answerBytesMax;
-    this.leases = leases;
-  }
+StateReader(ReplicaState state, Supplier<LeaseClock> leases) { this.state = state; this.leases = leases; }
 
-  private Store store() {
+private Store store() {
     return state.machine.store();
   }
 
-  /** Answers a read. Returns null if a value is missing: try again later. */
+  /** Begins the answer to a read of keys that {@link #check} allows. */
+KeyAnswer begin(Request.Read read) {
+return new KeyAnswer(new Answer(store(), read.op(), limits(read.inParts())), null, ++lastAnswer); }
+
+/** Begins the answer to the write that was applied just now. */
+KeyAnswer begin(Result.Unread written, WriteKind kind) {
+return new KeyAnswer(new Answer(store(), written, limits(kind.inParts())), kind, ++lastAnswer); }
+
+private Answer.Limits limits(Request.InParts inParts) {
+long max = state.answerMemory.largeBytesMax();
+return inParts == null ? new Answer.Limits(max, max, null) : new Answer.Limits(Math.min(max, inParts.wholeBytes()), max, inParts.itemBytes());
+}
+
+/** Answers a read that is not of keys. */
   Reply read(Request request, Credentials by) {
     if (request instanceof Request.AuthLook look) {
       return auth(state.machine.auth().answer(look.query(), by));
@@ -46,9 +57,6 @@ final class StateReader {
     if (denied != null) {
       return new Reply.Refused(denied);
     }
-    if (request instanceof Request.Read ofKeys) {
-      return read(ofKeys.op(), Math.min(ofKeys.answerBytesMax(), answerBytesMax));
-    }
     if (request instanceof Request.MemberList) {
       return members(0);
     }
@@ -56,22 +64,21 @@ final class StateReader {
       return identity(by);
     }
     if (request instanceof Request.LeaseGet get) {
-      return store()
-          .lease(get.id())
-          .map(
-              lease ->
-                  (Reply)
-                      new Reply.Lease(
-                          leaseState(lease), get.keys() ? store().leaseKeys(get.id()) : List.of()))
-          .orElseGet(
-              () ->
-                  new Reply.Refused(
-                      Refusal.LEASE_NOT_FOUND, "no lease " + Long.toHexString(get.id())));
-    }
-    return leases(((Request.LeaseList) request).byEnd());
+      return lease(get); }
+return leases(((Request.LeaseList) request).byEnd());
   }
 
-  private Reply identity(Credentials by) {
+  private Reply lease(Request.LeaseGet get) {
+Lease lease = store().lease(get.id()).orElse(null);
+if (lease == null) { return new Reply.Refused(Refusal.LEASE_NOT_FOUND, "no lease " + Long.toHexString(get.id())); }
+List<Bytes> keys = get.keys() ? store().leaseKeys(get.id()) : List.of();
+long bytes = keys.stream().mapToLong(key -> KEY_BYTES + key.length()).sum();
+long max = state.answerMemory.largeBytesMax();
+return bytes <= max ? new Reply.Lease(leaseState(lease), keys) : new Reply.Refused(Refusal.ANSWER_TOO_LARGE,
+ "the " + keys.size() + " keys of the lease would take more than " + max + " bytes of memory: ask without them, or read them as a range");
+}
+
+private Reply identity(Credentials by) {
     Auth auth = state.machine.auth();
     String user = by.isUser() ? by.name() : "";
     // A certificate may name somebody who is no user here.
@@ -93,40 +100,18 @@ final class StateReader {
     return new Reply.Leases(all.stream().map(this::leaseState).toList());
   }
 
-  /** Why a range cannot be opened, or null. */
-  Reply check(Request.RangeOpen open, Credentials by) {
-    Refusal denied = check((Request) open, by);
-    if (denied != null) {
-      return new Reply.Refused(denied);
-    }
-    Result.Refused refused = store().checkRevision(open.range().revision());
-    return refused == null ? null : new Reply.Refused(refused);
-  }
-
-  private Refusal check(Request request, Credentials by) {
-    Refusal refusal = RequestAccess.check(state.machine.auth(), request, by);
+  /** Why the caller may not read this, or null. */
+Refusal check(Request request, Credentials by) {
+Refusal refusal = RequestAccess.check(state.machine.auth(), request, by);
     if (refusal != null || !state.machine.auth().isEnabled()) {
       return refusal;
     }
     if (request instanceof Request.Read ofKeys) {
       return state.machine.access().check(by, ofKeys.op());
     }
-    if (request instanceof Request.RangeOpen open) {
-      return state.machine.access().check(by, open.range());
-    }
     return request instanceof Request.LeaseGet get && get.keys()
         ? state.machine.access().checkLook(by, get.id())
         : null;
-  }
-
-  private Reply read(Op op, long bytesMax) {
-    Result result = store().read(op, bytesMax);
-    if (result == null) {
-      return null;
-    }
-    return result instanceof Result.Written found
-        ? new Reply.Done(found.revision(), found.result())
-        : new Reply.Refused((Result.Refused) result);
   }
 
   /**
@@ -161,7 +146,7 @@ final class StateReader {
    * @param changed the member that a change was about, 0 for none
    */
   Reply members(long changed) {
-    return state.machine.membership().toReply(clusterId, state.view.leader(), changed);
+    return state.machine.membership().toReply(state.clusterId(), state.view.leader(), changed);
   }
 
   static Reply auth(AuthAnswer answer) {

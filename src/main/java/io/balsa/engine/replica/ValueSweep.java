@@ -405,4 +405,7 @@ final class ValueSweep {
     return some.applied() >= oldestSnapshot
         && !(isOnlyNewestKept && !newest.namesAny(some.segments()));
   }
+
+/** Whether segments wait to be deleted. */
+boolean hasRetired() { return !retired.isEmpty(); }
 }

@@ -20,26 +20,19 @@ public sealed interface Reply {
   record Done(long revision, OpResult result) implements Reply {}
 
   /**
-   * A range can be read in parts, all of which show the store at one revision.
-   *
-   * @param range names it for {@link Request.RangeNext}
-   * @param revision of the store when it was opened
-   * @param count all keys of the range, whatever its limit and filters
-   * @param more whether the limit cut the list
-   * @param bytes of all items together, as the caller measures them
-   * @param longestBytes of the longest item
-   */
-  record RangeOpened(
-      long range, long revision, long count, boolean more, long bytes, long longestBytes)
-      implements Reply {}
+ * An operation on keys is done, and the items of its answer can be read in parts.
+ *
+ * @param answer names it for {@link Request.AnswerNext}
+ */
+record AnswerOpened(long answer, Result.InParts result) implements Reply {}
 
-  /**
-   * A part of a range.
-   *
-   * @param last whether none follows
+/**
+ * The next items of an answer, all of one section.
+ *
+ * @param last whether none follows
    */
-  record RangePart(List<KeyValue> items, boolean last) implements Reply {
-    public RangePart {
+  record AnswerPart(List<KeyValue> items, boolean last) implements Reply {
+    public AnswerPart {
       items = List.copyOf(items);
     }
   }

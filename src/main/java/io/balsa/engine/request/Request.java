@@ -1,5 +1,6 @@
 package io.balsa.engine.request;
 
+import io.balsa.mvcc.watch.ChangeBytes;
 import io.balsa.mvcc.auth.AuthCommand;
 import io.balsa.mvcc.auth.AuthQuery;
 import io.balsa.mvcc.command.Command;
@@ -19,8 +20,12 @@ public sealed interface Request {
    * @param once the name under which it is applied at most once, however often and to whichever
    *     member it is sent, and answered each time as it was the first time; then {@code op} must
    *     write. A refusal says nothing of what was sent earlier under this name. Null for none
+   * @param inParts as of a {@link Read}; without, the write is applied and its answer may be {@link io.balsa.mvcc.command.Refusal#ANSWER_LOST}
    */
-  record Write(Op op, Precondition onlyIf, Once once) implements Request {
+  record Write(Op op, Precondition onlyIf, Once once, InParts inParts) implements Request {
+/** A write whose answer comes in one piece. */
+public Write(Op op, Precondition onlyIf, Once once) { this(op, onlyIf, once, null); }
+
     /** A write without a condition. */
     public Write(Op op, Once once) {
       this(op, Precondition.NONE, once);
@@ -36,37 +41,34 @@ public sealed interface Request {
    * A range, or a transaction without writes; answered by {@link Reply.Done}.
    *
    * @param serializable answers from this member's own state, which may be behind
-   * @param answerBytesMax what the answer may take in memory; a longer one is refused with {@link
+   * @param inParts null refuses an answer that is too long for the member's memory with {@link
    *     io.balsa.mvcc.command.Refusal#ANSWER_TOO_LARGE}
    */
-  record Read(Op op, boolean serializable, long answerBytesMax) implements Request {
-    /** A read with the member's own limit. */
-    public Read(Op op, boolean serializable) {
-      this(op, serializable, Long.MAX_VALUE);
-    }
-  }
+record Read(Op op, boolean serializable, InParts inParts) implements Request {
+/** A read whose answer comes in one piece. */
+public Read(Op op, boolean serializable) { this(op, serializable, null); }
+}
 
-  /**
-   * Begins to read a range of any length in the order of keys; answered by {@link
-   * Reply.RangeOpened}. It ends with its last part, by {@link RangeClose}, or when no part was
-   * asked for in a minute.
-   *
-   * @param itemBytes measures the answer
-   */
-  record RangeOpen(Op.Range range, boolean serializable, ItemBytes itemBytes) implements Request {}
+/**
+ * The caller takes a long answer in parts: the reply is {@link Reply.AnswerOpened} then. The caller must read it to its last part, or send {@link AnswerClose}.
+ *
+ * @param wholeBytes what an answer may take in memory to come in one piece; negative for none
+ * @param itemBytes measures a longer one
+ */
+record InParts(long wholeBytes, ItemBytes itemBytes) {}
 
-  /**
-   * The next items; answered by {@link Reply.RangePart}. Only the caller that opened it can ask.
-   *
-   * @param range as {@link Reply.RangeOpened} named it
-   * @param bytesMax how much they take at most, unless it is one item
-   */
-  record RangeNext(long range, long bytesMax) implements Request {}
+/**
+ * The next items; answered by {@link Reply.AnswerPart}. Only the caller that opened it can ask.
+ *
+ * @param answer as {@link Reply.AnswerOpened} named it
+ * @param bytesMax how much they take at most, unless it is one item
+ */
+record AnswerNext(long answer, long bytesMax) implements Request {}
 
-  /** No more items are wanted; answered by a last part without any. */
-  record RangeClose(long range) implements Request {}
+/** No more items are wanted; answered by a last part without any. */
+record AnswerClose(long answer) implements Request {}
 
-  /**
+/**
    * A compaction, answered by {@link Reply.Compacted}; or the grant, renewal or end of a lease,
    * answered by {@link Reply.Lease} or {@link Reply.LeaseEnded}. A grant of the lease 0 lets the
    * member pick the id.
@@ -200,10 +202,14 @@ public sealed interface Request {
    * @param startRevision the first revision wanted; 0: after what is applied when it opens
    * @param previous whether each change carries the item before
    * @param creditBytes how much may be sent before more credit comes
+   * @param parts measures a large revision, which then comes in parts; null if every revision must
+   *     come whole
    */
   record WatchOpen(
-      long watch, KeyRange keys, long startRevision, boolean previous, long creditBytes)
-      implements Request {}
+      long watch, KeyRange keys, long startRevision, boolean previous, long creditBytes, ChangeBytes parts) implements Request {
+/** A watch that gets every revision whole. */
+public WatchOpen(long watch, KeyRange keys, long startRevision, boolean previous, long creditBytes) { this(watch, keys, startRevision, previous, creditBytes, null); }
+}
 
   /** The client took {@code bytes} more: they may be sent anew. */
   record WatchCredit(long watch, long bytes) implements Request {}

@@ -13,8 +13,9 @@ import io.balsa.mvcc.command.Result;
  * @param result the type of the result
  * @param isConditional whether the write was guarded by a {@link Precondition}
  * @param once the name of the write; null for none
+ * @param inParts null if the answer comes in one piece
  */
-public record WriteKind(Class<? extends OpResult> result, boolean isConditional, Once once) {
+public record WriteKind(Class<? extends OpResult> result, boolean isConditional, Once once, Request.InParts inParts) {
   /** The kind of {@code write}. */
   public static WriteKind of(Request.Write write) {
     Class<? extends OpResult> result = OpResult.Txn.class;
@@ -23,7 +24,7 @@ public record WriteKind(Class<? extends OpResult> result, boolean isConditional,
     } else if (write.op() instanceof Op.DeleteRange) {
       result = OpResult.Deleted.class;
     }
-    return new WriteKind(result, !write.onlyIf().isEmpty(), write.once());
+    return new WriteKind(result, !write.onlyIf().isEmpty(), write.once(), write.inParts());
   }
 
   /** The answer to the client whose write had this outcome, now or when it was sent first. */

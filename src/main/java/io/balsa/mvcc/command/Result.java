@@ -1,5 +1,6 @@
 package io.balsa.mvcc.command;
 
+import java.util.List;
 /** What a {@link Command} answers. */
 public sealed interface Result {
   /**
@@ -8,6 +9,42 @@ public sealed interface Result {
    * @param revision the store's after the write, or at the read
    */
   record Written(long revision, OpResult result) implements Result {}
+
+  /**
+   * Of a write that was applied and answers with items. These are not read yet: only the member at
+   * which a client waits does that.
+   *
+   * @param outline the result without items, and without the counts of its ranges
+   * @param lookups in the order of their leaves
+   */
+  record Unread(long revision, OpResult outline, List<Lookup> lookups) implements Result {}
+
+  /**
+   * Where the items of a put, deletion or range are.
+   *
+   * @param leaf which of these in the result, counted from 0 in their order
+   * @param view the store as that operation saw it
+   */
+  record Lookup(int leaf, Op.Range range, View view) {}
+
+  /**
+   * Of a read or write whose items are too long for one piece, and follow in parts.
+   *
+   * @param outline the result without items
+   * @param sections one for each put, deletion and range of the result, in their order
+   */
+  record InParts(long revision, OpResult outline, List<Section> sections) implements Result {}
+
+  /**
+   * The items of one put, deletion or range.
+   *
+   * @param bytes of all together, by {@link ItemBytes}
+   * @param longestBytes of the longest
+   */
+  record Section(long items, long bytes, long longestBytes) {
+    /** Without items. */
+    public static final Section EMPTY = new Section(0, 0, 0);
+  }
 
   /** Of a compaction. */
   record Compacted(long compactRevision) implements Result {}

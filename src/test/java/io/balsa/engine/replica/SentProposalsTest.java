@@ -9,7 +9,7 @@ class SentProposalsTest {
   private final SentProposals sent = new SentProposals(1_000);
 
   private void send(int bytes) {
-    sent.add(new Proposals.Pending(null, Bytes.wrap(new byte[bytes]), null, null, null, 0, 0));
+    sent.add(new Proposals.Pending(null, Bytes.wrap(new byte[bytes]), 0, null, null, null, 0, 0));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.balsa.api.etcd;
 
+import io.balsa.mvcc.command.Result;
 import io.balsa.api.InFlightLimits;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -8,52 +9,37 @@ import io.balsa.mvcc.command.Op;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * Answers a range of any length, all of it as it was at one revision.
+ * Sends an answer of any length, all of it as it was at one revision.
  *
  * <p>One part is in memory at a time. The next one is read when the client has taken it and there
  * is room in the {@link InFlightLimits}, for which calls wait in turn.
  */
-final class LongRange {
+final class LongAnswer {
   private static final int PART_BYTES = 256 << 10;
 
   private final UnaryCall call;
-  private final RangeFormat format;
-  private final InFlightLimits limits;
-  private RangeFormat.Range range;
-  private long partBytes; // Held for each part: an item may be longer than others.
-  private boolean isOpen; // At the replica.
-  private boolean isBegun; // The client was sent something.
+  private final long answer;
+private final InFlightLimits limits;
+private final long partBytes; // Held for each part: an item may be longer than others.
 
-  private LongRange(UnaryCall call, RangeFormat format) {
-    this.call = call;
-    this.format = format;
-    this.limits = call.loop().limits();
-  }
+private AnswerFormat format;
+private boolean isOpen = true; // At the replica.
+private boolean isBegun; // The client was sent something.
 
-  static void serve(UnaryCall call, Op.Range range, boolean serializable, RangeFormat format) {
-    LongRange answer = new LongRange(call, format);
-    Request open = new Request.RangeOpen(range, serializable, KvResponse::itemBytes);
-    call.loop()
-        .replica()
-        .call(open, call.timeoutMillis(), call.credentials())
-        .onSuccess(
-            reply -> call.run(() -> answer.opened(Errors.expect(Reply.RangeOpened.class, reply))));
-  }
+private LongAnswer(UnaryCall call, Reply.AnswerOpened opened) {
+this.call = call; this.answer = opened.answer(); this.limits = call.loop().limits();
+this.partBytes = opened.result().sections().stream().mapToLong(Result.Section::longestBytes).reduce(PART_BYTES, Math::max);
+}
 
-  /** Takes the range even if the call has ended: it must be closed then. */
-  private void opened(Reply.RangeOpened opened) {
-    isOpen = true;
-    range = new RangeFormat.Range(call.header(), opened);
-    partBytes = Math.max(PART_BYTES, opened.longestBytes());
-    if (call.isClosed()) {
-      close();
-    } else {
-      call.whenOver(this::close);
-      next();
-    }
-  }
+/** Takes the answer even if the call has ended: it must be closed then. */
+static void send(UnaryCall call, Reply.AnswerOpened opened, AnswerFormat.Factory format) {
+LongAnswer answer = new LongAnswer(call, opened);
+if (call.isClosed()) { answer.close(); return; }
+call.whenOver(answer::close);
+call.run(() -> { answer.format = format.of(call.header(), opened.result()); answer.next(); });
+}
 
-  private void next() {
+private void next() {
     limits.whenRoomForAnswer(partBytes, this::ask);
   }
 
@@ -65,7 +51,7 @@ final class LongRange {
     call.loop()
         .replica()
         .call(
-            new Request.RangeNext(range.opened().range(), PART_BYTES),
+            new Request.AnswerNext(answer, PART_BYTES),
             call.loop().options().timeouts().idleMillis(),
             Credentials.TRUSTED)
         .onSuccess(this::take);
@@ -76,11 +62,11 @@ final class LongRange {
     boolean isLast = false;
     if (!call.isClosed()) {
       try {
-        Reply.RangePart items = Errors.expect(Reply.RangePart.class, reply);
+        Reply.AnswerPart items = Errors.expect(Reply.AnswerPart.class, reply);
         isLast = items.last();
-        part = format.part(range, items.items(), !isBegun, isLast);
+        part = format.part(items.items(), isLast);
       } catch (RuntimeException e) {
-        end(Errors.of(e, "a long range"));
+        end(Errors.of(e, "a long answer"));
       }
     }
     if (part == null) {
@@ -122,7 +108,7 @@ final class LongRange {
       call.loop()
           .replica()
           .call(
-              new Request.RangeClose(range.opened().range()),
+              new Request.AnswerClose(answer),
               call.loop().options().timeouts().requestMillis(),
               Credentials.TRUSTED);
     }

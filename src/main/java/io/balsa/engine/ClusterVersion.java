@@ -1,0 +1,19 @@
+package io.balsa.engine;
+
+/**
+ * The versions of what entries mean. A cluster raises its version through the log, once every member
+ * has reported a release that knows the new one. Until then all apply entries by the old rules, and
+ * old logs replay as they ran.
+ *
+ * <p>Version 3 limits what a write may read ({@link io.balsa.mvcc.WorkLimits}), and adds the {@link
+ * Envelope.Notice}s.
+ */
+public final class ClusterVersion {
+  /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */
+  public static final int FIRST = 2;
+
+  /** Of this release. */
+  public static final int LATEST = 3;
+
+  private ClusterVersion() {}
+}
