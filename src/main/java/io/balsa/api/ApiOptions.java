@@ -13,6 +13,7 @@ import java.util.List;
  *
  * @param listen the addresses to listen on, in cleartext or with TLS; port 0 picks a free one
  * @param tls certificates of the https addresses; null exactly if no address is https
+ * @param memory bounds what all event loops have in flight together
  * @param web which web pages may send requests
  * @param signedTokens checks tokens that are signed; null if the members store the tokens
  * @param version the version of Balsa to show
@@ -24,14 +25,14 @@ public record ApiOptions(
     RequestLimits request,
     Timeouts timeouts,
     FlightLimits inFlight,
+    PortMemory memory,
     WebAccess web,
     SignedTokens signedTokens,
     String version,
     PrometheusMeterRegistry registry) {
   private static final long HELD_REQUESTS_MIN = 4; // Half of it must fit a transaction in base64.
-  private static final int REQUESTS_MIN = 4_096; // One connection may have half of them.
+
   static final long CALL_BYTES = 4 << 10; // What Vert.x and Netty keep of a call, without its body.
-  private static final long WATCH_BYTES = 32 << 10; // Of a watch with its connection.
 
   /**
    * Limits on one request.
@@ -120,7 +121,8 @@ public record ApiOptions(
         new RequestLimits(1_572_864, 128),
         new Timeouts(7_000, 60_000, 5_000, 600_000),
         new FlightLimits(
-            Http2Settings.DEFAULT_MAX_CONCURRENT_STREAMS, 8_192, 64 << 20, 10_000, 256 << 10),
+            Http2Settings.DEFAULT_MAX_CONCURRENT_STREAMS, 8_192, 64 << 20, 1_000_000, 256 << 10),
+        PortMemory.unbounded(),
         WebAccess.OWN_PAGES,
         null,
         version,
@@ -185,38 +187,25 @@ public record ApiOptions(
   }
 
   private ApiOptions with(RequestLimits limits, Timeouts times, FlightLimits flight) {
-    return new ApiOptions(listen, tls, limits, times, flight, web, signedTokens, version, registry);
+    return new ApiOptions(
+        listen, tls, limits, times, flight, memory, web, signedTokens, version, registry);
   }
 
   /** The same with signed tokens; null if the members store the tokens. */
   public ApiOptions withSignedTokens(SignedTokens tokens) {
-    return new ApiOptions(listen, tls, request, timeouts, inFlight, web, tokens, version, registry);
+    return new ApiOptions(
+        listen, tls, request, timeouts, inFlight, memory, web, tokens, version, registry);
   }
 
   /** The same for other web pages. */
   public ApiOptions withWebAccess(WebAccess allowed) {
     return new ApiOptions(
-        listen, tls, request, timeouts, inFlight, allowed, signedTokens, version, registry);
+        listen, tls, request, timeouts, inFlight, memory, allowed, signedTokens, version, registry);
   }
 
   /** The user of a token; null for no token. */
   public Credentials credentials(String token) {
     return SignedTokens.credentials(signedTokens, token);
-  }
-
-  /**
-   * The same with limits that fit the memory.
-   *
-   * @param heapBytes heap of the JVM; calls, bodies and watches may use a quarter of it each
-   * @param loops the number of event loops with these limits
-   */
-  public ApiOptions within(long heapBytes, int loops) {
-    long share = heapBytes / 4 / loops;
-    return withFlightLimits(
-        (int) Math.min(inFlight.maxRequests, Math.max(REQUESTS_MIN, share / CALL_BYTES)),
-        Math.max(request.maxBytes * HELD_REQUESTS_MIN, Math.min(inFlight.maxHeldBytes, share)),
-        (int) Math.max(1, Math.min(inFlight.maxWatches, share / WATCH_BYTES)),
-        inFlight.watchWindowBytes);
   }
 
   /**
@@ -228,13 +217,17 @@ public record ApiOptions(
    * @param loops the number of event loops that divide the shares among them
    */
   public ApiOptions within(long requestBytes, long answerBytes, long watchBytes, int loops) {
-    long share = requestBytes / loops;
-    return withFlightLimits(
-        (int) Math.min(inFlight.maxRequests, Math.max(REQUESTS_MIN, share / CALL_BYTES)),
-        Math.max(
-            request.maxBytes * HELD_REQUESTS_MIN,
-            Math.min(inFlight.maxHeldBytes, 2 * answerBytes / loops)),
-        (int) Math.max(1, Math.min(inFlight.maxWatches, watchBytes / loops / CALL_BYTES)),
-        inFlight.watchWindowBytes);
+    long bodyBytes = request.maxBytes * HELD_REQUESTS_MIN;
+    PortMemory shares = new PortMemory(requestBytes, answerBytes, watchBytes, loops, bodyBytes / 2);
+    long heldBytes = Math.max(bodyBytes, Math.min(inFlight.maxHeldBytes, shares.calls.max()));
+    FlightLimits flight =
+        new FlightLimits(
+            inFlight.maxStreams,
+            inFlight.maxRequests,
+            heldBytes,
+            inFlight.maxWatches,
+            inFlight.watchWindowBytes);
+    return new ApiOptions(
+        listen, tls, request, timeouts, flight, shares, web, signedTokens, version, registry);
   }
 }

@@ -21,12 +21,14 @@ public record EventLoopState(
         new InFlightLimits(
             options.inFlight().maxRequests(),
             options.inFlight().maxHeldBytes(),
-            options.inFlight().maxWatches()),
+            options.inFlight().maxWatches(),
+            options.memory()),
         new OverloadRefusals(
             options.inFlight().maxHeldBytes() / 2,
+            options.memory().refusals,
             System::nanoTime,
             (millis, step) -> vertx.setTimer(millis, none -> step.run())),
-        new OpenStreams(options.inFlight()),
+        new OpenStreams(options.inFlight(), options.memory()),
         new SlowClientTimeouts(vertx, options.timeouts().idleMillis()));
   }
 }

@@ -12,9 +12,12 @@ import java.util.Deque;
  * could never read a range that is refused for its length.
  */
 public final class InFlightLimits {
-  private static final long WINDOW_BYTES_MIN = 8 << 10;
-  private static final int WINDOW_SHARE = 8;
+  private static final long LONG_CALL_BYTES = 3 << 10; // An idle one, with its stream.
+  private static final int CLIENT_SHARE =
+      3; // A client's calls may take this many times what is free.
 
+  private final PortMemory memory;
+  private final long answerBytesMax;
   private final int requestsMax;
   private final long heldBytesMax;
   private final int watchesMax;
@@ -22,7 +25,7 @@ public final class InFlightLimits {
   private long heldBytes;
   private long slowBytes; // Included in heldBytes.
   private int watches;
-  private long windowBytes; // Lent to watches.
+  private long sendingBytes;
   private long answerBytes; // Of answers that sockets have not taken.
   private final Deque<WaitingAnswer> waiting = new ArrayDeque<>();
 
@@ -32,6 +35,13 @@ public final class InFlightLimits {
 
   /** Limits with nothing in flight. */
   public InFlightLimits(int requestsMax, long heldBytesMax, int watchesMax) {
+    this(requestsMax, heldBytesMax, watchesMax, PortMemory.unbounded());
+  }
+
+  /** The same for one of the event loops that share some memory. */
+  InFlightLimits(int requestsMax, long heldBytesMax, int watchesMax, PortMemory memory) {
+    this.memory = memory;
+    this.answerBytesMax = Math.min(heldBytesMax / 2, memory.answers.max() / memory.loops);
     this.requestsMax = requestsMax;
     this.heldBytesMax = heldBytesMax;
     this.watchesMax = watchesMax;
@@ -57,12 +67,25 @@ public final class InFlightLimits {
                   + requestsMax
                   + " and the rest is for others"));
     }
+    long free = memory.calls.max() - memory.calls.used();
+    if (ofClient * ApiOptions.CALL_BYTES / CLIENT_SHARE >= free
+        || !memory.calls.tryAdd(ApiOptions.CALL_BYTES)) {
+      throw full("requests", memory.calls, ApiOptions.CALL_BYTES);
+    }
     requests++;
+  }
+
+  private static ProblemException full(String users, PortMemory.Share share, long wanted) {
+    return new ProblemException(
+        Problem.tooManyRequests(
+            "%s take %d bytes, the limit for all clients is %d, wanted %d; try again later, or raise the member's memory budget"
+                .formatted(users, share.used(), share.max(), wanted)));
   }
 
   /** A request has ended. */
   public void leaveRequest() {
     requests--;
+    memory.calls.add(-ApiOptions.CALL_BYTES);
   }
 
   /** Counts bytes of a request or an answer until {@link #release}. */
@@ -76,12 +99,16 @@ public final class InFlightLimits {
                   + ", wanted "
                   + bytes));
     }
+    if (!memory.calls.tryAdd(bytes)) {
+      throw full("requests", memory.calls, bytes);
+    }
     heldBytes += bytes;
   }
 
   /** Bytes from {@link #hold} are free again. */
   public void release(long bytes) {
     heldBytes -= bytes;
+    memory.calls.add(-bytes);
   }
 
   /**
@@ -122,14 +149,14 @@ public final class InFlightLimits {
    * @return false if there is no room
    */
   public boolean tryHoldAnswer(long bytes) {
-    boolean hasRoom = hasRoomForAnswer(bytes, heldBytesMax / 2);
-    answerBytes += hasRoom ? bytes : 0;
+    boolean hasRoom = hasRoomForAnswer(bytes, answerBytesMax);
+    countAnswer(hasRoom ? bytes : 0);
     return hasRoom;
   }
 
   /** Whether {@link #whenRoomForAnswer} would not have to wait. */
   public boolean hasRoomForAnswer(long bytes) {
-    return waiting.isEmpty() && hasRoomForAnswer(bytes, heldBytesMax / 4);
+    return waiting.isEmpty() && hasRoomForAnswer(bytes, answerBytesMax / 2);
   }
 
   private boolean hasRoomForAnswer(long bytes, long bytesMax) {
@@ -147,8 +174,13 @@ public final class InFlightLimits {
 
   /** Bytes of an answer are free again. */
   public void releaseAnswer(long bytes) {
-    answerBytes -= bytes;
+    countAnswer(-bytes);
     admitAnswers();
+  }
+
+  private void countAnswer(long bytes) {
+    answerBytes += bytes;
+    memory.answers.add(bytes);
   }
 
   private void admitAnswers() {
@@ -156,49 +188,61 @@ public final class InFlightLimits {
       return; // A step has called back. The loop below goes on with the next one.
     }
     isAdmitting = true;
-    while (!waiting.isEmpty() && hasRoomForAnswer(waiting.element().bytes(), heldBytesMax / 4)) {
+    while (!waiting.isEmpty() && hasRoomForAnswer(waiting.element().bytes(), answerBytesMax / 2)) {
       WaitingAnswer next = waiting.remove();
-      answerBytes += next.bytes();
+      countAnswer(next.bytes());
       next.step().run();
     }
     isAdmitting = false;
   }
 
-  /** Counts a watch until {@link #leaveWatch}. */
+  /** Counts a call that may last long, with its first watch, until {@link #leaveWatch}. */
   public void enterWatch() {
-    if (watches >= watchesMax) {
-      throw new ProblemException(
-          Problem.tooManyRequests(watches + " watches are open, the limit is " + watchesMax));
-    }
-    watches++;
-  }
-
-  /** A watch has ended. */
-  public void leaveWatch() {
-    watches--;
+    enterWatch(true, LONG_CALL_BYTES);
+    memory.streams.add(-ApiOptions.CALL_BYTES); // Its stream is paid for here.
   }
 
   /**
-   * Lends a watch a window: the bytes of events that may wait for its client. Each watch gets a
-   * small minimum, and more while other watches use little. All windows together stay within {@link
-   * #windowBytesMax}, half of which is reserved for the minimums.
+   * Counts what a watch of such a call holds, until {@link #leaveWatch(boolean, long)}.
    *
-   * @return at most {@code wantedBytes}; give them back with {@link #returnWindow}
+   * @param isFurther false for the first, which has the place of its call
    */
-  public long lendWindow(long wantedBytes) {
-    long spare = Math.max(0, windowBytesMax() / 2 - windowBytes);
-    long lent = Math.min(wantedBytes, WINDOW_BYTES_MIN + spare / WINDOW_SHARE);
-    windowBytes += lent;
-    return lent;
+  public void enterWatch(boolean isFurther, long bytes) {
+    if (isFurther && watches >= watchesMax) {
+      throw new ProblemException(
+          Problem.tooManyRequests(watches + " watches are open, the limit is " + watchesMax));
+    }
+    if (!memory.watches.tryAdd(bytes)) {
+      throw full("watches", memory.watches, bytes);
+    }
+    watches += isFurther ? 1 : 0;
   }
 
-  /** A window from {@link #lendWindow} is free again. */
-  public void returnWindow(long bytes) {
-    windowBytes -= bytes;
+  /** A long call has ended. */
+  public void leaveWatch() {
+    leaveWatch(true, LONG_CALL_BYTES);
+    memory.streams.add(ApiOptions.CALL_BYTES);
   }
 
-  /** The largest sum of all windows. */
-  public long windowBytesMax() {
-    return 2 * WINDOW_BYTES_MIN * watchesMax;
+  /** A watch of a long call has ended; {@code isFurther} unless it was the last. */
+  public void leaveWatch(boolean isFurther, long bytes) {
+    watches -= isFurther ? 1 : 0;
+    memory.watches.add(-bytes);
+  }
+
+  /** Counts bytes that long calls have for their sockets; negative when they are gone. */
+  public void countSending(long bytes) {
+    sendingBytes += bytes;
+    memory.sending.add(bytes);
+  }
+
+  /** What {@link #countSending} has counted. */
+  public long sendingBytes() {
+    return sendingBytes;
+  }
+
+  /** The limit of {@link #sendingBytes}, which falls as watches are opened. */
+  public long sendingBytesMax() {
+    return memory.sendingBytesMax();
   }
 }

@@ -34,6 +34,7 @@ public final class OpenStreams {
   private static final int SMALL_ANSWER_BYTES = 1 << 10; // ApiOptions.CALL_BYTES covers it.
   private static final String REASON = "too many calls whose answers are not read";
 
+  private final PortMemory memory;
   private final long bytesMax;
   private final long unfinishedMax;
   private final Map<HttpConnection, Account> accounts = new HashMap<>();
@@ -45,9 +46,18 @@ public final class OpenStreams {
    * {@link OverloadRefusals}, a quarter for unfinished requests, and the rest for unread answers.
    */
   public OpenStreams(ApiOptions.FlightLimits limits) {
+    this(limits, PortMemory.unbounded());
+  }
+
+  /** The same for one of the event loops that share some memory. */
+  OpenStreams(ApiOptions.FlightLimits limits, PortMemory memory) {
+    this.memory = memory;
     long streams = (long) limits.maxRequests() + limits.maxWatches() + STREAMS_OF_A_READ;
     this.bytesMax = streams * ApiOptions.CALL_BYTES + limits.maxHeldBytes();
-    this.unfinishedMax = limits.maxHeldBytes() / 4 / ApiOptions.CALL_BYTES;
+    this.unfinishedMax =
+        Math.min(limits.maxHeldBytes(), memory.streams.max() / memory.loops)
+            / 4
+            / ApiOptions.CALL_BYTES;
   }
 
   /** Call this for a new connection, before its first request. */
@@ -67,6 +77,13 @@ public final class OpenStreams {
     if (account != null) {
       account.answering((int) request.streamId(), length);
     }
+  }
+
+  /** An event loop that has less than its part of the shared memory closes nothing. */
+  private boolean isFull() {
+    long sharedMax = memory.streams.max() + STREAMS_OF_A_READ * ApiOptions.CALL_BYTES;
+    return bytes > bytesMax
+        || (bytes > sharedMax / memory.loops && memory.streams.used() > sharedMax);
   }
 
   /** What the streams of one connection take. */
@@ -122,16 +139,17 @@ public final class OpenStreams {
 
     private void grown() {
       count();
-      if (bytes > bytesMax) {
+      if (isFull()) {
         Collections.max(accounts.values(), Comparator.comparingLong(each -> each.counted)).close();
       }
     }
 
     private void count() {
       long now = http2.connection().numActiveStreams() * ApiOptions.CALL_BYTES + answerBytes;
-      bytes -= counted;
-      counted = isClosing ? 0 : now;
-      bytes += counted;
+      long grown = (isClosing ? 0 : now) - counted;
+      counted += grown;
+      bytes += grown;
+      memory.streams.add(grown);
     }
 
     private void reset(Http2Stream stream) {

@@ -24,6 +24,7 @@ public final class OverloadRefusals {
   }
 
   private final long waitingMax;
+  private final PortMemory.Share memory;
   private final LongSupplier nanoClock;
   private final Timer timer;
   private long secondNanos; // When the present second began.
@@ -32,8 +33,10 @@ public final class OverloadRefusals {
 
   /**
    * @param bytesMax for the calls whose refusals wait; beyond that they are written at once
+   * @param memory the same for all event loops together
    */
-  OverloadRefusals(long bytesMax, LongSupplier nanoClock, Timer timer) {
+  OverloadRefusals(long bytesMax, PortMemory.Share memory, LongSupplier nanoClock, Timer timer) {
+    this.memory = memory;
     this.waitingMax = bytesMax / ApiOptions.CALL_BYTES;
     this.nanoClock = nanoClock;
     this.timer = timer;
@@ -52,7 +55,10 @@ public final class OverloadRefusals {
       count = 0;
     }
     count++;
-    if (count <= AT_ONCE_MAX || waiting >= waitingMax || millisMax <= 0) {
+    if (count <= AT_ONCE_MAX
+        || waiting >= waitingMax
+        || millisMax <= 0
+        || !memory.tryAdd(ApiOptions.CALL_BYTES)) {
       refusal.run();
       return;
     }
@@ -61,6 +67,7 @@ public final class OverloadRefusals {
         Math.min(millisMax, WAIT_MILLIS),
         () -> {
           waiting--;
+          memory.add(-ApiOptions.CALL_BYTES);
           refusal.run();
         });
   }

@@ -9,6 +9,7 @@ import io.balsa.engine.request.Trace;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.watch.ChangeBytes;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -126,13 +127,29 @@ public final class ReplicaClient {
       long creditBytes,
       Credentials by,
       Handler<WatchEvent> handler) {
+    return watch(keys, startRevision, previous, creditBytes, null, by, handler);
+  }
+
+  /**
+   * The same for a handler that takes a large revision as {@link WatchEvent.Part}s.
+   *
+   * @param parts measures such a revision; null if every revision must come whole
+   */
+  public Watch watch(
+      KeyRange keys,
+      long startRevision,
+      boolean previous,
+      long creditBytes,
+      ChangeBytes parts,
+      Credentials by,
+      Handler<WatchEvent> handler) {
     long number = ++nextNumber;
     watches.put(number, handler);
     enqueue(
         new Call(
             number,
             0,
-            new Request.WatchOpen(number, keys, startRevision, previous, creditBytes),
+            new Request.WatchOpen(number, keys, startRevision, previous, creditBytes, parts),
             by));
     return new Watch(number);
   }
@@ -201,7 +218,10 @@ public final class ReplicaClient {
       this.number = number;
     }
 
-    /** The client took {@code bytes}: as many may be sent anew. */
+    /**
+     * The client took {@code bytes}: as many may be sent anew. Until then they take memory that all
+     * watches share.
+     */
     public void credit(long bytes) {
       if (watches.containsKey(number)) {
         enqueue(new Call(++nextNumber, 0, new Request.WatchCredit(number, bytes)));

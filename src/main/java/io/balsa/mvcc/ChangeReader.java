@@ -15,8 +15,10 @@ import java.util.Optional;
 public final class ChangeReader {
   private final Store store;
   private Chunk chunk;
-  private Chunk before; // That the revision before is in.
+
   private long revision;
+  private boolean
+      knowsPrevious; // The revision was above the compact revision when the reader came to it.
   // The change that was looked at last, and which of its revision that is; null for none.
   private Chunk.Write write;
   private int writeAt;
@@ -40,21 +42,36 @@ public final class ChangeReader {
   /** Goes to the next revision, which must exist. */
   public void next() {
     Checks.invariant(hasNext(), "no revision to read", revision, store.revision());
-    before = chunk;
     revision++;
+    knowsPrevious = revision > store.compactRevision();
     write = null;
     while (!chunk.covers(revision)) {
       chunk = chunk.next;
     }
   }
 
-  /** Goes back to where it was before the last {@link #next}; once. */
-  public void back() {
-    Checks.invariant(before != null, "no revision to go back to", revision, revision - 1);
-    revision--;
-    write = null;
-    chunk = before;
-    before = null;
+  /** Another reader at the same revision. */
+  public ChangeReader copy() {
+    ChangeReader copy = new ChangeReader(store, chunk, revision);
+    copy.knowsPrevious = knowsPrevious;
+    return copy;
+  }
+
+  /** Where a change is, for {@link #seek}. */
+  public long address(int position) {
+    return write(position).made().change;
+  }
+
+  /**
+   * Goes to a change in constant time. Without this only the next change is reached so quickly.
+   *
+   * @param address as a reader of the same store and revision has told it
+   */
+  public void seek(int position, long address) {
+    if (write == null || writeAt != position) {
+      write = chunk.read(revision, address);
+      writeAt = position;
+    }
   }
 
   /** How many changes the revision made: 1 or more. */
@@ -73,20 +90,41 @@ public final class ChangeReader {
   }
 
   /**
+   * The length of the value before a change; -1 if there is no previous item or it is not known.
+   */
+  public int previousBytes(int position) {
+    Version before = previous(write(position));
+    return before == null ? -1 : before.length;
+  }
+
+  /** As {@link #load}, with empty values. */
+  public Change withoutValues(int position, boolean previous) {
+    Chunk.Write found = write(position);
+    Version made = found.made();
+    Version before = previous ? previous(found) : null;
+    return new Change(
+        made.isDeletion(),
+        made.isDeletion() ? deleted(made) : Items.itemWithoutValue(made),
+        before == null ? null : Items.itemWithoutValue(before));
+  }
+
+  private static KeyValue deleted(Version deletion) {
+    return new KeyValue(deletion.key, Bytes.EMPTY, 0, deletion.modRevision, 0, 0);
+  }
+
+  /**
    * A change; empty while one of its values is being fetched.
    *
-   * @param previous whether it shall hold the item before; only those of revisions above the
-   *     compact revision do, as etcd
+   * @param previous whether it shall hold the item before; as in etcd, only if the revision was
+   *     above the compact revision when the reader came to it
    * @throws CorruptValueException if one of its values cannot be had
    */
   public Optional<Change> load(int position, boolean previous) {
     Chunk.Write found = write(position);
     Version made = found.made();
-    Version before = previous && revision > store.compactRevision() ? previous(found) : null;
+    Version before = previous ? previous(found) : null;
     Optional<KeyValue> item =
-        made.isDeletion()
-            ? Optional.of(new KeyValue(made.key, Bytes.EMPTY, 0, made.modRevision, 0, 0))
-            : store.items().load(made);
+        made.isDeletion() ? Optional.of(deleted(made)) : store.items().load(made);
     if (before == null) {
       return item.map(now -> new Change(made.isDeletion(), now, null));
     }
@@ -106,7 +144,7 @@ public final class ChangeReader {
    * told.
    */
   private Version previous(Chunk.Write of) {
-    if (of.made().createRevision == revision) {
+    if (!knowsPrevious || of.made().createRevision == revision) {
       return null;
     }
     Version found = of.replaced();

@@ -1,11 +1,15 @@
 package io.balsa.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Endpoint;
+import io.balsa.engine.MemoryBudget;
+import io.balsa.protocol.ProblemException;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ApiOptionsTest {
@@ -17,31 +21,64 @@ class ApiOptionsTest {
               new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
           .withRequestLimits(1_572_864, 128, 7_000);
 
-  @Test
-  void whatIsInFlightFitsIntoTheHeap() {
-    ApiOptions small = options.within(256L << 20, 2);
+  private InFlightLimits loop(ApiOptions within) {
+    ApiOptions.FlightLimits flight = within.inFlight();
+    return new InFlightLimits(
+        flight.maxRequests(), flight.maxHeldBytes(), flight.maxWatches(), within.memory());
+  }
 
-    assertThat(small.inFlight().maxHeldBytes()).isEqualTo(32 << 20);
-    assertThat(small.inFlight().maxWatches()).isEqualTo(1_024);
+  /** The port's half of each share. */
+  private ApiOptions within(long budgetBytes, int loops) {
+    MemoryBudget budget = new MemoryBudget(budgetBytes);
+    return options.within(
+        budget.requestBytes() / 2, budget.answerBytes() / 2, budget.watchBytes() / 2, loops);
   }
 
   @Test
-  void aLargeHeapDoesNotRaiseTheLimits() {
-    ApiOptions large = options.within(64L << 30, 2);
+  void allEventLoopsTogetherStayWithinTheShares() {
+    ApiOptions small = options.within(8 << 20, 4 << 20, 8 << 20, 16);
+    for (int i = 0; i < 16; i++) {
+      InFlightLimits loop = loop(small);
+      untilRefused(() -> loop.hold(100_000));
+      untilRefused(() -> loop.enterRequest(0));
+      untilRefused(loop::enterWatch);
+      assertThat(loop.tryHoldAnswer(200_000)).isTrue();
+      assertThat(loop.tryHoldAnswer(200_000)).isFalse();
+    }
 
-    assertThat(large.inFlight().maxHeldBytes()).isEqualTo(64 << 20);
-    assertThat(large.inFlight().maxWatches()).isEqualTo(10_000);
+    assertThat(small.memory().requestBytes()).isBetween(6L << 20, 8L << 20);
+    assertThat(small.memory().watchBytes()).isBetween(6L << 20, 8L << 20);
+    assertThat(small.memory().answerBytes()).isEqualTo(3_200_000);
+  }
+
+  private static void untilRefused(Runnable step) {
+    assertThatThrownBy(() -> IntStream.range(0, 100_000).forEach(i -> step.run()))
+        .isInstanceOf(ProblemException.class);
   }
 
   @Test
-  void aFewRequestsOfTheLargestSizeAlwaysFit() {
-    assertThat(options.within(16L << 20, 16).inFlight().maxHeldBytes()).isEqualTo(4L * 1_572_864);
+  void theLargestRequestInBase64FitsIntoASmallBudget() {
+    ApiOptions small = within(128 << 20, 16);
+    InFlightLimits loop = loop(small);
+
+    loop.enterRequest(0);
+    loop.holdSlow(2_200_000);
+    assertThat(small.memory().requestBytes()).isEqualTo(2_204_096);
+    loop.releaseSlow(2_200_000);
+    loop.leaveRequest();
+    assertThat(small.memory().requestBytes()).isZero();
   }
 
   @Test
-  void aSmallHeapHasFewerOpenRequests() {
-    assertThat(options.within(64L << 30, 2).inFlight().maxRequests()).isEqualTo(8_192);
-    assertThat(options.within(192L << 20, 2).inFlight().maxRequests()).isEqualTo(6_144);
-    assertThat(options.within(192L << 20, 64).inFlight().maxRequests()).isEqualTo(4_096);
+  void oneClientMayHaveFourThousandCallsHoweverManyLoopsThereAre() {
+    ApiOptions usual = within(512 << 20, 16);
+    InFlightLimits loop = loop(usual);
+
+    for (int i = 0; i < 4_000; i++) {
+      loop.enterRequest(i);
+      loop.hold(300);
+    }
+
+    assertThat(usual.memory().requestBytes()).isEqualTo(17_584_000);
   }
 }

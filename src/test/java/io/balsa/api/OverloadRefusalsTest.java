@@ -16,6 +16,7 @@ class OverloadRefusalsTest {
   private final OverloadRefusals refusals =
       new OverloadRefusals(
           2 * ApiOptions.CALL_BYTES,
+          PortMemory.unbounded().refusals,
           () -> nanos,
           (millis, step) -> waits.add(new Wait(millis, step)));
 

@@ -24,6 +24,7 @@ final class EtcdWatch {
     CLOSED
   }
 
+  private static final long HEAP_BYTES = 256; // With its source, without its keys.
   private static final long NO_TIMER = -1; // Vert.x counts from 0.
 
   final long id;
@@ -36,7 +37,7 @@ final class EtcdWatch {
   final Item place = new Item(this, null, null);
   State state = State.CREATING;
   ReplicaClient.Watch source;
-  long windowBytes; // Lent by the limits; 0 while the watch is cut off as slow.
+
   Item progress = place; // The newest waiting item, if that is progress.
   long noticeTimer = NO_TIMER; // Asks for progress where the client wants notices.
   boolean isNoticeDue; // The next progress is for the client.
@@ -53,6 +54,11 @@ final class EtcdWatch {
         (request.getFiltersList().contains(FilterType.NOPUT) ? WatchService.NO_PUT : 0)
             | (request.getFiltersList().contains(FilterType.NODELETE) ? WatchService.NO_DELETE : 0);
     this.startRevision = request.getStartRevision();
+  }
+
+  /** What a watch of these keys holds while it is idle. */
+  static long bytes(KeyRange keys) {
+    return HEAP_BYTES + keys.key().length() + keys.end().length();
   }
 
   /** Whether the client has all events up to the revision of the progress. */
@@ -84,7 +90,7 @@ final class EtcdWatch {
 
     /** The approximate length of the message. */
     long bytes() {
-      return event instanceof WatchEvent.Changed changed
+      return event instanceof WatchEvent.Changes changed
           ? changed.bytes()
           : WatchSession.HEAD_BYTES;
     }

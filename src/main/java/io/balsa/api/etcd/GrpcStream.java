@@ -49,6 +49,14 @@ final class GrpcStream extends StreamCall {
   }
 
   @Override
+  void appendPiece(Buffer out, ProtoWriter piece, int length, boolean isLast) {
+    if (length > 0) {
+      GrpcCall.appendPrefix(out, length);
+    }
+    out.appendBytes(piece.array(), piece.array().length - piece.size(), piece.size());
+  }
+
+  @Override
   void head() {
     if (isGzip && !response.headWritten()) {
       GrpcEncoding.putHeader(request);

@@ -112,6 +112,14 @@ class JsonStream extends StreamCall {
     out.appendString(JsonCall.part(route, message));
   }
 
+  /** Each piece is written as a message, whose only array stays open until the last. */
+  @Override
+  void appendPiece(Buffer out, ProtoWriter piece, int length, boolean isLast) {
+    String line = JsonCall.part(route, piece);
+    String text = isLast ? line : line.substring(0, line.lastIndexOf(']'));
+    out.appendString(length > 0 ? text : "," + text.substring(text.indexOf('[') + 1));
+  }
+
   @Override
   void head() {
     if (!response.headWritten()) {
@@ -132,7 +140,8 @@ class JsonStream extends StreamCall {
     }
     return isFirst && malformed
         ? response.end(JsonCall.error(status))
-        : response.end(rest.appendString(JsonCall.lastPart(status)));
+        : response.end(
+            rest.appendString((isWithinMessage() ? "\n" : "") + JsonCall.lastPart(status)));
   }
 
   @Override

@@ -22,16 +22,16 @@ import java.util.stream.Stream;
  * answered before the next one. Calls that asked for it end when the member has seen no leader for
  * some seconds: three election timeouts of the usual length, as in etcd.
  *
- * <p>The bytes that wait for sockets have a limit for all streams together, beside a small minimum
- * for each. If a stream can send nothing because of that limit, the streams whose clients have read
- * nothing for ten seconds are ended.
+ * <p>The bytes that wait for sockets have a limit for all streams together, most of which is
+ * reserved for short messages. If a stream can send nothing because of that limit, the streams
+ * whose clients have read nothing for ten seconds are ended.
  */
 final class LongCalls {
   private static final int PINGS_PER_IDLE_TIMEOUT = 3;
   private static final Buffer PING = Buffer.buffer("balsa ok"); // Eight bytes, RFC 9113 §6.7.
   private static final long CHECK_MILLIS = 1_000;
   private static final int LEADERLESS_CHECKS_MAX = 3;
-  private static final int LONGEST_MESSAGES_MIN = 4; // Fit into outBytesMax.
+  private static final int BULK_SHARE = 4; // The rest of the room is for short messages.
   private static final long STUCK_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   private final EventLoopState loop;
@@ -40,19 +40,14 @@ final class LongCalls {
   private final Set<HttpConnection> unanswered = new HashSet<>();
   private final long pingTimer;
   private final long checkTimer;
-  private final Set<StreamCall> waitingForRoom = new LinkedHashSet<>(); // Until outBytes is lower.
-  private final long outBytesMax;
-  private long outBytes; // Of all streams: sent, but not taken by a socket yet.
+  private final Set<StreamCall> waitingForRoom = new LinkedHashSet<>();
+
   private int leaderlessChecks;
   private boolean stopped;
 
   /** Must be called on the event loop that it is for. */
   LongCalls(EventLoopState loop) {
     this.loop = loop;
-    this.outBytesMax =
-        Math.max(
-            loop.limits().windowBytesMax() / 2,
-            (long) LONGEST_MESSAGES_MIN * EtcdCall.messageBytesMax(loop.options()));
     long pingMillis = Math.max(1, loop.options().timeouts().idleMillis() / PINGS_PER_IDLE_TIMEOUT);
     this.pingTimer = loop.vertx().setPeriodic(pingMillis, none -> ping());
     this.checkTimer = loop.vertx().setPeriodic(CHECK_MILLIS, none -> check());
@@ -83,12 +78,15 @@ final class LongCalls {
   // ---- Bytes that wait for sockets
 
   /**
-   * Whether a stream may send {@code bytes} more. If not, it is woken when it may.
+   * Whether a stream may send another message, which may exceed the limit. If not, it is woken when
+   * it may.
    *
    * @param own how many bytes of this stream wait already
+   * @param isShort whether the stream would have little waiting with the message
    */
-  boolean hasRoomFor(StreamCall call, long own, long bytes) {
-    if (outBytes == own || outBytes + bytes <= outBytesMax) {
+  boolean hasRoomFor(StreamCall call, long own, boolean isShort) {
+    long sending = loop.limits().sendingBytes();
+    if (sending == own || sending < loop.limits().sendingBytesMax() / (isShort ? 1 : BULK_SHARE)) {
       return true;
     }
     waitingForRoom.add(call);
@@ -96,16 +94,21 @@ final class LongCalls {
   }
 
   void fill(long bytes) {
-    outBytes += bytes;
+    loop.limits().countSending(bytes);
   }
 
   void drain(long bytes) {
-    outBytes -= bytes;
-    if (outBytes <= outBytesMax / 2 && !waitingForRoom.isEmpty()) {
-      List<StreamCall> woken = List.copyOf(waitingForRoom);
-      waitingForRoom.clear();
-      woken.forEach(StreamCall::wake);
+    loop.limits().countSending(-bytes);
+    if (!waitingForRoom.isEmpty()
+        && loop.limits().sendingBytes() <= loop.limits().sendingBytesMax() / BULK_SHARE / 2) {
+      wakeWaiting();
     }
+  }
+
+  private void wakeWaiting() {
+    List<StreamCall> woken = List.copyOf(waitingForRoom);
+    waitingForRoom.clear();
+    woken.forEach(StreamCall::wake);
   }
 
   private void cutOffStuck() {
@@ -150,6 +153,7 @@ final class LongCalls {
 
   private void check() {
     cutOffStuck();
+    wakeWaiting(); // There may be room though many streams are stuck.
     if (streams.stream().noneMatch(StreamCall::needsLeader)) {
       leaderlessChecks = 0;
       return;

@@ -10,6 +10,7 @@ import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.KeyValue;
+import io.balsa.mvcc.watch.ChangeBytes;
 import io.balsa.protocol.GrpcCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -75,14 +76,16 @@ final class Observation implements StreamMethod.Session {
                 seen + 1,
                 false,
                 WINDOW_BYTES,
+                keys.isSingle() ? null : ChangeBytes.NONE,
                 call.credentials(),
                 event -> call.run(() -> changed(keys.isSingle(), event)));
   }
 
   private void changed(boolean isLed, WatchEvent event) {
-    if (event instanceof WatchEvent.Changed changed) {
+    if (event instanceof WatchEvent.Changes changed) {
       Change last = changed.changes().get(changed.changes().size() - 1);
-      if (isLed == last.deletion()) { // The leader has gone, or a first one has come.
+      boolean hasPut = changed.changes().stream().anyMatch(change -> !change.deletion());
+      if (isLed ? last.deletion() : hasPut) { // The leader has gone, or a first one has come.
         lookAgain();
       } else if (isLed) {
         send(new Proclamation(last.item(), changed.revision(), changed.bytes()));
@@ -94,6 +97,9 @@ final class Observation implements StreamMethod.Session {
     } else if (event instanceof WatchEvent.Ended ended) {
       throw Errors.error(GrpcCode.UNAVAILABLE, ended.reason());
     } else if (event.isLast()) {
+      while (waiting.size() > 1) {
+        waiting.remove(); // The replica no longer counts them.
+      }
       lookAgain();
     }
   }

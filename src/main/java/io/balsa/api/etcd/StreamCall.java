@@ -16,14 +16,13 @@ import io.vertx.core.streams.ReadStream;
  * both directions until one side ends it. It counts as a watch for as long as it lasts.
  *
  * <p>Memory is bounded in both directions. At most {@link #OUT_BYTES_MAX} wait for the socket, and
- * more than {@link #OUT_BYTES_MIN} only while {@link LongCalls} has room for all its calls. While
- * there is no room, no message of the client is taken. What the client has sent and was not taken
- * yet counts as held.
+ * only while {@link LongCalls} has room for all its calls. While there is no room, no message of
+ * the client is taken. What the client has sent and was not taken yet counts as held.
  */
 abstract class StreamCall extends EtcdCall {
   private static final int OUT_BYTES_MAX = 64 << 10;
-  private static final int OUT_BYTES_MIN = 8 << 10; // May wait in any case.
-  private static final int FIRST_BYTES_MAX = 32 << 10; // May be sent if nothing waits.
+  private static final int OUT_BYTES_MIN = 8 << 10; // Up to here a message counts as short.
+  private static final int FIRST_BYTES_MAX = 32 << 10; // The same if nothing waits.
   private static final long HTTP2_NO_ERROR = 0;
 
   /** What is still to come from the client. */
@@ -40,10 +39,11 @@ abstract class StreamCall extends EtcdCall {
   private final ReadStream<Buffer> in;
   private StreamMethod.Session session; // Null until the replica has answered once.
   private Input input = Input.OPEN;
-  private Buffer out = Buffer.buffer();
+  private Buffer out = Buffer.buffer(0);
   private long waitingBytes; // Given to the socket, which has not taken them yet.
   private long tookNanos; // When the socket last took bytes, or was given some while idle.
   private boolean isWriteScheduled;
+  private boolean isWithinMessage;
   private boolean isTaking; // A message is being taken, which may call back.
 
   /**
@@ -68,6 +68,14 @@ abstract class StreamCall extends EtcdCall {
 
   /** Appends a message in its frame. */
   abstract void append(Buffer out, ProtoWriter message);
+
+  /**
+   * Appends a piece of a message.
+   *
+   * @param piece the first has all other fields; each has some elements of the last, repeated field
+   * @param length of the whole message with the first piece, 0 with the others
+   */
+  abstract void appendPiece(Buffer out, ProtoWriter piece, int length, boolean isLast);
 
   /** Sets the headers of the response, if they are not sent yet. */
   abstract void head();
@@ -111,8 +119,9 @@ abstract class StreamCall extends EtcdCall {
     long own = out.length() + waitingBytes;
     return !isClosed()
         && own < OUT_BYTES_MAX
-        && (own + bytes <= (own == 0 ? FIRST_BYTES_MAX : OUT_BYTES_MIN)
-            || streams.hasRoomFor(this, own, bytes));
+        && (own + bytes == 0
+            || streams.hasRoomFor(
+                this, own, own + bytes <= (own == 0 ? FIRST_BYTES_MAX : OUT_BYTES_MIN)));
   }
 
   /** Sends a message. Without effect if the call has ended. */
@@ -123,6 +132,22 @@ abstract class StreamCall extends EtcdCall {
       streams.fill(out.length() - before);
       wake();
     }
+  }
+
+  /** Sends a piece of a message, see {@link #appendPiece}. Send nothing else before the last. */
+  final void sendPiece(ProtoWriter piece, int length, boolean isLast) {
+    if (!isClosed()) {
+      int before = out.length();
+      appendPiece(out, piece, length, isLast);
+      isWithinMessage = !isLast;
+      streams.fill(out.length() - before);
+      wake();
+    }
+  }
+
+  /** Whether a message was begun and lacks its last piece. */
+  final boolean isWithinMessage() {
+    return isWithinMessage;
   }
 
   /** Sends a message of the generated classes. */
@@ -253,7 +278,7 @@ abstract class StreamCall extends EtcdCall {
     if (out.length() > 0 && !isClosed()) {
       head();
       Buffer part = out;
-      out = Buffer.buffer();
+      out = Buffer.buffer(0);
       if (waitingBytes == 0) {
         tookNanos = System.nanoTime();
       }
@@ -320,7 +345,7 @@ abstract class StreamCall extends EtcdCall {
     }
     streams.leave(this);
     streams.drain(out.length() + waitingBytes);
-    out = Buffer.buffer();
+    out = Buffer.buffer(0);
     if (session != null) {
       session.closed();
     }

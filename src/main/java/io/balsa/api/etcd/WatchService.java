@@ -1,9 +1,11 @@
 package io.balsa.api.etcd;
 
 import io.balsa.api.EventLoopState;
+import io.balsa.data.ByteWriter;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.Change;
+import io.balsa.mvcc.watch.ChangeBytes;
 import java.util.List;
 import java.util.Map;
 
@@ -21,7 +23,6 @@ final class WatchService {
 
   static final int NO_DELETE = 2;
 
-  private static final int EVENT_BYTES = 96; // Without keys and values.
   private static final int KEPT = 128; // A power of two.
   private static final int KEPT_BYTES_MAX = 4 << 10;
 
@@ -45,7 +46,7 @@ final class WatchService {
     }
     long bytes = 0;
     for (WatchEvent.Changed changed : past) {
-      bytes += changed.bytes() + (long) EVENT_BYTES * changed.changes().size();
+      bytes += changed.bytes();
     }
     ProtoWriter out = new ProtoWriter(Math.toIntExact(bytes));
     for (int i = past.size() - 1; i >= 0; i--) {
@@ -64,16 +65,16 @@ final class WatchService {
       return written.events();
     }
     byte[] events = write(changed, unwanted);
-    if (events.length <= KEPT_BYTES_MAX) {
+    if (events.length <= KEPT_BYTES_MAX && changed.bytes() <= 2 * KEPT_BYTES_MAX) {
       kept[place] = new Written(changed.changes(), unwanted, events);
     }
     return events;
   }
 
-  private static byte[] write(WatchEvent.Changed changed, int unwanted) {
+  /** The encoded events of some changes, without those that are filtered out. */
+  static byte[] write(WatchEvent.Changes changed, int unwanted) {
     List<Change> changes = changed.changes();
-    ProtoWriter out =
-        new ProtoWriter(Math.toIntExact(changed.bytes() + (long) EVENT_BYTES * changes.size()));
+    ProtoWriter out = new ProtoWriter(Math.toIntExact(changed.bytes()));
     write(out, changes, unwanted);
     return out.toArray();
   }
@@ -81,7 +82,7 @@ final class WatchService {
   private static void write(ProtoWriter out, List<Change> changes, int unwanted) {
     for (int i = changes.size() - 1; i >= 0; i--) {
       Change change = changes.get(i);
-      if ((unwanted & (change.deletion() ? NO_DELETE : NO_PUT)) == 0) {
+      if (isWanted(change, unwanted)) {
         int before = out.size();
         if (change.previous() != null) {
           KvResponse.item(out, 3, change.previous());
@@ -90,6 +91,26 @@ final class WatchService {
         out.bool(1, change.deletion()).message(11, before);
       }
     }
+  }
+
+  private static boolean isWanted(Change change, int unwanted) {
+    return (unwanted & (change.deletion() ? NO_DELETE : NO_PUT)) == 0;
+  }
+
+  /** Tells the lengths that {@link #write} gives to changes. */
+  static ChangeBytes measure(int unwanted) {
+    return (change, valueLength, previousLength) -> {
+      if (!isWanted(change, unwanted)) {
+        return 0;
+      }
+      long bytes =
+          ProtoWriter.numberBytes(change.deletion() ? 1 : 0)
+              + KvResponse.itemBytes(change.item(), valueLength)
+              + (change.previous() == null
+                  ? 0
+                  : KvResponse.itemBytes(change.previous(), previousLength));
+      return 1 + ByteWriter.varintBytes(bytes) + bytes;
+    };
   }
 
   /**

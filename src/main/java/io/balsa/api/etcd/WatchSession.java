@@ -13,12 +13,15 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Refusal;
+import io.balsa.protocol.GrpcCode;
 import io.balsa.protocol.ProblemException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +38,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * replica ends the watch as slow. The waiting events are dropped then, and when the client reads
  * again, the watch is resumed at the first revision that was not written. The client does not
  * notice. As with etcd it misses events only after a compaction, which it is told.
+ *
+ * <p>While a {@link LargeResponse} is under way, only the events of its watch are taken from the
+ * queue.
  */
 final class WatchSession implements StreamMethod.Session {
   private static final long WINDOW_BYTES_MIN = 16 << 10;
@@ -55,8 +61,12 @@ final class WatchSession implements StreamMethod.Session {
   private final Deque<Item> waiting = new ArrayDeque<>();
   private int waitingAnswers; // Items in waiting that are answers, not events.
   private final Map<EtcdWatch, Long> slow = new LinkedHashMap<>(); // With the revision to resume.
+  // Watches that the replica has ended since the last write.
+  private final List<EtcdWatch> ending = new ArrayList<>();
+  private LargeResponse large; // Null while none is under way.
   private long nextId;
   private boolean clientDone;
+  private boolean hasClosedItems; // Events of closed watches may wait.
   private final ProgressRequests progress =
       new ProgressRequests(watches.values(), this::answerProgress);
 
@@ -109,9 +119,7 @@ final class WatchSession implements StreamMethod.Session {
       return;
     }
     try {
-      if (!watches.isEmpty()) { // The call itself counts as its first watch.
-        loop.limits().enterWatch();
-      }
+      loop.limits().enterWatch(!watches.isEmpty(), EtcdWatch.bytes(keys));
     } catch (ProblemException e) {
       refuse(Errors.of(e).getMessage());
       return;
@@ -151,21 +159,28 @@ final class WatchSession implements StreamMethod.Session {
   }
 
   private void open(EtcdWatch watch, long startRevision) {
-    watch.windowBytes = loop.limits().lendWindow(windowBytes());
+
     watch.source =
         loop.replica()
             .watch(
                 watch.keys,
                 startRevision,
                 watch.previous,
-                watch.windowBytes,
+                windowBytes(),
+                WatchService.measure(watch.unwanted),
                 call.credentials(),
                 event -> receive(watch, event));
   }
 
   private void cancel(long id) {
     EtcdWatch watch = watches.get(id);
-    if (watch != null) {
+    if (large != null && large.watch == watch && call.isWithinMessage()) {
+      large.isCanceled = true;
+    } else if (large != null && large.watch == watch) {
+      close(watch);
+      call.send(
+          canceled(header(), id, false, 0, "")); // Nothing may come between fragments and this.
+    } else if (watch != null) {
       if (watch.state == State.CREATING) {
         watch.place.answer = created(header(), id);
         waitingAnswers++;
@@ -181,17 +196,15 @@ final class WatchSession implements StreamMethod.Session {
     watch.state = State.CLOSED;
     watch.source.close();
     watches.remove(watch.id);
-    returnWindow(watch);
     loop.vertx().cancelTimer(watch.noticeTimer);
-    if (!watches.isEmpty()) {
-      loop.limits().leaveWatch();
-    }
+    loop.limits().leaveWatch(!watches.isEmpty(), EtcdWatch.bytes(watch.keys));
     progress.closed(watch);
-  }
-
-  private void returnWindow(EtcdWatch watch) {
-    loop.limits().returnWindow(watch.windowBytes);
-    watch.windowBytes = 0;
+    if (large != null && large.watch == watch) {
+      large = null;
+    }
+    // The replica no longer counts its events, so they must not stay for a client that does not
+    // read.
+    hasClosedItems |= !waiting.isEmpty();
   }
 
   private void refuse(String reason) {
@@ -259,6 +272,9 @@ final class WatchSession implements StreamMethod.Session {
       slow.put(watch, cutOff.resumeFrom());
       return;
     }
+    if (event.isLast()) {
+      ending.add(watch);
+    }
     if (event instanceof WatchEvent.Progress progress && watch.progress != null) {
       // At most one waits for each watch: those of quiet watches would pile up behind a busy one.
       if (watch.isUpToDate(progress)) {
@@ -273,14 +289,14 @@ final class WatchSession implements StreamMethod.Session {
 
   /** Drops the waiting events of slow watches, which come again when the watches are resumed. */
   private void dropSlow() {
-    if (slow.isEmpty()) {
+    if (slow.isEmpty() && !hasClosedItems) {
       return;
     }
+    hasClosedItems = false;
     waiting.removeIf(this::drop);
     slow.forEach(
         (watch, revision) -> {
           watch.progress = null;
-          returnWindow(watch);
           waiting.addLast(new Item(watch, new WatchEvent.Slow(watch.id, revision), null));
         });
     slow.clear();
@@ -289,21 +305,54 @@ final class WatchSession implements StreamMethod.Session {
   private boolean drop(Item item) {
     boolean isAnswer = item.answer != null || item == item.watch.place;
     if (isAnswer || !slow.containsKey(item.watch)) {
-      return false;
+      return !isAnswer && item.watch.state == State.CLOSED;
     }
-    if (item.event instanceof WatchEvent.Changed changed) {
+    if (item.event instanceof WatchEvent.Changes changed) {
       slow.merge(item.watch, changed.revision(), Math::min);
     }
     return true;
   }
 
+  /**
+   * Treats ended watches as slow if their changes cannot be written now, because the replica no
+   * longer counts those. When such a watch is resumed, it comes to the same end.
+   */
+  private void dropEnding() {
+    if (!ending.isEmpty()) {
+      Set<EtcdWatch> ended = new HashSet<>(ending);
+      ending.clear();
+      for (Item item : waiting) {
+        if (item.event instanceof WatchEvent.Changes changed && ended.contains(item.watch)) {
+          slow.merge(item.watch, changed.revision(), Math::min);
+        }
+      }
+      dropSlow();
+    }
+  }
+
+  /** Takes the next item that can be sent now; null if there is none. */
+  private Item nextItem() {
+    for (Iterator<Item> items = waiting.iterator(); items.hasNext(); ) {
+      Item item = items.next();
+      if (large == null || item.watch == large.watch) {
+        if (item.isAwaited() || !call.hasRoomFor(item.bytes())) {
+          return null;
+        }
+        items.remove();
+        return item;
+      }
+    }
+    return null;
+  }
+
   @Override
   public void write() {
     dropSlow();
-    while (!waiting.isEmpty()
-        && !waiting.peekFirst().isAwaited()
-        && call.hasRoomFor(waiting.peekFirst().bytes())) {
-      Item item = waiting.removeFirst();
+    List<EtcdWatch> written = new ArrayList<>();
+    for (Item item = nextItem(); item != null; item = nextItem()) {
+      if (item.event instanceof WatchEvent.Changes && item.watch.writtenBytes == 0) {
+        written.add(item.watch);
+      }
       if (item.answer != null) {
         waitingAnswers--;
         call.send(item.answer);
@@ -316,13 +365,25 @@ final class WatchSession implements StreamMethod.Session {
         }
       }
     }
+    for (EtcdWatch watch : written) {
+      if (watch.writtenBytes > 0) {
+        watch.source.credit(watch.writtenBytes);
+        watch.writtenBytes = 0;
+      }
+    }
+    dropEnding();
     if (clientDone && watches.isEmpty() && waiting.isEmpty()) {
       call.finish();
     }
   }
 
   private void write(EtcdWatch watch, WatchEvent event) {
-    if (event instanceof WatchEvent.Changed changed) {
+    if (large != null && isBrokenBy(event)) {
+      call.fail(
+          Errors.error(GrpcCode.UNAVAILABLE, "watch interrupted within a revision; resume it"));
+    } else if (event instanceof WatchEvent.Part part) {
+      part(watch, part);
+    } else if (event instanceof WatchEvent.Changed changed) {
       changed(watch, withMoreOfThePast(watch, changed));
     } else if (event instanceof WatchEvent.Progress progress) {
       progress(watch, progress);
@@ -332,6 +393,34 @@ final class WatchSession implements StreamMethod.Session {
       resume(watch, slow.resumeFrom());
     } else {
       ended(watch, (WatchEvent.Ended) event);
+    }
+  }
+
+  /** Whether the large response can neither be finished nor be followed by its watch's end. */
+  private boolean isBrokenBy(WatchEvent event) {
+    return event instanceof WatchEvent.Changes changes
+        ? !large.isContinuedBy(changes)
+        : event.isLast() && !(event instanceof WatchEvent.Slow) && call.isWithinMessage();
+  }
+
+  private void part(EtcdWatch watch, WatchEvent.Part part) {
+    if (!watch.fragment && part.messageBytes() > LargeResponse.EVENT_BYTES_MAX) {
+      String reason =
+          "etcdserver: revision %d is too large for one response: it takes %d bytes, the limit is %d; watch with fragment, or without prev_kv"
+              .formatted(part.revision(), part.messageBytes(), LargeResponse.EVENT_BYTES_MAX);
+      close(watch);
+      call.send(canceled(header(), watch.id, false, 0, reason));
+      return;
+    }
+    large = large == null ? new LargeResponse(call, watch, part) : large;
+    large.send(part);
+    watch.writtenBytes += part.bytes();
+    if (part.completes()) {
+      boolean isCanceled = large.isCanceled;
+      large = null;
+      if (isCanceled) {
+        cancel(watch.id);
+      }
     }
   }
 
@@ -367,6 +456,10 @@ final class WatchSession implements StreamMethod.Session {
 
   private void progress(EtcdWatch watch, WatchEvent.Progress report) {
     watch.pastRevision = report.revision();
+    if (large != null) {
+      return;
+    } // The watch is not up to date, and has been created.
+
     if (watch.state == State.CREATING) {
       watch.state = State.OPEN;
       call.send(created(report.revision(), watch.id));
@@ -427,10 +520,6 @@ final class WatchSession implements StreamMethod.Session {
     for (WatchEvent.Changed changed : together) {
       watch.writtenBytes += changed.bytes();
     }
-    if (watch.writtenBytes >= watch.windowBytes / 2) {
-      watch.source.credit(watch.writtenBytes);
-      watch.writtenBytes = 0;
-    }
   }
 
   private void events(EtcdWatch watch, long revision, byte[] events, boolean fragment) {
@@ -464,13 +553,11 @@ final class WatchSession implements StreamMethod.Session {
   @Override
   public void closed() {
     waiting.clear();
+    int left = watches.size();
     for (EtcdWatch watch : watches.values()) {
       watch.source.close();
-      returnWindow(watch);
       loop.vertx().cancelTimer(watch.noticeTimer);
-    }
-    for (int i = 1; i < watches.size(); i++) {
-      loop.limits().leaveWatch();
+      loop.limits().leaveWatch(--left > 0, EtcdWatch.bytes(watch.keys));
     }
     watches.clear();
   }

@@ -1,9 +1,11 @@
 package io.balsa.api.http;
 
 import io.balsa.api.EventLoopState;
+import io.balsa.api.InFlightLimits;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.watch.ChangeBytes;
 import io.balsa.protocol.ItemJson;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;
@@ -21,6 +23,9 @@ import java.util.function.Consumer;
  * <p>Events wait here as the store's own values and become text only when the socket takes it. The
  * credit of an event goes back to the replica when its text is written out; so a client that does
  * not read holds up one window of changes and a part of text, and the replica cuts it off.
+ *
+ * <p>A large revision comes in parts, which are written as one event. If the watch ends between
+ * them, the stream ends within that event: clients drop it, and resume before it.
  */
 final class SseWatch {
   private static final CharSequence EVENT_STREAM = HttpHeaders.createOptimized("text/event-stream");
@@ -38,9 +43,12 @@ final class SseWatch {
   private final Deque<WatchEvent> waiting = new ArrayDeque<>();
   private ReplicaClient.Watch watch;
   private long windowBytes;
-  private WatchEvent.Changed current; // Of which some changes are written already.
+  private WatchEvent.Changes current; // Of which some changes are written already.
   private int currentChanges;
   private long drainedBytes; // Written out, their credit not returned yet.
+  private long owedBytes; // Received, and not written out.
+  private long leftoverBytes; // Counted as sending since the replica has ended the watch.
+  private boolean isWithinRevision; // Some parts are written.
   private boolean scheduled;
   private boolean ended;
 
@@ -69,10 +77,17 @@ final class SseWatch {
     }
     exchange.client().begin(); // The stream goes on when the request is counted.
     exchange.settle(OK);
-    windowBytes = loop.limits().lendWindow(loop.options().inFlight().watchWindowBytes());
+    windowBytes = loop.options().inFlight().watchWindowBytes();
     watch =
         loop.replica()
-            .watch(keys, from, previous, windowBytes, exchange.credentials(), this::receive);
+            .watch(
+                keys,
+                from,
+                previous,
+                windowBytes,
+                ChangeBytes.NONE,
+                exchange.credentials(),
+                this::receive);
     if (response.closed()) {
       closed(); // The client was gone before anybody listened for that.
     }
@@ -84,7 +99,6 @@ final class SseWatch {
       ended = true;
       waiting.clear();
       watch.close();
-      loop.limits().returnWindow(windowBytes);
       exchange.client().end();
       onEnd.accept(this);
       finish(response.end(text.take()));
@@ -104,6 +118,13 @@ final class SseWatch {
       }
       waiting.addLast(event);
     }
+    if (event instanceof WatchEvent.Changes changes) {
+      owedBytes += changes.bytes();
+    } else if (event.isLast() && !holdLeftover()) {
+      closed();
+      exchange.abort();
+      return;
+    }
     if (!scheduled) {
       scheduled = true; // Once for all events of this turn.
       loop.vertx()
@@ -115,12 +136,29 @@ final class SseWatch {
     }
   }
 
+  /** Counts what the client has yet to read of an ended watch; false if there is no room. */
+  private boolean holdLeftover() {
+    InFlightLimits limits = loop.limits();
+    if (owedBytes > 0 && limits.sendingBytes() > limits.sendingBytesMax() / 2) {
+      return false;
+    }
+    leftoverBytes = owedBytes;
+    limits.countSending(leftoverBytes);
+    return true;
+  }
+
+  private void releaseLeftover() {
+    loop.limits().countSending(-leftoverBytes);
+    leftoverBytes = 0;
+  }
+
   /** Drops what a slow client did not take: it comes again when the client resumes from there. */
   private WatchEvent.Slow withoutWaiting(WatchEvent.Slow slow) {
     long resumeFrom = slow.resumeFrom();
     for (WatchEvent event : waiting) {
-      if (event instanceof WatchEvent.Changed changed) {
+      if (event instanceof WatchEvent.Changes changed) {
         resumeFrom = Math.min(resumeFrom, changed.revision());
+        owedBytes -= changed.bytes();
       }
     }
     waiting.clear();
@@ -153,16 +191,23 @@ final class SseWatch {
 
   /** Writes an event, or begins to; returns the credit of what is complete. */
   private long next(WatchEvent event) {
-    if (event instanceof WatchEvent.Changed changed) {
-      text.raw("id: " + changed.revision() + "\nevent: change\ndata: ");
-      text.object();
-      text.number("revision", changed.revision());
-      text.array("changes");
+    if (event instanceof WatchEvent.Changes changed) {
+      if (!isWithinRevision) {
+        // Some clients take an id at once: that of an event which may be cut short comes last.
+        text.raw((changed instanceof WatchEvent.Part ? "" : id(changed)) + "event: change\ndata: ");
+        text.object();
+        text.number("revision", changed.revision());
+        text.array("changes");
+      }
       current = changed;
       currentChanges = 0;
       return nextChange();
     }
-    if (event instanceof WatchEvent.Progress progress) {
+    if (isWithinRevision) {
+      if (event.isLast()) {
+        end();
+      }
+    } else if (event instanceof WatchEvent.Progress progress) {
       // Before the first revision wanted an id would make a resumed stream begin too early.
       boolean exact = progress.complete() && progress.revision() >= from - 1;
       number(
@@ -197,18 +242,25 @@ final class SseWatch {
   }
 
   private long nextChange() {
-    WatchEvent.Changed changed = current;
+    WatchEvent.Changes changed = current;
     while (currentChanges < changed.changes().size()) {
       ItemJson.write(text, changed.changes().get(currentChanges++));
       if (text.size() >= PART_BYTES && currentChanges < changed.changes().size()) {
         return 0;
       }
     }
-    text.endArray();
-    text.endObject();
-    text.raw("\n\n");
+    isWithinRevision = changed instanceof WatchEvent.Part part && !part.completes();
+    if (!isWithinRevision) {
+      text.endArray();
+      text.endObject();
+      text.raw("\n" + (changed instanceof WatchEvent.Part ? id(changed) : "") + "\n");
+    }
     current = null;
     return changed.bytes();
+  }
+
+  private static String id(WatchEvent.Changes changed) {
+    return "id: " + changed.revision() + "\n";
   }
 
   private void number(String id, String event, String name, long value) {
@@ -221,6 +273,7 @@ final class SseWatch {
 
   private void returnCredit(long bytes) {
     drainedBytes += bytes;
+    owedBytes -= bytes;
     boolean idle = !hasMore();
     if (!ended && drainedBytes > 0 && (idle || drainedBytes >= windowBytes / 4)) {
       watch.credit(drainedBytes);
@@ -232,16 +285,21 @@ final class SseWatch {
   private void finish(Future<Void> written) {
     long timer =
         loop.vertx().setTimer(loop.options().timeouts().idleMillis(), none -> exchange.abort());
-    written.onComplete(done -> loop.vertx().cancelTimer(timer));
+    written.onComplete(
+        done -> {
+          loop.vertx().cancelTimer(timer);
+          releaseLeftover();
+        });
   }
 
   private void closed() {
+    releaseLeftover();
     if (!ended) {
       ended = true;
       waiting.clear();
       current = null;
       watch.close();
-      loop.limits().returnWindow(windowBytes);
+
       exchange.client().end();
       onEnd.accept(this);
     }

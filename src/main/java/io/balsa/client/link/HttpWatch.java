@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class HttpWatch implements Link.OpenWatch {
   private static final long CANCEL = 8; // RFC 9113 §7.
+  private static final int BAD_REQUEST = 400;
   private static final int CHECKS_PER_SILENCE = 4;
 
   private final Vertx vertx;
@@ -121,7 +122,12 @@ final class HttpWatch implements Link.OpenWatch {
       SseEvent event = next;
       next = null;
       return delivery(event);
-    } catch (RuntimeException e) { // Too long, not JSON, or fields missing or of other types.
+    } catch (SseParser.TooLongException e) { // It would be the same after each resumption.
+      String cure =
+          "; read the keys again and watch from a later revision, or watch fewer keys or no previous values";
+      endWith(Fault.refused(BAD_REQUEST, "invalid", e.getMessage() + cure));
+      return null;
+    } catch (RuntimeException e) { // Not JSON, or fields missing or of other types.
       endWith("the watch cannot be read: " + Attempt.reason(e));
       return null;
     }

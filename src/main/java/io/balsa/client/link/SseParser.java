@@ -11,6 +11,15 @@ import java.util.Arrays;
 final class SseParser {
   private static final String DEFAULT_TYPE = "message";
 
+  /** An event is longer than the parser takes. */
+  static final class TooLongException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    TooLongException(String message) {
+      super(message);
+    }
+  }
+
   private final int eventBytesMax;
   private byte[] bytes = new byte[0]; // Of these, from start to end, the lines not taken yet.
   private int start;
@@ -51,13 +60,13 @@ final class SseParser {
   /**
    * The next event that is complete, null if there is none yet.
    *
-   * @throws IllegalArgumentException if an event is too long; nothing can be read after that
+   * @throws TooLongException if an event is too long; nothing can be read after that
    */
   SseEvent next() {
     while (true) {
       int lineEnd = lineEnd();
       if (eventBytes + lineEnd - start > eventBytesMax) {
-        throw new IllegalArgumentException(
+        throw new TooLongException(
             "an event has more than " + eventBytesMax + " bytes, the most that is taken");
       }
       if (lineEnd == end) {

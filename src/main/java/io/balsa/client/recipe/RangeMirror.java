@@ -124,7 +124,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     }
     watch = opened;
     watch
-        .exceptionHandler(this::failed)
+        .exceptionHandler(this::watchFailed)
         .endHandler(
             none -> {
               if (watch == opened) { // Else the range is read again.
@@ -142,6 +142,15 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
             });
   }
 
+  /** A revision that is too large for an event is made up for by reading the range. */
+  private void watchFailed(Throwable failure) {
+    if (ClientErrors.isTooLarge(failure)) {
+      readAgain();
+    } else {
+      failed(failure);
+    }
+  }
+
   private void failed(Throwable failure) {
     if (ClientErrors.isRestored(failure)) {
       known.distrust();
@@ -149,6 +158,10 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
       finish(failure);
       return;
     }
+    readAgain();
+  }
+
+  private void readAgain() {
     if (watch != null) {
       watch.close();
       watch = null;

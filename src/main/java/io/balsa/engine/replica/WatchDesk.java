@@ -5,8 +5,10 @@ import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.auth.Access;
 import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.watch.Delivery;
+import io.balsa.mvcc.watch.WatchLimits;
 import io.balsa.mvcc.watch.Watches;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,42 +24,57 @@ final class WatchDesk {
   private static final long POLL_BYTES = 1 << 20;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private static final class Open {
-    private final Caller id;
-    private final Credentials by;
-    private final Request.WatchOpen asked;
-    private long reportedNanos; // When its progress was last reported.
-    private long stalledRevision; // It waits for credit to deliver this revision; 0 for none.
-    private long stalledNanos; // Since when.
+  // A client that acknowledges nothing is cut off sooner while others wait for the memory it holds.
+  private static final long URGENT_NANOS = 1_000 * NANOS_PER_MILLI;
+  private static final int REPORTS_MAX = 4_096; // In one poll.
 
-    private Open(Caller id, Credentials by, Request.WatchOpen asked) {
+  private record Name(String address, long number) {}
+
+  private static final class Open {
+    private final Name id;
+    private final Credentials by;
+    private final KeyRange keys;
+    private final long startRevision;
+    private long reportedNanos; // When its progress was last reported.
+
+    private Open(Name id, Credentials by, Request.WatchOpen asked) {
       this.id = id;
       this.by = by;
-      this.asked = asked;
+      this.keys = asked.keys();
+      this.startRevision = asked.startRevision();
     }
   }
 
+  private final WatchLimits limits;
   private final Watches watches;
   private final AnswerBatches answers;
+
   private final int watchesMax;
   private final long progressNanos;
   private final long stallNanos;
-  private final Map<Caller, Open> open = new LinkedHashMap<>(); // By their last progress report.
-  private final Set<Caller> asked = new LinkedHashSet<>(); // Their clients wait for a report.
+  private final Map<Name, Open> open = new LinkedHashMap<>(); // By their last progress report.
+  private final Set<Name> asked = new LinkedHashSet<>(); // Their clients wait for a report.
   private long cutOff;
   private long tickNanos;
   private boolean isReportDue;
 
   WatchDesk(Store store, ReplicaOptions options, AnswerBatches answers) {
-    this.watches = new Watches(store);
+    this.limits = new WatchLimits(options.budget.watchBytes() / 2); // The client port has the rest.
+    this.watches = new Watches(store, limits);
     this.answers = answers;
     this.watchesMax = options.watchesMax;
+
     this.progressNanos = options.progressMillis * NANOS_PER_MILLI;
     this.stallNanos = options.watchStallMillis * NANOS_PER_MILLI;
   }
 
   int size() {
     return watches.size();
+  }
+
+  /** The memory of open watches and of events that their clients have not acknowledged. */
+  long usedBytes() {
+    return watches.usedBytes();
   }
 
   /** The first revision that some of them may have yet to read though it is compacted. */
@@ -73,8 +90,13 @@ final class WatchDesk {
       String address, Request.WatchOpen wanted, Credentials by, long nowNanos, long revision) {
     long number = wanted.watch();
     String refusal = null;
+    watches.setTime(nowNanos);
     if (watches.size() >= watchesMax) {
       refusal = "too many watches: the member has " + watchesMax + " open";
+    } else if (!watches.hasRoomFor(wanted.keys())) {
+      refusal =
+          "too many watches: %d are open and fill the %d bytes for them; close some, or raise the member's memory budget"
+              .formatted(watches.size(), limits.openBytesMax());
     } else if (wanted.startRevision() < 0) {
       refusal = "start revision must be 0 or more: " + wanted.startRevision();
     } else if (!watches.open(
@@ -83,14 +105,15 @@ final class WatchDesk {
         wanted.keys(),
         wanted.startRevision(),
         wanted.previous(),
-        wanted.creditBytes())) {
+        wanted.creditBytes(),
+        wanted.parts())) {
       close(address, number); // Both end: the client could not tell their events apart.
       refusal = "watch " + number + " is open already";
     }
     if (refusal != null) {
       answers.event(address, new WatchEvent.Ended(number, refusal));
     } else {
-      report(new Open(new Caller(address, number), by, wanted), nowNanos, revision);
+      report(new Open(new Name(address, number), by, wanted), nowNanos, revision);
     }
   }
 
@@ -99,7 +122,7 @@ final class WatchDesk {
   }
 
   void progress(String address, Request.WatchProgress progress) {
-    Caller watch = new Caller(address, progress.watch());
+    Name watch = new Name(address, progress.watch());
     if (open.containsKey(watch)) {
       asked.add(watch);
     }
@@ -107,7 +130,7 @@ final class WatchDesk {
 
   void close(String address, long watch) {
     watches.close(address, watch);
-    forget(new Caller(address, watch));
+    forget(new Name(address, watch));
   }
 
   void closeAll(String address) {
@@ -117,7 +140,7 @@ final class WatchDesk {
   }
 
   void endAll(String reason) {
-    for (Caller watch : open.keySet()) {
+    for (Name watch : open.keySet()) {
       watches.close(watch.address(), watch.number());
       answers.event(watch.address(), new WatchEvent.Ended(watch.number(), reason));
     }
@@ -128,7 +151,7 @@ final class WatchDesk {
   /** Users or roles have changed: ends the watches whose users may no longer see their keys. */
   void judge(Access access) {
     for (Open watch : List.copyOf(open.values())) {
-      Refusal refusal = access.checkOpenWatch(watch.by, watch.asked.keys());
+      Refusal refusal = access.checkOpenWatch(watch.by, watch.keys);
       if (refusal != null) {
         close(watch.id.address(), watch.id.number());
         refuse(watch.id.address(), watch.id.number(), refusal);
@@ -146,7 +169,7 @@ final class WatchDesk {
   }
 
   boolean hasWork() {
-    return watches.hasWork();
+    return watches.hasWork() || isReportDue;
   }
 
   boolean isWaiting() {
@@ -161,30 +184,26 @@ final class WatchDesk {
   void poll(long revision) {
     for (Delivery delivery : watches.poll(POLL_BYTES)) {
       String address = (String) delivery.owner();
-      if (delivery instanceof Delivery.Changed changed) {
-        answers.event(
-            address,
-            new WatchEvent.Changed(
-                changed.watch(), changed.revision(), changed.changes(), changed.bytes()));
-      } else {
-        Delivery.Compacted compacted = (Delivery.Compacted) delivery;
-        answers.event(
-            address, new WatchEvent.Compacted(compacted.watch(), compacted.compactRevision()));
-        forget(new Caller(address, compacted.watch()));
+      WatchEvent event = WatchEvent.of(delivery);
+      answers.event(address, event);
+      if (event.isLast()) {
+        forget(new Name(address, event.watch()));
       }
     }
-    for (Caller watch : asked.isEmpty() ? List.<Caller>of() : List.copyOf(asked)) {
+    for (Name watch : asked.isEmpty() ? List.<Name>of() : List.copyOf(asked)) {
       if (watches.isSynced(watch.address(), watch.number())) {
         asked.remove(watch);
         report(open.get(watch), tickNanos, revision);
       }
     }
     if (isReportDue) { // After the changes, so that a report counts them.
-      isReportDue = false;
-      open.values().stream()
-          .takeWhile(watch -> tickNanos - watch.reportedNanos >= progressNanos)
-          .toList()
-          .forEach(watch -> report(watch, tickNanos, revision));
+      List<Open> due =
+          open.values().stream()
+              .takeWhile(watch -> tickNanos - watch.reportedNanos >= progressNanos)
+              .limit(REPORTS_MAX)
+              .toList();
+      due.forEach(watch -> report(watch, tickNanos, revision));
+      isReportDue = due.size() == REPORTS_MAX;
     }
   }
 
@@ -201,27 +220,23 @@ final class WatchDesk {
     open.put(watch.id, watch);
     // A client that resumes behind a complete revision must not get changes before its start.
     boolean isComplete =
-        watch.asked.startRevision() - 1 <= revision
+        watch.startRevision - 1 <= revision
             && watches.isSynced(watch.id.address(), watch.id.number());
     answers.event(
         watch.id.address(), new WatchEvent.Progress(watch.id.number(), revision, isComplete));
   }
 
   private void cutOffStalled(long nowNanos) {
-    for (Watches.Stalled stalled : watches.stalled()) {
-      Open watch = open.get(new Caller((String) stalled.owner(), stalled.watch()));
-      if (watch.stalledRevision != stalled.since()) { // The client accepted changes meanwhile.
-        watch.stalledRevision = stalled.since();
-        watch.stalledNanos = nowNanos;
-      } else if (nowNanos - watch.stalledNanos >= stallNanos) {
-        close(watch.id.address(), watch.id.number());
-        cutOff++;
-        answers.event(watch.id.address(), new WatchEvent.Slow(watch.id.number(), stalled.since()));
-      }
+    watches.setTime(nowNanos);
+    for (Watches.Stalled slow : watches.overdue(stallNanos, URGENT_NANOS)) {
+      String address = (String) slow.owner();
+      close(address, slow.watch());
+      cutOff++;
+      answers.event(address, new WatchEvent.Slow(slow.watch(), slow.since()));
     }
   }
 
-  private void forget(Caller watch) {
+  private void forget(Name watch) {
     open.remove(watch);
     asked.remove(watch);
   }

@@ -2,6 +2,7 @@ package io.balsa.engine.request;
 
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.Refusal;
+import io.balsa.mvcc.watch.Delivery;
 import java.util.List;
 
 /** What an open watch delivers, in order. */
@@ -14,15 +15,79 @@ public sealed interface WatchEvent {
     return this instanceof Compacted || this instanceof Slow || this instanceof Ended;
   }
 
+  /** The event that tells a client of a delivery. */
+  static WatchEvent of(Delivery delivery) {
+    long watch = delivery.watch();
+    if (delivery instanceof Delivery.Changed changed) {
+      return new Changed(watch, changed.revision(), changed.changes(), changed.bytes());
+    }
+    if (delivery instanceof Delivery.Part part) {
+      Delivery.Place place = part.place();
+      return new Part(
+          watch,
+          part.revision(),
+          part.changes(),
+          part.bytes(),
+          place.offset(),
+          place.changes(),
+          place.messageBytes());
+    }
+    if (delivery instanceof Delivery.Failed failed) {
+      return new Ended(watch, failed.reason(), failed.refusal());
+    }
+    if (delivery instanceof Delivery.Interrupted interrupted) {
+      return new Slow(watch, interrupted.revision());
+    }
+    return new Compacted(watch, ((Delivery.Compacted) delivery).compactRevision());
+  }
+
+  /** An event that costs credit. */
+  sealed interface Changes extends WatchEvent {
+    long revision();
+
+    List<Change> changes();
+
+    /** What it costs of the watch's credit. */
+    long bytes();
+  }
+
   /**
    * All changes of one revision.
    *
    * @param bytes what it costs of the watch's credit
    */
-  record Changed(long watch, long revision, List<Change> changes, long bytes)
-      implements WatchEvent {
+  record Changed(long watch, long revision, List<Change> changes, long bytes) implements Changes {
     public Changed {
       changes = List.copyOf(changes);
+    }
+  }
+
+  /**
+   * Some changes of a large revision, for a watch that was opened for parts. No other changes and
+   * no complete progress come before the last part. If the watch ends before that, the parts are
+   * void.
+   *
+   * @param bytes what it costs of the watch's credit
+   * @param offset how many of the revision's changes came before
+   * @param total how many there are
+   * @param messageBytes their length, by the measure that the watch was opened with
+   */
+  record Part(
+      long watch,
+      long revision,
+      List<Change> changes,
+      long bytes,
+      int offset,
+      int total,
+      long messageBytes)
+      implements Changes {
+    public Part {
+      changes = List.copyOf(changes);
+    }
+
+    /** Whether the revision is complete with this part. */
+    public boolean completes() {
+      return offset + changes.size() == total;
     }
   }
 

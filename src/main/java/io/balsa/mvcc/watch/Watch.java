@@ -9,28 +9,41 @@ final class Watch {
     LIVE,
     /** Is behind what is dispatched, and reads on. */
     LAGGING,
-    /** Has found a change and lacks the credit to deliver it. */
-    STALLED
+    /** Has found a change, and waits until its client acknowledges earlier ones. */
+    STALLED,
+    /** Has found a change, and waits for room in the {@link EventPool}. */
+    QUEUED
   }
 
   final Object owner;
   final long id;
   final KeyRange keys;
   final boolean previous;
+  final ChangeBytes parts; // Null if every revision must come whole.
   long credit;
   // The lowest revision not yet delivered or passed over. Of a live watch a lower bound: it has
   // passed over all that is dispatched.
   long next;
   State state;
-  WatchGroup group;
-  int slot; // In its group.
+  Span found; // Where the dispatcher found its changes in that revision; null if unknown.
+  RevisionCursor cursor; // Null unless it stands within that revision.
+  long waitsSinceNanos; // Since when its client owes an acknowledgement.
 
-  Watch(Object owner, long id, KeyRange keys, boolean previous, long credit, long next) {
+  // For the pool.
+  long unacknowledgedBytes;
+  long reservedBytes; // For its next delivery.
+  int smallBytes; // The oldest of both, which count in the reserve for small deliveries.
+
+  // For its group.
+  WatchGroup group;
+  Watch before;
+  Watch behind;
+
+  Watch(Object owner, long id, KeyRange keys, boolean previous, ChangeBytes parts) {
     this.owner = owner;
     this.id = id;
     this.keys = keys;
     this.previous = previous;
-    this.credit = credit;
-    this.next = next;
+    this.parts = parts;
   }
 }

@@ -2,18 +2,14 @@ package io.balsa.mvcc.watch;
 
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.command.KeyRange;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 
 /** All watches of the same keys; a node in the tree of {@link WatchIndex} unless it is one key. */
 final class WatchGroup {
   final KeyRange keys;
-  private final List<Watch> watches = new ArrayList<>();
-
-  // Which changes of the revision that is being dispatched the group wants.
-  private int[] positions = new int[1];
-  private int positionCount;
+  // A linked list: most groups have one watch, and thousands of a large one may close at once.
+  Watch first;
+  private Watch last;
+  Span found; // Its changes in the revision that is being dispatched; null for none.
 
   // For the index.
   final long priority;
@@ -26,50 +22,32 @@ final class WatchGroup {
     this.priority = priority;
   }
 
-  List<Watch> watches() {
-    return watches;
-  }
-
   void add(Watch watch) {
     watch.group = this;
-    watch.slot = watches.size();
-    watches.add(watch);
+    watch.before = last;
+    if (last == null) {
+      first = watch;
+    } else {
+      last.behind = watch;
+    }
+    last = watch;
   }
 
-  /** In constant time, as thousands may close at once: the last one takes the free place. */
+  /** The watch keeps its link to the one behind it, so that a walk can go on from it. */
   void remove(Watch watch) {
-    Watch last = watches.remove(watches.size() - 1);
-    if (last != watch) {
-      watches.set(watch.slot, last);
-      last.slot = watch.slot;
+    if (watch.before == null) {
+      first = watch.behind;
+    } else {
+      watch.before.behind = watch.behind;
+    }
+    if (watch.behind == null) {
+      last = watch.before;
+    } else {
+      watch.behind.before = watch.before;
     }
   }
 
   boolean isEmpty() {
-    return watches.isEmpty();
-  }
-
-  /** Notes a change; whether it is the first one of the revision. */
-  boolean note(int position) {
-    if (positionCount == positions.length) {
-      positions = Arrays.copyOf(positions, positionCount * 2);
-    }
-    positions[positionCount++] = position;
-    return positionCount == 1;
-  }
-
-  int noted() {
-    return positionCount;
-  }
-
-  int noted(int index) {
-    return positions[index];
-  }
-
-  void forgetNoted() {
-    positionCount = 0;
-    if (positions.length > 1024) {
-      positions = new int[1];
-    }
+    return first == null;
   }
 }

@@ -2,74 +2,102 @@ package io.balsa.mvcc.watch;
 
 import io.balsa.data.Checks;
 import io.balsa.mvcc.ChangeReader;
+import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.watch.Watch.State;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The open watches of one member over its store. See the package for how to use it.
  *
  * <p>Each watch hears of every revision that changes its keys exactly once, in order. New revisions
- * are dispatched to the watches that are up to date; one that is behind, or has no credit, reads
- * the history on its own until it has caught up, a bounded piece at each poll.
+ * are dispatched to the watches that are up to date. A watch that is behind, has no room for its
+ * changes, or wants much of a large revision reads the history on its own until it has caught up, a
+ * bounded piece at each poll.
  *
  * <p>A watch is named by its owner, which may be any object with equality, and a number that is
  * unique for the owner.
  */
 public final class Watches {
-  // Bounds of the work of one poll.
-  private static final int DISPATCHED_REVISIONS_MAX = 4096;
-  private static final int READ_CHANGES_MAX = 16 * 1024;
+  // Changes that one poll looks at for the watches that are up to date, and again for the others.
+  private static final int POLL_STEPS = 16 * 1024;
   // How much a watch that is behind may take before it is the turn of the next one.
-  private static final long TURN_BYTES = 64 * 1024;
-  private static final int TURN_CHANGES = 4096;
-
-  // What a change costs of the credit beside its bytes.
-  private static final long CHANGE_BYTES = 64;
+  private static final long TURN_BYTES = 128 * 1024;
+  private static final int TURN_STEPS = 4096;
+  // The heap of a watch without its keys, with its group and a caller's record of it.
+  private static final long WATCH_BYTES = 544;
 
   /**
-   * A watch for which changes wait that it has no credit for.
+   * A watch whose client does not keep up.
    *
-   * @param since the revision of the first of them, from which the client must resume if it is cut
-   *     off
+   * @param since the first revision that was not delivered whole, from which the client must resume
+   *     if it is cut off
    */
   public record Stalled(Object owner, long watch, long since) {}
 
-  private record Batch(List<Change> changes, long bytes) {}
-
-  /** The same changes without and with the items before; null where nobody needs them. */
-  private record Batches(Batch plain, Batch withPrevious) {}
-
-  private final Map<Object, Map<Long, Watch>> owners = new HashMap<>();
+  private final WatchLimits limits;
+  private final EventPool pool;
+  private final Map<Object, Map<Long, Watch>> owners = new LinkedHashMap<>();
   private final WatchIndex index = new WatchIndex();
-  private final Set<Watch> all = new LinkedHashSet<>(); // The order, for what concerns them all.
   private final Set<Watch> lagging = new LinkedHashSet<>();
+  private final Set<Watch> shortOfValues = new LinkedHashSet<>(); // Lagging too; they come first.
   private final Set<Watch> stalled = new LinkedHashSet<>();
+  private final TreeMap<Long, Integer> cursors = new TreeMap<>(); // How many, by revision.
   private Store store;
-  private ChangeReader dispatcher;
+  private Dispatcher dispatcher;
+  private int size;
+  private long openBytes;
   private long compactRevisionSeen;
-
+  private long nowNanos;
+  private RevisionCursor.Corrupt corrupt; // The one found last; null for none.
   private boolean waiting; // For values that were missing at the last poll.
+  private List<Delivery> deliveries = new ArrayList<>(); // For the next poll to return.
 
-  // Of the poll under way.
-  private List<Delivery> deliveries = new ArrayList<>();
-  private long deliveredBytes;
-  private int readChanges;
-  private boolean missing;
-  private final List<WatchGroup> touched = new ArrayList<>();
+  /** No watches yet, and no bound on their memory. */
+  public Watches(Store store) {
+    this(store, WatchLimits.NONE);
+  }
 
   /** No watches yet. */
-  public Watches(Store store) {
+  public Watches(Store store, WatchLimits limits) {
     this.store = store;
-    skipToPresent();
+    this.limits = limits;
+    this.pool = new EventPool(limits.poolBytes(0));
+    this.dispatcher = new Dispatcher(index, store.changesAfter(store.revision()));
+  }
+
+  /** Whether the memory for open watches has room for one of these keys. */
+  public boolean hasRoomFor(KeyRange keys) {
+    return openBytes + bytes(keys) <= limits.openBytesMax();
+  }
+
+  private static long bytes(KeyRange keys) {
+    return WATCH_BYTES + keys.key().length() + keys.end().length();
+  }
+
+  /** The memory of open watches and of changes that their clients have not acknowledged. */
+  public long usedBytes() {
+    return openBytes + pool.usedBytes();
+  }
+
+  /** Opens a watch that gets every revision whole. */
+  public boolean open(
+      Object owner,
+      long watch,
+      KeyRange keys,
+      long startRevision,
+      boolean previous,
+      long creditBytes) {
+    return open(owner, watch, keys, startRevision, previous, creditBytes, null);
   }
 
   /**
@@ -79,6 +107,8 @@ public final class Watches {
    * @param previous whether each change carries the item before
    * @param creditBytes how much may be delivered before {@link #credit} gives more; the last
    *     delivery may exceed it
+   * @param parts measures a large revision, which then comes in parts; null if every revision must
+   *     come whole, or else end the watch
    * @return false if the owner has a watch of that number: nothing is changed
    */
   public boolean open(
@@ -87,17 +117,20 @@ public final class Watches {
       KeyRange keys,
       long startRevision,
       boolean previous,
-      long creditBytes) {
+      long creditBytes,
+      ChangeBytes parts) {
     Checks.argument(startRevision >= 0, "start revision must be 0 or more: %d", startRevision);
     Map<Long, Watch> watches = owners.computeIfAbsent(owner, any -> new LinkedHashMap<>());
     if (watches.containsKey(watch)) {
       return false;
     }
-    if (all.isEmpty()) {
+    if (size == 0) {
       skipToPresent();
     }
     long next = startRevision == 0 ? store.revision() + 1 : startRevision;
-    Watch opened = new Watch(owner, watch, keys, previous, creditBytes, next);
+    Watch opened = new Watch(owner, watch, keys, previous, parts);
+    opened.credit = creditBytes;
+    opened.next = next;
     watches.put(watch, opened);
     index.add(opened);
     if (next < store.compactRevision()) {
@@ -105,12 +138,13 @@ public final class Watches {
     } else {
       settle(opened);
     }
-    all.add(opened);
+    count(opened, 1);
     return true;
   }
 
   /**
-   * Lets the watch deliver {@code bytes} more. An unknown watch, which may have ended, is ignored.
+   * The client has taken {@code bytes}: they are free, and the watch may deliver as many more. An
+   * unknown watch, which may have ended, is ignored.
    */
   public void credit(Object owner, long watch, long bytes) {
     Watch found = find(owner, watch);
@@ -118,6 +152,8 @@ public final class Watches {
       return;
     }
     found.credit += Math.min(bytes, Long.MAX_VALUE - Math.max(0, found.credit));
+    pool.acknowledged(found, bytes);
+    found.waitsSinceNanos = nowNanos;
     if (found.state == State.STALLED && found.credit > 0) {
       stalled.remove(found);
       settle(found);
@@ -146,7 +182,7 @@ public final class Watches {
 
   /** How many watches are open. */
   public int size() {
-    return all.size();
+    return size;
   }
 
   /**
@@ -155,11 +191,12 @@ public final class Watches {
    */
   public long deliveredRevision(Object owner, long watch) {
     Watch found = find(owner, watch);
-    if (found == null) {
-      return -1;
-    }
-    long passed = Math.min(found.next - 1, store.revision());
-    return found.state == State.LIVE ? Math.max(passed, dispatcher.revision()) : passed;
+    return found == null ? -1 : deliveredRevision(found);
+  }
+
+  private long deliveredRevision(Watch watch) {
+    long passed = Math.min(watch.next - 1, store.revision());
+    return watch.state == State.LIVE ? Math.max(passed, dispatcher.completeRevision()) : passed;
   }
 
   /** Whether every change that the watch wants has been delivered. */
@@ -167,25 +204,59 @@ public final class Watches {
     return deliveredRevision(owner, watch) == store.revision();
   }
 
-  /** The watches that wait for credit, those first that have waited longest. */
+  /** The watches that wait for their clients, those first that have waited longest. */
   public List<Stalled> stalled() {
-    List<Stalled> waiting = new ArrayList<>(stalled.size());
-    for (Watch watch : stalled) {
-      waiting.add(new Stalled(watch.owner, watch.id, watch.next));
+    return stalled.stream().map(this::asStalled).toList();
+  }
+
+  private Stalled asStalled(Watch watch) {
+    return new Stalled(watch.owner, watch.id, Math.max(watch.next, deliveredRevision(watch) + 1));
+  }
+
+  /** Sets the time from which waits count that begin now. */
+  public void setTime(long nanos) {
+    nowNanos = nanos;
+  }
+
+  /**
+   * The watches that should be closed because their clients acknowledge nothing.
+   *
+   * @param stallNanos for how long that is borne if the watch has more to deliver, or if memory for
+   *     changes is getting short
+   * @param urgentNanos the same while other watches wait for that memory
+   */
+  public List<Stalled> overdue(long stallNanos, long urgentNanos) {
+    long holdNanos = pool.hasQueue() ? urgentNanos : stallNanos;
+    List<Stalled> overdue = new ArrayList<>();
+    for (Watch watch : pool.hasQueue() || pool.isCrowded() ? all() : stalled) {
+      long waited = nowNanos - watch.waitsSinceNanos;
+      if (watch.unacknowledgedBytes > 0
+          ? waited >= holdNanos
+          : watch.state == State.STALLED && waited >= stallNanos) {
+        overdue.add(asStalled(watch));
+      }
     }
-    return waiting;
+    return overdue;
   }
 
   /** Whether a {@link #poll} has something to look at. */
   public boolean hasWork() {
-    return dispatcher.hasNext()
+    return dispatcher.hasWork()
         || !lagging.isEmpty()
-        || (!stalled.isEmpty() && compactRevisionSeen != store.compactRevision());
+        || !shortOfValues.isEmpty()
+        || !deliveries.isEmpty()
+        || pool.canAdmit()
+        || (isAnyBlocked() && compactRevisionSeen != store.compactRevision());
   }
 
-  /** The revision that is dispatched next; it is read even if it was compacted meanwhile. */
+  private boolean isAnyBlocked() {
+    return !stalled.isEmpty() || pool.hasQueue();
+  }
+
+  /** The oldest revision whose values, previous ones too, may be read though it is compacted. */
   public long nextRevision() {
-    return dispatcher.revision() + 1;
+    long dispatched = dispatcher.completeRevision() + 1;
+    return cursors.isEmpty() ? dispatched : Math.min(dispatched, cursors.firstKey());
   }
 
   /** Whether the last poll has found values missing. */
@@ -205,17 +276,20 @@ public final class Watches {
    * revisions that it compacts.
    */
   public List<Delivery> poll(long bytesMax) {
-    if (all.isEmpty()) {
+    waiting = false;
+    if (size == 0) {
       skipToPresent();
+    } else {
+      endCompacted();
+      pool.admit(this::lag);
+      // Neither those behind nor those up to date may starve the others.
+      catchUp(bytesMax / 2);
+      Effort effort = new Effort(POLL_STEPS, bytesMax);
+      waiting |= !dispatcher.dispatch(effort, group -> serve(group, effort));
+    }
+    if (deliveries.isEmpty()) {
       return List.of();
     }
-    deliveredBytes = 0;
-    readChanges = 0;
-    waiting = false;
-    endCompacted();
-    // Neither those behind nor those up to date may starve the others.
-    catchUp(bytesMax / 2);
-    dispatch(bytesMax);
     List<Delivery> polled = deliveries;
     deliveries = new ArrayList<>();
     return polled;
@@ -227,26 +301,50 @@ public final class Watches {
    */
   public void moveTo(Store other) {
     lagging.clear();
+    shortOfValues.clear();
     stalled.clear();
-    long dispatched = dispatcher.revision();
+    long dispatched = dispatcher.completeRevision();
     store = other;
+    corrupt = null;
     skipToPresent();
-    for (Watch watch : all) {
+    for (Watch watch : all()) {
+      if (watch.cursor != null && watch.cursor.isPartlyDelivered()) {
+        end(watch, new Delivery.Interrupted(watch.owner, watch.id, watch.next));
+        continue;
+      }
       if (watch.state == State.LIVE) {
         watch.next = Math.max(watch.next, dispatched + 1);
       }
+      pool.unreserve(watch);
+      watch.found = null;
+      keep(watch, null);
       settle(watch);
     }
   }
 
+  // ---- The states of a watch
+
   /** With nobody to tell, there is nothing to dispatch, nor to keep from being freed. */
   private void skipToPresent() {
-    dispatcher = store.changesAfter(store.revision());
+    dispatcher.abandon();
+    dispatcher = new Dispatcher(index, store.changesAfter(store.revision()));
   }
 
   private Watch find(Object owner, long watch) {
     Map<Long, Watch> watches = owners.get(owner);
     return watches == null ? null : watches.get(watch);
+  }
+
+  private List<Watch> all() {
+    List<Watch> all = new ArrayList<>(size);
+    owners.values().forEach(watches -> all.addAll(watches.values()));
+    return all;
+  }
+
+  private void count(Watch watch, int sign) {
+    size += sign;
+    openBytes += sign * bytes(watch.keys);
+    pool.resize(limits.poolBytes(openBytes));
   }
 
   private void remove(Watch watch) {
@@ -257,12 +355,26 @@ public final class Watches {
     }
     index.remove(watch);
     lagging.remove(watch);
+    shortOfValues.remove(watch);
     stalled.remove(watch);
-    all.remove(watch);
+    pool.unreserve(watch);
+    pool.acknowledged(watch, watch.unacknowledgedBytes);
+    keep(watch, null);
+    count(watch, -1);
+  }
+
+  private void end(Watch watch, Delivery last) {
+    remove(watch);
+    deliveries.add(last);
+  }
+
+  private void fail(Watch watch, Refusal refusal, String reason) {
+    end(watch, new Delivery.Failed(watch.owner, watch.id, refusal, reason));
   }
 
   private void settle(Watch watch) {
     if (watch.next > dispatcher.revision()) {
+      pool.unreserve(watch);
       watch.state = State.LIVE;
     } else {
       lag(watch);
@@ -274,10 +386,43 @@ public final class Watches {
     lagging.add(watch);
   }
 
-  private void stall(Watch watch, long revision) {
+  /** Gives the watch a cursor to keep between polls, or none. */
+  private void keep(Watch watch, RevisionCursor cursor) {
+    if (watch.cursor != null) {
+      cursors.compute(watch.cursor.revision(), (revision, count) -> count == 1 ? null : count - 1);
+    }
+    watch.cursor = cursor;
+    if (cursor != null) {
+      cursors.merge(cursor.revision(), 1, Integer::sum);
+    }
+  }
+
+  /** Reserves room for a delivery of this revision; if there is none, the watch waits for it. */
+  private boolean makeRoom(Watch watch, long revision, long bytes) {
+    if (watch.credit > 0 && pool.reserve(watch, bytes)) {
+      return true;
+    }
+    if (watch.state == State.LIVE) {
+      watch.waitsSinceNanos = nowNanos;
+    }
     watch.next = revision;
-    watch.state = State.STALLED;
-    stalled.add(watch);
+    if (watch.credit > 0 && watch.unacknowledgedBytes == 0) {
+      watch.state = State.QUEUED;
+      pool.enqueue(watch, bytes);
+    } else {
+      watch.state = State.STALLED;
+      stalled.add(watch);
+    }
+    return false;
+  }
+
+  private void deliver(Watch watch, Delivery delivery, long bytes) {
+    if (watch.unacknowledgedBytes == 0) {
+      watch.waitsSinceNanos = nowNanos;
+    }
+    watch.credit -= bytes;
+    pool.delivered(watch, bytes);
+    deliveries.add(delivery);
   }
 
   /** Those that are behind and could read on find out by themselves. */
@@ -286,196 +431,178 @@ public final class Watches {
       return;
     }
     compactRevisionSeen = store.compactRevision();
-    for (Watch watch : List.copyOf(stalled)) {
-      if (watch.next < compactRevisionSeen) {
-        end(watch);
+    for (Watch watch : pool.hasQueue() ? all() : List.copyOf(stalled)) {
+      if (watch.state != State.LIVE && watch.next < compactRevisionSeen) {
+        endCompacted(watch);
       }
     }
   }
 
-  private void end(Watch watch) {
-    remove(watch);
-    deliveries.add(new Delivery.Compacted(watch.owner, watch.id, store.compactRevision()));
+  private void endCompacted(Watch watch) {
+    end(watch, new Delivery.Compacted(watch.owner, watch.id, store.compactRevision()));
   }
+
+  // ---- Watches that are behind
 
   private void catchUp(long bytesMax) {
-    List<Watch> shortOfValues = new ArrayList<>();
-    while (!lagging.isEmpty() && deliveredBytes < bytesMax && readChanges < READ_CHANGES_MAX) {
-      Watch watch = lagging.iterator().next();
-      lagging.remove(watch);
-      readChanges++;
-      if (watch.next < store.compactRevision()) {
-        end(watch);
-      } else if (store.newestRevision(watch.keys) < watch.next) {
-        watch.next = dispatcher.revision() + 1; // Nothing to find on the way.
-        settle(watch);
-      } else if (!readOn(watch)) {
-        shortOfValues.add(watch);
-      } else if (watch.state == State.LAGGING) {
-        settle(watch);
+    // Fetched values are kept only briefly. So a watch stays in front until it has got on:
+    // otherwise several could lose their values to each other for ever.
+    Effort fetched = new Effort(POLL_STEPS / 2, bytesMax / 2 + 1);
+    for (Watch watch : shortOfValues.isEmpty() ? List.<Watch>of() : List.copyOf(shortOfValues)) {
+      if (!fetched.isLeft()) {
+        break;
       }
-    }
-    lagging.addAll(shortOfValues);
-    waiting |= !shortOfValues.isEmpty();
-  }
-
-  /** Lets a watch that is behind have its turn; false if it has come to a missing value. */
-  private boolean readOn(Watch watch) {
-    ChangeReader reader = store.changesAfter(watch.next - 1);
-    long bytesStop = deliveredBytes + TURN_BYTES;
-    int changesStop = readChanges + TURN_CHANGES;
-    while (reader.revision() < dispatcher.revision()
-        && deliveredBytes < bytesStop
-        && readChanges < changesStop) {
-      reader.next();
-      readChanges += reader.size();
-      List<Change> changes = null;
-      for (int i = 0; i < reader.size(); i++) {
-        if (watch.keys.contains(reader.key(i))) {
-          if (watch.credit <= 0) {
-            stall(watch, reader.revision());
-            return true;
-          }
-          changes = changes == null ? new ArrayList<>() : changes;
-          load(reader, i, watch.previous, changes);
+      RevisionCursor cursor = watch.cursor;
+      int position = cursor.position();
+      takeTurn(watch, fetched);
+      if (watch.cursor != cursor || cursor.position() != position || !cursor.isWaiting()) {
+        shortOfValues.remove(watch);
+        if (watch.cursor != null && watch.cursor.isWaiting()) {
+          shortOfValues.add(watch);
         }
       }
-      if (wasMissing()) {
-        lookAhead(watch, reader);
+    }
+    Effort effort = new Effort(POLL_STEPS / 2, bytesMax / 2 + 1);
+    while (!lagging.isEmpty() && effort.isLeft()) {
+      Watch watch = lagging.iterator().next();
+      lagging.remove(watch);
+      takeTurn(watch, effort);
+    }
+  }
+
+  private void takeTurn(Watch watch, Effort poll) {
+    poll.spend(1, 0);
+    if (watch.next < store.compactRevision()) {
+      endCompacted(watch);
+    } else if (watch.cursor == null
+        && watch.found == null
+        && store.newestRevision(watch.keys) < watch.next) {
+      watch.next = Math.max(watch.next, dispatcher.revision() + 1); // Nothing to find on the way.
+      settle(watch);
+    } else {
+      readOn(watch, poll.part(TURN_STEPS, TURN_BYTES));
+    }
+  }
+
+  private void readOn(Watch watch, Effort turn) {
+    RevisionCursor cursor = watch.cursor;
+    keep(watch, null);
+    ChangeReader reader = cursor == null ? store.changesAfter(watch.next - 1) : cursor.reader();
+    try {
+      while (turn.isLeft() && (cursor != null || reader.revision() < dispatcher.revision())) {
+        if (cursor == null) {
+          reader.next();
+          cursor = new RevisionCursor(watch, reader, watch.found, limits);
+          watch.found = null;
+        }
+        if (!cursor.measure(turn, corrupt)) {
+          break;
+        }
+        if (cursor.isTooLarge()) {
+          fail(watch, Refusal.ANSWER_TOO_LARGE, cursor.whyTooLarge());
+          return;
+        }
+        if (!deliverAll(watch, cursor, turn)) {
+          break;
+        }
+        cursor = null;
+        watch.next = reader.revision() + 1;
+      }
+    } catch (CorruptValueException e) {
+      corrupt = cursor.corrupt();
+      fail(watch, Refusal.VALUE_CORRUPT, e.getMessage());
+      return;
+    }
+    if (cursor == null) {
+      watch.next = Math.max(watch.next, reader.revision() + 1); // Revision 1 has no changes.
+      settle(watch);
+    } else {
+      pause(watch, cursor, turn);
+    }
+  }
+
+  /** Delivers what is left of a measured revision; false if the watch cannot go on now. */
+  private boolean deliverAll(Watch watch, RevisionCursor cursor, Effort turn) {
+    while (!cursor.isDone()) {
+      if (!cursor.plan(turn)
+          || !makeRoom(watch, cursor.revision(), cursor.plannedBytes())
+          || !cursor.load(turn)) {
         return false;
       }
-      watch.next = reader.revision() + 1;
-      if (changes != null) {
-        deliver(watch, reader.revision(), new Batch(changes, bytes(changes)));
-      }
+      long bytes = cursor.plannedBytes();
+      deliver(watch, cursor.take(), bytes);
     }
     return true;
   }
 
-  /** Lets what the watch will want next be brought in together with what is missing now. */
-  private void lookAhead(Watch watch, ChangeReader reader) {
-    long bytes = 0;
-    for (int seen = 0;
-        seen < TURN_CHANGES && bytes < TURN_BYTES && reader.revision() < dispatcher.revision();
-        seen += reader.size()) {
-      reader.next();
-      for (int i = 0; i < reader.size(); i++) {
-        if (watch.keys.contains(reader.key(i))) {
-          reader.load(i, watch.previous);
-          bytes += reader.valueBytes(i);
-        }
+  /** Ends the turn of a watch within a revision. */
+  private void pause(Watch watch, RevisionCursor cursor, Effort turn) {
+    watch.next = cursor.revision();
+    if (watch.state == State.LAGGING || cursor.reader().size() > 1) {
+      keep(watch, cursor);
+    }
+    if (cursor.isWaiting()) {
+      waiting = true;
+      shortOfValues.add(watch);
+      ChangeReader ahead = cursor.reader().copy(); // What it needs next is fetched with it.
+      while (turn.isLeft() && ahead.revision() < dispatcher.revision()) {
+        ahead.next();
+        RevisionCursor.prefetch(watch, ahead, 0, ahead.size(), turn);
       }
+    } else if (watch.state == State.LAGGING) {
+      lagging.add(watch);
     }
   }
 
-  private void dispatch(long bytesMax) {
-    int revisions = 0;
-    boolean whole = true;
-    while (whole
-        && dispatcher.hasNext()
-        && deliveredBytes < bytesMax
-        && revisions++ < DISPATCHED_REVISIONS_MAX) {
-      dispatcher.next();
-      for (int i = 0; i < dispatcher.size(); i++) {
-        int position = i;
-        index.visit(
-            dispatcher.key(i),
-            group -> {
-              if (group.note(position)) {
-                touched.add(group);
-              }
-            });
-      }
-      whole = touched.isEmpty() || dispatchTouched();
-    }
-    waiting |= !whole;
+  // ---- Watches that are up to date
+
+  /** Gives the watches of a group the dispatched revision; false if some wait for values. */
+  private boolean serve(WatchGroup group, Effort effort) {
+    boolean plain = serve(group, false, effort);
+    return serve(group, true, effort) && plain;
   }
 
-  /** Delivers the revision to all whom it concerns, or to nobody yet if a value is missing. */
-  private boolean dispatchTouched() {
-    List<Batches> batches = new ArrayList<>(touched.size());
-    touched.forEach(group -> batches.add(batches(group)));
-    boolean whole = !wasMissing();
-    for (int i = 0; i < touched.size(); i++) {
-      if (whole) {
-        dispatch(touched.get(i), batches.get(i));
-      }
-      touched.get(i).forgetNoted();
-    }
-    touched.clear();
-    if (!whole) {
-      dispatcher.back();
-    }
-    return whole;
-  }
-
-  private boolean isDue(Watch watch) {
-    return watch.state == State.LIVE && watch.next <= dispatcher.revision();
-  }
-
-  /** What the watches of a group need, who share the lists of changes. */
-  private Batches batches(WatchGroup group) {
-    Batch plain = null;
-    Batch withPrevious = null;
-    for (Watch watch : group.watches()) {
-      if (isDue(watch) && watch.credit > 0) {
-        if (watch.previous) {
-          withPrevious = withPrevious == null ? batch(group, true) : withPrevious;
-        } else {
-          plain = plain == null ? batch(group, false) : plain;
-        }
-      }
-    }
-    return new Batches(plain, withPrevious);
-  }
-
-  private void dispatch(WatchGroup group, Batches batches) {
+  /** Serves those with, or those without previous items. They share one list of changes. */
+  private boolean serve(WatchGroup group, boolean previous, Effort effort) {
     long revision = dispatcher.revision();
-    for (Watch watch : group.watches()) {
-      if (!isDue(watch)) {
+    Span found = group.found;
+    long bytes = found.bytes(previous);
+    boolean isLarge =
+        found.changes() > 1 && (found.reach() > TURN_STEPS || bytes > limits.atOnceBytesMax());
+    List<Change> changes = null;
+    CorruptValueException failure = null;
+    for (Watch watch = group.first; watch != null; watch = watch.behind) {
+      if (watch.state != State.LIVE || watch.next > revision || watch.previous != previous) {
         continue;
       }
-      if (watch.credit <= 0) {
-        stall(watch, revision);
+      effort.spend(1, 0);
+      if (isLarge) {
+        watch.next = revision;
+        watch.waitsSinceNanos = nowNanos;
+        keep(watch, new RevisionCursor(watch, dispatcher.fork(), found, limits));
+        lag(watch);
+        continue;
+      }
+      if (!makeRoom(watch, revision, bytes)) {
+        watch.found = found;
+        continue;
+      }
+      try {
+        changes =
+            changes == null && failure == null ? dispatcher.load(group, previous, effort) : changes;
+      } catch (CorruptValueException e) {
+        failure = e;
+      }
+      if (failure != null) {
+        fail(watch, Refusal.VALUE_CORRUPT, failure.getMessage());
+      } else if (changes == null) {
+        return false;
       } else {
-        deliver(watch, revision, watch.previous ? batches.withPrevious() : batches.plain());
+        watch.next = revision + 1;
+        deliver(
+            watch, new Delivery.Changed(watch.owner, watch.id, revision, changes, bytes), bytes);
       }
     }
-  }
-
-  private Batch batch(WatchGroup group, boolean previous) {
-    List<Change> changes = new ArrayList<>(group.noted());
-    for (int i = 0; i < group.noted(); i++) {
-      load(dispatcher, group.noted(i), previous, changes);
-    }
-    return new Batch(List.copyOf(changes), bytes(changes));
-  }
-
-  private void deliver(Watch watch, long revision, Batch batch) {
-    watch.credit -= batch.bytes();
-    deliveredBytes += batch.bytes();
-    deliveries.add(
-        new Delivery.Changed(watch.owner, watch.id, revision, batch.changes(), batch.bytes()));
-  }
-
-  private static long bytes(List<Change> changes) {
-    long bytes = 0;
-    for (Change change : changes) {
-      bytes += CHANGE_BYTES + change.item().key().length() + change.item().value().length();
-      if (change.previous() != null) {
-        bytes += change.previous().value().length();
-      }
-    }
-    return bytes;
-  }
-
-  private void load(ChangeReader reader, int position, boolean previous, List<Change> changes) {
-    reader.load(position, previous).ifPresentOrElse(changes::add, () -> missing = true);
-  }
-
-  private boolean wasMissing() {
-    boolean was = missing;
-    missing = false;
-    return was;
+    return true;
   }
 }

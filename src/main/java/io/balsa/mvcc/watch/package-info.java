@@ -5,6 +5,10 @@
  * bytes; what it has not taken is read from the history when its client can take it. So a client
  * that does not read costs nothing, and falls off the end when its place is compacted.
  *
+ * <p>Changes that are delivered and not acknowledged draw on one bounded pool for all watches. A
+ * large revision is matched, measured and loaded in steps. It comes in parts to a watch that takes
+ * parts; any other gets it whole up to a limit, and ends beyond that.
+ *
  * <p>Pure and single-threaded, on the store's thread. The caller opens and closes watches, gives
  * credit as clients take what was sent, and calls {@link io.balsa.mvcc.watch.Watches#poll} after
  * applying commands, again while {@link io.balsa.mvcc.watch.Watches#hasWork}.

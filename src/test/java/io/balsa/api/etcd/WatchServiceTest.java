@@ -451,7 +451,7 @@ class WatchServiceTest {
 
   /** Cut off or not, each goes on where it was; one that reads gets all at once meanwhile. */
   @Test
-  void manyCallsThatNobodyReadsHoldUpLittleTogether() {
+  void manyCallsThatNobodyReadsHoldUpAWindowEach() {
     stop();
     start(200, 60_000, 64 << 10);
     List<WatchCall> calls = new ArrayList<>();
@@ -471,8 +471,7 @@ class WatchServiceTest {
     long held = await(server.replica.deliveredToStalled(2)) * value.length();
     // Windows, what is on its way to sockets, one event more of both kinds for each; and what the
     // clients' side of HTTP/2 has taken in.
-    assertThat(held)
-        .isLessThan((2 * 200 * 8 << 10) + 4 * (576 << 10) + 150 * 2 * 10_100 + 150 * (64 << 10));
+    assertThat(held).isLessThan(150L * (WINDOW_BYTES + (64 << 10) + 2 * 10_100 + (64 << 10)));
 
     assertThat(await(server.replica.cutOffStalled())).isEqualTo(150);
     for (WatchCall call : calls) {

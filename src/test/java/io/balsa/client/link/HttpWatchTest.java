@@ -258,15 +258,12 @@ class HttpWatchTest {
   }
 
   @Test
-  void endsWhenAnEventIsTooLong() {
+  void endsForGoodWhenAnEventIsTooLong() {
     TestServer server = server(request -> stream(request).write(PROGRESS + change(8, 2 << 20)));
     await(watch(link(server.url()), new WatchOptions()));
 
     eventually(() -> sink.calls.size() == 2);
-    assertThat(sink.calls.get(1))
-        .isEqualTo(
-            "ended the watch cannot be read:"
-                + " an event has more than 1048576 bytes, the most that is taken");
+    assertThat(sink.calls.get(1)).startsWith("denied");
   }
 
   @Test

@@ -146,7 +146,7 @@ class ReplicaWatchesTest {
 
   @Test
   void creditBoundsWhatIsSent() {
-    solo.ask(open(1, 0, 100));
+    solo.ask(open(1, 0, 200));
     put(5);
     assertThat(changedRevisions()).containsExactly(2L, 3L);
 
@@ -156,7 +156,7 @@ class ReplicaWatchesTest {
 
   @Test
   void aWatchWhoseClientTakesNothingIsCutOffWithThePlaceToResume() {
-    solo.ask(open(1, 0, 100));
+    solo.ask(open(1, 0, 200));
     put(5);
     solo.ticks(40);
     assertThat(solo.takeEvents(WatchEvent.Slow.class)).isEmpty();
@@ -175,7 +175,7 @@ class ReplicaWatchesTest {
     put(20);
     for (int i = 0; i < 10; i++) {
       solo.ticks(30);
-      solo.ask(new Request.WatchCredit(1, 66));
+      solo.ask(new Request.WatchCredit(1, 162));
     }
     assertThat(solo.takeEvents(WatchEvent.Slow.class)).isEmpty();
     assertThat(changedRevisions())
@@ -257,7 +257,7 @@ class ReplicaWatchesTest {
     assertThat(all).hasSizeBetween(1, 20);
     assertThat(solo.replica.hasMoreWork()).isTrue();
     while (solo.replica.hasMoreWork()) {
-      solo.replica.flush();
+      solo.ask(new Request.WatchCredit(1, PLENTY));
       all.addAll(changedRevisions());
     }
     assertThat(all).containsExactlyElementsOf(LongStream.rangeClosed(2, 41).boxed().toList());

@@ -1,0 +1,228 @@
+package io.balsa.mvcc.watch;
+
+import io.balsa.data.Bytes;
+import io.balsa.mvcc.ChangeReader;
+import io.balsa.mvcc.CorruptValueException;
+import io.balsa.mvcc.command.Change;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads one revision for one watch, in steps that may be interrupted anywhere. First {@link
+ * #measure} finds the watch's changes, without their values. Then, for the whole or for each part:
+ * {@link #plan}, {@link #load} and {@link #take}.
+ */
+final class RevisionCursor {
+  /** A change whose value was corrupt when it was read last. */
+  record Corrupt(long revision, int position) {}
+
+  private final Watch watch;
+  private final ChangeReader reader;
+  private final long revision;
+  private final WatchLimits limits;
+  private final Span all = new Span();
+  private final int end;
+  private int position;
+  private long messageBytes;
+  private boolean isMeasured;
+  private int takenChanges;
+  private Span next; // What is delivered next; null before the plan has begun.
+  private List<Change> loaded; // Of that; null until it is planned.
+  private boolean isWaiting;
+
+  /**
+   * @param reader is at the revision, and stays there until the cursor is done
+   * @param found where the watch's changes are; null if they may be anywhere
+   */
+  RevisionCursor(Watch watch, ChangeReader reader, Span found, WatchLimits limits) {
+    this.watch = watch;
+    this.reader = reader;
+    this.revision = reader.revision();
+    this.limits = limits;
+    this.position = found == null ? 0 : found.rewind(reader);
+    this.end = found == null ? reader.size() : found.end();
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  int position() {
+    return position;
+  }
+
+  ChangeReader reader() {
+    return reader;
+  }
+
+  /** The change that is looked at, as one whose value is corrupt. */
+  Corrupt corrupt() {
+    return new Corrupt(revision, position);
+  }
+
+  /**
+   * Goes on measuring; whether that is done.
+   *
+   * @param suspect is read at once, so that a client which resumes after it failed in the middle of
+   *     the revision learns the reason before the first part; null for none
+   * @throws CorruptValueException if the watch needs that value and it is still corrupt
+   */
+  boolean measure(Effort effort, Corrupt suspect) {
+    isWaiting = false;
+    if (isMeasured) {
+      return true;
+    }
+    for (; position < end && effort.isLeft(); position++) {
+      if (isWanted(position, effort)) {
+        if (suspect != null
+            && suspect.equals(corrupt())
+            && reader.load(position, watch.previous).isEmpty()) {
+          isWaiting = true;
+          return false;
+        }
+        all.add(reader, position);
+        messageBytes += watch.parts == null || reader.size() == 1 ? 0 : messageBytes(position);
+      }
+    }
+    isMeasured = position == end;
+    if (isMeasured && all.changes() > 0) {
+      position = all.rewind(reader);
+    }
+    return isMeasured;
+  }
+
+  private long messageBytes(int at) {
+    int previousBytes = watch.previous ? Math.max(0, reader.previousBytes(at)) : 0;
+    return watch.parts.of(
+        reader.withoutValues(at, watch.previous), reader.valueBytes(at), previousBytes);
+  }
+
+  private boolean isWanted(int at, Effort effort) {
+    Bytes key = reader.key(at);
+    effort.lookedAt(key);
+    return watch.keys.contains(key);
+  }
+
+  /** After measuring: whether nothing is left to deliver. */
+  boolean isDone() {
+    return isMeasured && takenChanges == all.changes();
+  }
+
+  /** Whether the client has some parts of the revision and lacks others. */
+  boolean isPartlyDelivered() {
+    return takenChanges > 0 && !isDone();
+  }
+
+  /** After measuring: whether the watch needs the revision whole, and cannot have that. */
+  boolean isTooLarge() {
+    return watch.parts == null && all.changes() > 1 && bytes() > limits.wholeBytesMax();
+  }
+
+  String whyTooLarge() {
+    return ("revision %d is too large for one event: %d changes take %d bytes, the limit is %d;"
+            + " read the keys again and watch from a later revision, watch fewer keys or no"
+            + " previous values, watch over HTTP or gRPC, or raise the member's memory budget")
+        .formatted(revision, all.changes(), bytes(), limits.wholeBytesMax());
+  }
+
+  private long bytes() {
+    return all.bytes(watch.previous);
+  }
+
+  private boolean isInParts() {
+    return watch.parts != null && all.changes() > 1 && bytes() > limits.atOnceBytesMax();
+  }
+
+  /** Goes on finding the changes of the next delivery; whether that is done. */
+  boolean plan(Effort effort) {
+    if (loaded != null) {
+      return true;
+    }
+    if (isInParts()) {
+      next = next == null ? new Span() : next;
+      for (; position < all.end() && plannedBytes() < limits.partBytes(); position++) {
+        if (!effort.isLeft()) {
+          return false;
+        }
+        if (isWanted(position, effort)) {
+          next.add(reader, position);
+        }
+      }
+    } else {
+      next = all;
+    }
+    position = next.rewind(reader);
+    loaded = new ArrayList<>();
+    return true;
+  }
+
+  /** The size of the next delivery. */
+  long plannedBytes() {
+    return next.bytes(watch.previous);
+  }
+
+  /**
+   * Goes on loading the next delivery; whether that is done. If not, see {@link #isWaiting}.
+   *
+   * @throws CorruptValueException if a value cannot be had
+   */
+  boolean load(Effort effort) {
+    for (; position < next.end(); position++) {
+      if (!effort.isLeft()) {
+        return false;
+      }
+      if (isWanted(position, effort)) {
+        Optional<Change> change = reader.load(position, watch.previous);
+        if (change.isEmpty()) {
+          isWaiting = true;
+          long address = reader.address(position);
+          prefetch(watch, reader, position, all.end(), effort);
+          reader.seek(position, address);
+          return false;
+        }
+        loaded.add(change.get());
+        effort.spend(0, Span.bytes(reader, position, watch.previous));
+      }
+    }
+    return true;
+  }
+
+  /** Has the values fetched that a watch needs between two positions of a reader's revision. */
+  static void prefetch(Watch watch, ChangeReader reader, int from, int to, Effort effort) {
+    for (int at = from; at < to && effort.isLeft(); at++) {
+      effort.lookedAt(reader.key(at));
+      if (watch.keys.contains(reader.key(at))) {
+        effort.spend(0, Span.bytes(reader, at, watch.previous));
+        try {
+          reader.load(at, watch.previous);
+        } catch (CorruptValueException e) {
+          // The watch ends when it comes to this change, not before.
+        }
+      }
+    }
+  }
+
+  /** Whether the last step has stopped at a value that is being fetched. */
+  boolean isWaiting() {
+    return isWaiting;
+  }
+
+  /** What was loaded. */
+  Delivery take() {
+    Delivery delivery =
+        isInParts()
+            ? new Delivery.Part(
+                watch.owner,
+                watch.id,
+                revision,
+                loaded,
+                plannedBytes(),
+                new Delivery.Place(takenChanges, all.changes(), messageBytes))
+            : new Delivery.Changed(watch.owner, watch.id, revision, loaded, plannedBytes());
+    takenChanges += loaded.size();
+    next = null;
+    loaded = null;
+    return delivery;
+  }
+}

@@ -1,0 +1,164 @@
+package io.balsa.api.etcd;
+
+import static io.balsa.api.etcd.EtcdClient.bytes;
+import static io.balsa.api.http.ApiServer.VERTX;
+import static io.balsa.api.http.ApiServer.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.Balsa;
+import io.balsa.BalsaOptions;
+import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
+import io.balsa.client.WatchOptions;
+import io.balsa.cluster.Ports;
+import io.vertx.core.Promise;
+import io.vertx.core.http.WebSocket;
+import io.vertx.core.http.WebSocketClient;
+import io.vertx.core.http.WebSocketClientOptions;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Revision 202 of a real member deletes 20 MB; it is watched with previous values on each way. */
+@Timeout(120)
+class LargeRevisionWaysTest {
+  private static final int KEYS = 200;
+  private static final long DELETE = KEYS + 2;
+  private static final String CREATE =
+      "{\"create_request\":{\"key\":\"YQ==\",\"range_end\":\"Yg==\",\"start_revision\":202,\"prev_kv\":true}}";
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private static Balsa member;
+  private static int port;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    port = Ports.free();
+    member =
+        await(
+            Balsa.start(
+                VERTX,
+                new BalsaOptions()
+                    .setName("n1")
+                    .setDataDir(directory.toString())
+                    .setListenClientUrls(List.of("http://127.0.0.1:" + port))
+                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
+    try (EtcdClient client = new EtcdClient(port)) {
+      for (int i = 0; i < KEYS; i++) {
+        client.put("a" + i, "x".repeat(100_000));
+      }
+      HTTP.send(
+          request("/v1/kv?prefix=a").DELETE().build(), HttpResponse.BodyHandlers.discarding());
+      assertThat(client.put("a", "after")).isEqualTo(DELETE + 1);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    await(member.stop());
+  }
+
+  private static HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void twoWatchesOfOneGrpcCallGetItOneAfterTheOther(boolean fragment) {
+    try (EtcdClient client = new EtcdClient(port)) {
+      WatchCall call = client.watch();
+      for (int i = 0; i < 2; i++) {
+        call.create(
+            "a",
+            o ->
+                o.setRangeEnd(bytes("b"))
+                    .setStartRevision(DELETE)
+                    .setPrevKv(true)
+                    .setFragment(fragment));
+      }
+      for (int complete = 0; complete < 2; ) {
+        WatchResponse part = call.next();
+        if (part.getEventsCount() > 0 && part.getHeader().getRevision() == DELETE) {
+          assertThat(part.getFragment()).isEqualTo(fragment);
+          long watch = part.getWatchId();
+          int events = part.getEventsCount();
+          while (part.getFragment()) {
+            part = call.next();
+            assertThat(part.getWatchId()).isEqualTo(watch);
+            events += part.getEventsCount();
+          }
+          assertThat(events).isEqualTo(KEYS);
+          assertThat(part.getEvents(0).getPrevKv().getValue().size()).isEqualTo(100_000);
+          complete++;
+        }
+      }
+    }
+  }
+
+  @Test
+  void comesAsOneLineOfJson() throws Exception {
+    HttpRequest watch =
+        request("/v3/watch").POST(HttpRequest.BodyPublishers.ofString(CREATE)).build();
+    try (Stream<String> lines = HTTP.send(watch, HttpResponse.BodyHandlers.ofLines()).body()) {
+      assertThat(lines.skip(1).limit(2).map(LargeRevisionWaysTest::events))
+          .containsExactly(KEYS, 1);
+    }
+  }
+
+  private static int events(String message) {
+    return new JsonObject(message).getJsonObject("result").getJsonArray("events").size();
+  }
+
+  @Test
+  void comesAsOneMessageOfAWebSocket() {
+    WebSocketClient client =
+        VERTX.createWebSocketClient(new WebSocketClientOptions().setMaxMessageSize(1 << 25));
+    WebSocket socket = await(client.connect(port, "127.0.0.1", "/v3/watch"));
+    Promise<String> first = Promise.promise();
+    socket.textMessageHandler(
+        text -> {
+          if (text.contains("events")) {
+            first.tryComplete(text);
+          }
+        });
+    socket.writeTextMessage(CREATE);
+
+    assertThat(events(await(first.future()))).isEqualTo(KEYS);
+    await(client.close());
+  }
+
+  @Test
+  void comesAsOneServerSentEventWithItsIdLast() throws Exception {
+    HttpRequest watch = request("/v1/watch?prefix=a&from=202&previous=true").build();
+    try (Stream<String> lines = HTTP.send(watch, HttpResponse.BodyHandlers.ofLines()).body()) {
+      List<String> event = lines.dropWhile(line -> !line.equals("event: change")).limit(5).toList();
+
+      assertThat(new JsonObject(event.get(1).substring(6)).getJsonArray("changes").size())
+          .isEqualTo(KEYS);
+      assertThat(event.subList(2, 5)).containsExactly("id: 202", "", "id: 203");
+    }
+  }
+
+  @Test
+  void endsTheWatchOfAnEmbeddedClientWithTheReason() {
+    Promise<Throwable> failed = Promise.promise();
+    await(member.client().watch(WatchOptions.ofPrefix("a").setFrom(DELETE).setPrevious(true)))
+        .exceptionHandler(failed::complete)
+        .handler(event -> failed.tryFail("an event came"));
+
+    assertThat(await(failed.future()))
+        .hasMessageContaining("revision 202 is too large for one event: 200 changes take");
+  }
+}
