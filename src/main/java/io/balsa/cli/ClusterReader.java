@@ -154,6 +154,7 @@ final class ClusterReader {
     return new Report(
         url.toString(),
         status.getString("clusterId"),
+        status.getString("peerClusterId", status.getString("clusterId")),
         self.getString("id"),
         self.getString("name"),
         status.getString("version"),

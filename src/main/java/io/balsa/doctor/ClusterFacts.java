@@ -48,6 +48,7 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
   public record Report(
       String url,
       String clusterId,
+      String peerClusterId,
       String id,
       String name,
       String version,

@@ -186,7 +186,7 @@ public final class DirectoryDoctor {
       return Optional.empty();
     }
     Identity own = facts.identity().get();
-    String clusterId = cluster.reports().get(0).clusterId();
+    String clusterId = cluster.reports().get(0).peerClusterId();
     if (!own.clusterId().equals(clusterId)) {
       return warning(
           POSSIBLE,

@@ -1,9 +1,9 @@
 package io.balsa.engine;
 
 /**
- * The versions of what entries mean. A cluster raises its version through the log, once every member
- * has reported a release that knows the new one. Until then all apply entries by the old rules, and
- * old logs replay as they ran.
+ * The versions of what entries mean. A cluster raises its version through the log, once every
+ * member has reported a release that knows the new one. Until then all apply entries by the old
+ * rules, and old logs replay as they ran.
  *
  * <p>Version 3 limits what a write may read ({@link io.balsa.mvcc.WorkLimits}), and adds the {@link
  * Envelope.Notice}s.

@@ -1,6 +1,5 @@
 package io.balsa.engine;
 
-import java.util.List;
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
@@ -13,6 +12,7 @@ import io.balsa.mvcc.command.CommandCodec;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
+import java.util.List;
 
 /**
  * The content of a log entry: the proposing member, the proposal number, and the payload.
@@ -27,13 +27,13 @@ public record Envelope(long origin, long number, Payload payload) {
   private static final int COMMAND_BY = 4;
   private static final int AUTH_COMMAND = 5;
   private static final int UPGRADE = 6;
-private static final int INDEX_SHARE = 7;
-private static final int NEW_HISTORY = 8;
-private static final int HASH_CHECK = 9;
-private static final int HASH_REPORT = 10;
-private static final int DIVERGED = 11;
-private static final long NO_MEMBER = 0;
-private static final int CREDENTIALS_BYTES = 24; // Of most.
+  private static final int INDEX_SHARE = 7;
+  private static final int NEW_HISTORY = 8;
+  private static final int HASH_CHECK = 9;
+  private static final int HASH_REPORT = 10;
+  private static final int DIVERGED = 11;
+  private static final long NO_MEMBER = 0;
+  private static final int CREDENTIALS_BYTES = 24; // Of most.
 
   /** What the entry asks for. */
   public sealed interface Payload {}
@@ -64,38 +64,41 @@ private static final int CREDENTIALS_BYTES = 24; // Of most.
    */
   public record Change(MemberInfo member, boolean force) implements Payload {}
 
-  /** What a member tells the others. No client waits for it, and it does not change the state hash. */
-public sealed interface Notice extends Payload {}
+  /**
+   * What a member tells the others. No client waits for it, and it does not change the state hash.
+   */
+  public sealed interface Notice extends Payload {}
 
-/**
- * The highest {@link ClusterVersion} that a member knows. It is encoded as the {@link Publish} of a member that does not exist, which earlier releases apply without effect.
- */
-public record Release(int version) implements Notice {}
+  /**
+   * The highest {@link ClusterVersion} that a member knows. It is encoded as the {@link Publish} of
+   * a member that does not exist, which earlier releases apply without effect.
+   */
+  public record Release(int version) implements Notice {}
 
-/** Every member knows this {@link ClusterVersion}: it holds from this entry on. */
-public record Upgrade(long version) implements Notice {}
+  /** Every member knows this {@link ClusterVersion}: it holds from this entry on. */
+  public record Upgrade(long version) implements Notice {}
 
-/** What the index may take of a member's heap. */
-public record IndexShare(long bytes) implements Notice {}
+  /** What the index may take of a member's heap. */
+  public record IndexShare(long bytes) implements Notice {}
 
-/**
- * A restored cluster begins its own history.
- *
- * @param id not 0: the cluster id that clients see
- * @param revision at which it goes on
- */
-public record NewHistory(long id, long revision) implements Notice {}
+  /**
+   * A restored cluster begins its own history.
+   *
+   * @param id not 0: the cluster id that clients see
+   * @param revision at which it goes on
+   */
+  public record NewHistory(long id, long revision) implements Notice {}
 
-/** Every member shall report its state hash at this entry. */
-public record HashCheck() implements Notice {}
+  /** Every member shall report its state hash at this entry. */
+  public record HashCheck() implements Notice {}
 
-/** A member's state hash at the {@link HashCheck} of this index. */
-public record HashReport(long index, long hash) implements Notice {}
+  /** A member's state hash at the {@link HashCheck} of this index. */
+  public record HashReport(long index, long hash) implements Notice {}
 
-/** A member's state differs from the majority's since this index; 0 if it agrees again. */
-public record Diverged(long sinceIndex) implements Notice {}
+  /** A member's state differs from the majority's since this index; 0 if it agrees again. */
+  public record Diverged(long sinceIndex) implements Notice {}
 
-/** The payload alone; {@link #seal} puts it under a number. */
+  /** The payload alone; {@link #seal} puts it under a number. */
   public static Bytes encode(Payload payload) {
     ByteWriter writer = new ByteWriter(capacity(payload));
     if (payload instanceof KeyValueCommand kv) {
@@ -116,23 +119,38 @@ public record Diverged(long sinceIndex) implements Notice {}
     } else if (payload instanceof Change change) {
       writer.u8(CHANGE);
       change.member().encode(writer);
-      writer.u8(change.force() ? 1 : 0); } else { encode((Notice) payload, writer); } return writer.finish(); }
+      writer.u8(change.force() ? 1 : 0);
+    } else {
+      encode((Notice) payload, writer);
+    }
+    return writer.finish();
+  }
 
-private static void encode(Notice notice, ByteWriter writer) {
-if (notice instanceof Release release) {
-writer.u8(PUBLISH);
-new MemberInfo(NO_MEMBER, Integer.toString(release.version()), List.of(), List.of()).encode(writer);
-} else if (notice instanceof Upgrade upgrade) { writer.u8(UPGRADE).varint(upgrade.version());
-} else if (notice instanceof IndexShare share) { writer.u8(INDEX_SHARE).varint(share.bytes());
-} else if (notice instanceof NewHistory history) { writer.u8(NEW_HISTORY).fixed64(history.id()).varint(history.revision());
-} else if (notice instanceof HashReport report) { writer.u8(HASH_REPORT).varint(report.index()).fixed64(report.hash());
-} else if (notice instanceof Diverged diverged) { writer.u8(DIVERGED).varint(diverged.sinceIndex());
-} else { writer.u8(HASH_CHECK); }
-}
+  private static void encode(Notice notice, ByteWriter writer) {
+    if (notice instanceof Release release) {
+      writer.u8(PUBLISH);
+      new MemberInfo(NO_MEMBER, Integer.toString(release.version()), List.of(), List.of())
+          .encode(writer);
+    } else if (notice instanceof Upgrade upgrade) {
+      writer.u8(UPGRADE).varint(upgrade.version());
+    } else if (notice instanceof IndexShare share) {
+      writer.u8(INDEX_SHARE).varint(share.bytes());
+    } else if (notice instanceof NewHistory history) {
+      writer.u8(NEW_HISTORY).fixed64(history.id()).varint(history.revision());
+    } else if (notice instanceof HashReport report) {
+      writer.u8(HASH_REPORT).varint(report.index()).fixed64(report.hash());
+    } else if (notice instanceof Diverged diverged) {
+      writer.u8(DIVERGED).varint(diverged.sinceIndex());
+    } else {
+      writer.u8(HASH_CHECK);
+    }
+  }
 
-private static Payload published(MemberInfo member) {
-return member.id() == NO_MEMBER && member.name().matches("[0-9]{1,9}") ? new Release(Integer.parseInt(member.name())) : new Publish(member);
-}
+  private static Payload published(MemberInfo member) {
+    return member.id() == NO_MEMBER && member.name().matches("[0-9]{1,9}")
+        ? new Release(Integer.parseInt(member.name()))
+        : new Publish(member);
+  }
 
   private static int capacity(Payload payload) {
     return CREDENTIALS_BYTES
@@ -184,12 +202,12 @@ return member.id() == NO_MEMBER && member.name().matches("[0-9]{1,9}") ? new Rel
           case PUBLISH -> published(MemberInfo.decode(reader));
           case CHANGE -> new Change(MemberInfo.decode(reader), reader.u8() != 0);
           case UPGRADE -> new Upgrade(reader.varint());
-case INDEX_SHARE -> new IndexShare(reader.varint());
-case NEW_HISTORY -> new NewHistory(reader.fixed64(), reader.varint());
-case HASH_CHECK -> new HashCheck();
-case HASH_REPORT -> new HashReport(reader.varint(), reader.fixed64());
-case DIVERGED -> new Diverged(reader.varint());
-default -> throw new MalformedException("entry: unknown kind: " + kind);
+          case INDEX_SHARE -> new IndexShare(reader.varint());
+          case NEW_HISTORY -> new NewHistory(reader.fixed64(), reader.varint());
+          case HASH_CHECK -> new HashCheck();
+          case HASH_REPORT -> new HashReport(reader.varint(), reader.fixed64());
+          case DIVERGED -> new Diverged(reader.varint());
+          default -> throw new MalformedException("entry: unknown kind: " + kind);
         };
     reader.expectEnd();
     return new Envelope(origin, number, payload);

@@ -212,7 +212,11 @@ public final class Answer implements AutoCloseable {
     Checks.invariant(isInParts && result != null && holding, "answer: has no more parts");
     List<KeyValue> part = new ArrayList<>();
     if (!isAtEnd()) {
-      selections.get(read).read(effort, part, bytesMax); if (!part.isEmpty()) { selections.get(read).pause(); } }
+      selections.get(read).read(effort, part, bytesMax);
+      if (!part.isEmpty()) {
+        selections.get(read).pause();
+      }
+    }
     if (isAtEnd()) {
       close();
     }
@@ -247,12 +251,15 @@ public final class Answer implements AutoCloseable {
     return bytes;
   }
 
-  /** Gives up what it holds, before its first part was taken: the next step begins that work again. */
+  /**
+   * Gives up what it holds, before its first part was taken: the next step begins that work again.
+   */
   public void shrink() {
     if (plan == null) {
       path.shrink();
     }
-    result = null; selections.clear();
+    result = null;
+    selections.clear();
     items.clear();
     measured = 0;
     read = 0;

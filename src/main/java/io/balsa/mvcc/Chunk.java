@@ -11,8 +11,9 @@ import java.util.Arrays;
  * version that it replaced: so the past can be read without a link from one version to the next,
  * and what is compacted goes with its chunk.
  *
- * <p>A key that begins like an earlier one is stored as a reference to that anchor and its own rest. So the
- * deletion of a range takes little more memory than its keys take in the {@link KeyTree}.
+ * <p>A key that begins like an earlier one is stored as a reference to that anchor and its own
+ * rest. So the deletion of a range takes little more memory than its keys take in the {@link
+ * KeyTree}.
  *
  * <p>The chunks also form a linked list: whoever holds a chunk can read on from there though the
  * history has given it up meanwhile.
@@ -31,7 +32,7 @@ final class Chunk {
   private static final int PAGE_BYTES = 32 * 1024;
   private static final int OBJECTS_BYTES = 256; // With the heads of the arrays.
   private static final int NUMBERS_BYTES_MAX = 160; // Of a change without its key.
-private static final int SHARED_BYTES_MIN = 8; // Fewer do not pay for the reference.
+  private static final int SHARED_BYTES_MIN = 8; // Fewer do not pay for the reference.
 
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -51,14 +52,14 @@ private static final int SHARED_BYTES_MIN = 8; // Fewer do not pay for the refer
   private byte[][] pages = {new byte[0]};
   private int end; // Of what is in the last page.
   private long cutBytes; // Of the pages before the last.
-private boolean deleting;
+  private boolean deleting;
 
-// While it is written: the last key that stands here whole, and where its bytes are.
-private Bytes anchor = Bytes.EMPTY;
-private int anchorPage;
-private int anchorAt;
-private Bytes lastKey = Bytes.EMPTY;
-private long missedBytes; // That a newer anchor would have saved since this one.
+  // While it is written: the last key that stands here whole, and where its bytes are.
+  private Bytes anchor = Bytes.EMPTY;
+  private int anchorPage;
+  private int anchorAt;
+  private Bytes lastKey = Bytes.EMPTY;
+  private long missedBytes; // That a newer anchor would have saved since this one.
 
   Chunk(long first) {
     this.first = first;
@@ -85,9 +86,13 @@ private long missedBytes; // That a newer anchor would have saved since this one
 
   /** The heap that it takes. */
   long heapBytes() {
-    return OBJECTS_BYTES + 2L * Character.BYTES * REVISIONS + cutBytes + pages[pages.length - 1].length; }
+    return OBJECTS_BYTES
+        + 2L * Character.BYTES * REVISIONS
+        + cutBytes
+        + pages[pages.length - 1].length;
+  }
 
-/** Whether any of the changes here is a deletion. */
+  /** Whether any of the changes here is a deletion. */
   boolean isDeleting() {
     return deleting;
   }
@@ -105,7 +110,9 @@ private long missedBytes; // That a newer anchor would have saved since this one
   long makeRoom(long revision, Bytes key) {
     if (!isEnough(key)) {
       cutPage();
-      if (end > 0) { cutBytes += end; pages = Arrays.copyOf(pages, pages.length + 1);
+      if (end > 0) {
+        cutBytes += end;
+        pages = Arrays.copyOf(pages, pages.length + 1);
       }
       pages[pages.length - 1] = new byte[Math.max(PAGE_BYTES, NUMBERS_BYTES_MAX + key.length())];
       end = 0;
@@ -115,7 +122,10 @@ private long missedBytes; // That a newer anchor would have saved since this one
 
   /** Goes on in another chunk, with a revision that has no room here. */
   void goOnIn(Chunk other) {
-    cutPage(); next = other; anchor = Bytes.EMPTY; lastKey = Bytes.EMPTY;
+    cutPage();
+    next = other;
+    anchor = Bytes.EMPTY;
+    lastKey = Bytes.EMPTY;
   }
 
   private void cutPage() {
@@ -140,21 +150,26 @@ private long missedBytes; // That a newer anchor would have saved since this one
   }
 
   private void putKey(Cursor cursor, Bytes key) {
-int shared = key.commonLength(anchor);
-missedBytes += Math.max(0, key.commonLength(lastKey) - shared);
-lastKey = key;
-if (shared < SHARED_BYTES_MIN || missedBytes > shared) {
-cursor.put((long) key.length() << 1);
-anchor = key; anchorPage = pages.length - 1; anchorAt = cursor.at; missedBytes = 0;
-cursor.putBytes(key);
-} else {
-cursor.put((long) (key.length() - shared) << 1 | 1);
-cursor.put(shared); cursor.put(anchorPage); cursor.put(anchorAt);
-cursor.putBytes(key.slice(shared, key.length() - shared));
-}
-}
+    int shared = key.commonLength(anchor);
+    missedBytes += Math.max(0, key.commonLength(lastKey) - shared);
+    lastKey = key;
+    if (shared < SHARED_BYTES_MIN || missedBytes > shared) {
+      cursor.put((long) key.length() << 1);
+      anchor = key;
+      anchorPage = pages.length - 1;
+      anchorAt = cursor.at;
+      missedBytes = 0;
+      cursor.putBytes(key);
+    } else {
+      cursor.put((long) (key.length() - shared) << 1 | 1);
+      cursor.put(shared);
+      cursor.put(anchorPage);
+      cursor.put(anchorAt);
+      cursor.putBytes(key.slice(shared, key.length() - shared));
+    }
+  }
 
-/** The change at a position, which is 0 or what the one before names as the next. */
+  /** The change at a position, which is 0 or what the one before names as the next. */
   Write read(long revision, long position) {
     long address = starts[slot(revision)] + position;
     int page = (int) (address >>> Integer.SIZE);
@@ -246,26 +261,35 @@ cursor.putBytes(key.slice(shared, key.length() - shared));
       return value;
     }
 
-    void putBytes(Bytes bytes) { bytes.copyTo(page, at); at += bytes.length(); }
+    void putBytes(Bytes bytes) {
+      bytes.copyTo(page, at);
+      at += bytes.length();
+    }
 
-Bytes key(byte[][] pages) {
-long head = get();
-int rest = (int) (head >>> 1);
-int shared = (head & 1) == 0 ? 0 : (int) get();
-byte[] key = new byte[shared + rest];
-if (shared > 0) { System.arraycopy(pages[(int) get()], (int) get(), key, 0, shared); }
-System.arraycopy(page, at, key, shared, rest);
-at += rest;
-return Bytes.wrap(key);
-}
+    Bytes key(byte[][] pages) {
+      long head = get();
+      int rest = (int) (head >>> 1);
+      int shared = (head & 1) == 0 ? 0 : (int) get();
+      byte[] key = new byte[shared + rest];
+      if (shared > 0) {
+        System.arraycopy(pages[(int) get()], (int) get(), key, 0, shared);
+      }
+      System.arraycopy(page, at, key, shared, rest);
+      at += rest;
+      return Bytes.wrap(key);
+    }
 
-void passKey() {
-long head = get();
-if ((head & 1) != 0) { get(); get(); get(); }
-at += (int) (head >>> 1);
-}
+    void passKey() {
+      long head = get();
+      if ((head & 1) != 0) {
+        get();
+        get();
+        get();
+      }
+      at += (int) (head >>> 1);
+    }
 
-/** All but the key, the revision and the position. */
+    /** All but the key, the revision and the position. */
     void putVersion(Version version) {
       boolean first = version.version == 1 && version.createRevision == version.modRevision;
       boolean leased = version.lease != 0;

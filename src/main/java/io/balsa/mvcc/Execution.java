@@ -60,7 +60,8 @@ final class Execution implements Store.Applying {
   /** Why an operation is refused whatever the store holds, or null. */
   static Refused check(Op op) {
     return op instanceof Txn txn && Ops.isWrittenTwice(txn)
-        ? new Refused(Refusal.DUPLICATE_KEY, "a key is written twice on one path of the transaction")
+        ? new Refused(
+            Refusal.DUPLICATE_KEY, "a key is written twice on one path of the transaction")
         : null;
   }
 
@@ -167,7 +168,8 @@ final class Execution implements Store.Applying {
       lookUp(Range.of(KeyRange.of(put.key()), 0, 0, false));
     }
     effort.spend(put.key().length() + value.length());
-    Version after = store.put(newest, put.key(), value, put.ignoreLease() ? newest.lease : put.lease());
+    Version after =
+        store.put(newest, put.key(), value, put.ignoreLease() ? newest.lease : put.lease());
     return new OpResult.Put(after.modRevision, after.version, null);
   }
 

@@ -1,15 +1,15 @@
 package io.balsa.mvcc;
 
-import java.util.function.Predicate;
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.command.Op;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** By how much a write can enlarge the live data, as {@link Store#liveBytes} counts it. */
 public final class Growth {
   private static final int INDEX_KEY_BYTES = 48; // Beside its bytes, in the tree or the history.
 
-private Growth() {}
+  private Growth() {}
 
   /** The bytes of all puts, of a transaction those of its larger branch; 0 if nothing is put. */
   public static long of(Op op) {
@@ -29,21 +29,27 @@ private Growth() {}
     return bytes;
   }
 
-/**
- * By how much a write can enlarge the index, with the room to delete its keys again.
- *
- * @param exists keys for which it holds are only overwritten, which grows the history alone
- */
-public static long ofIndex(Op op, Predicate<Bytes> exists) {
-if (op instanceof Op.Txn txn) { return Math.max(ofIndex(txn.then(), exists), ofIndex(txn.otherwise(), exists)); }
-if (!(op instanceof Op.Put put)) { return 0; }
-long keyBytes = INDEX_KEY_BYTES + put.key().length();
-return (exists.test(put.key()) ? 0 : 2 * keyBytes) + (put.lease() == 0 ? 0 : 2 * keyBytes);
-}
+  /**
+   * By how much a write can enlarge the index, with the room to delete its keys again.
+   *
+   * @param exists keys for which it holds are only overwritten, which grows the history alone
+   */
+  public static long ofIndex(Op op, Predicate<Bytes> exists) {
+    if (op instanceof Op.Txn txn) {
+      return Math.max(ofIndex(txn.then(), exists), ofIndex(txn.otherwise(), exists));
+    }
+    if (!(op instanceof Op.Put put)) {
+      return 0;
+    }
+    long keyBytes = INDEX_KEY_BYTES + put.key().length();
+    return (exists.test(put.key()) ? 0 : 2 * keyBytes) + (put.lease() == 0 ? 0 : 2 * keyBytes);
+  }
 
-private static long ofIndex(List<Op> ops, Predicate<Bytes> exists) {
-long bytes = 0;
-for (Op op : ops) { bytes += ofIndex(op, exists); }
-return bytes;
-}
+  private static long ofIndex(List<Op> ops, Predicate<Bytes> exists) {
+    long bytes = 0;
+    for (Op op : ops) {
+      bytes += ofIndex(op, exists);
+    }
+    return bytes;
+  }
 }

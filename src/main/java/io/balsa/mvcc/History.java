@@ -1,8 +1,8 @@
 package io.balsa.mvcc;
 
-import io.balsa.mvcc.command.View;
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
+import io.balsa.mvcc.command.View;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,8 +15,7 @@ import java.util.List;
  * after it on, not at its own, where a watch may still want to see it.
  */
 final class History {
-private static final int HOPS_BEFORE_SHORTCUT = 4;
-
+  private static final int HOPS_BEFORE_SHORTCUT = 4;
 
   // Also those that are compacted and not yet swept.
   private final List<Chunk> chunks = new ArrayList<>();
@@ -26,8 +25,8 @@ private static final int HOPS_BEFORE_SHORTCUT = 4;
   private long compactRevision;
   private long sealedBytes; // The heap of all chunks but the last.
   private final Shortcuts shortcuts = new Shortcuts();
-private long nextChange; // Above the position of every change of the revision that has begun.
-private final Tally held = new Tally();
+  private long nextChange; // Above the position of every change of the revision that has begun.
+  private final Tally held = new Tally();
   private Tally deletions = new Tally(); // Of the last revision.
 
   /** A history without changes, of a store that is at its compact revision. */
@@ -45,16 +44,23 @@ private final Tally held = new Tally();
 
   /** The heap that the changes take, without values. */
   long heapBytes() {
-    return sealedBytes + last.heapBytes() + shortcuts.heapBytes(); }
+    return sealedBytes + last.heapBytes() + shortcuts.heapBytes();
+  }
 
-/** The deletions of the last revision, which no compaction frees before there is another. */
-Tally lastDeletions() { return deletions; }
+  /** The deletions of the last revision, which no compaction frees before there is another. */
+  Tally lastDeletions() {
+    return deletions;
+  }
 
-/** Whether a revision has begun that is not complete. */
-boolean isInRevision() { return inRevision; }
+  /** Whether a revision has begun that is not complete. */
+  boolean isInRevision() {
+    return inRevision;
+  }
 
-/** Sees all changes so far, also those of the revision that has begun, and no later one. */
-View present() { return new View(lastRevision + 1, inRevision ? nextChange : 0); }
+  /** Sees all changes so far, also those of the revision that has begun, and no later one. */
+  View present() {
+    return new View(lastRevision + 1, inRevision ? nextChange : 0);
+  }
 
   /**
    * Prepares for the next change of the next revision.
@@ -89,7 +95,12 @@ View present() { return new View(lastRevision + 1, inRevision ? nextChange : 0);
     Tally overwritten = new Tally();
     addOverwritten(overwritten, replaced);
     last.freed.add(overwritten);
-    held.add(overwritten); enter(made, replaced); nextChange = made.change + 1; if (replaced != null) { shortcuts.add(made); }
+    held.add(overwritten);
+    enter(made, replaced);
+    nextChange = made.change + 1;
+    if (replaced != null) {
+      shortcuts.add(made);
+    }
   }
 
   /** Ends the revision that was begun, if any; the last one now. */
@@ -120,24 +131,26 @@ View present() { return new View(lastRevision + 1, inRevision ? nextChange : 0);
   }
 
   /** The put of this key that a view sees, which is not swept; or null. */
-Version at(Version newest, View view, Effort effort) {
-Version found = newest;
-for (int hops = 0; found != null && !view.sees(found.modRevision, found.change); hops++) {
-effort.spend(0);
-found = replaced(hops == HOPS_BEFORE_SHORTCUT ? nearer(found, view.revision()) : found);
-}
-return found == null || found.isDeletion() ? null : found;
-}
+  Version at(Version newest, View view, Effort effort) {
+    Version found = newest;
+    for (int hops = 0; found != null && !view.sees(found.modRevision, found.change); hops++) {
+      effort.spend(0);
+      found = replaced(hops == HOPS_BEFORE_SHORTCUT ? nearer(found, view.revision()) : found);
+    }
+    return found == null || found.isDeletion() ? null : found;
+  }
 
-/** This version or an older one of its key, which is still above {@code revision}. */
-private Version nearer(Version version, long revision) {
-Shortcuts.Shortcut shortcut = shortcuts.above(version.key, revision);
-if (shortcut == null || shortcut.revision() >= version.modRevision) { return version; }
-Version made = chunk(shortcut.revision()).read(shortcut.revision(), shortcut.change()).made();
-return made.key.equals(version.key) ? made : version;
-}
+  /** This version or an older one of its key, which is still above {@code revision}. */
+  private Version nearer(Version version, long revision) {
+    Shortcuts.Shortcut shortcut = shortcuts.above(version.key, revision);
+    if (shortcut == null || shortcut.revision() >= version.modRevision) {
+      return version;
+    }
+    Version made = chunk(shortcut.revision()).read(shortcut.revision(), shortcut.change()).made();
+    return made.key.equals(version.key) ? made : version;
+  }
 
-/** The version before one that is newer than the compact revision, null for none. */
+  /** The version before one that is newer than the compact revision, null for none. */
   Version replaced(Version version) {
     return chunk(version.modRevision).replaced(version);
   }
@@ -187,29 +200,32 @@ return made.key.equals(version.key) ? made : version;
   }
 
   /**
- * Forgets what is below {@code revision}, and compacted.
- *
- * @return whether there is more to forget than {@code max} allowed
- */
-boolean forget(long revision, int max) {
+   * Forgets what is below {@code revision}, and compacted.
+   *
+   * @return whether there is more to forget than {@code max} allowed
+   */
+  boolean forget(long revision, int max) {
     int worthless = 0;
     while (!chunks.get(worthless).covers(revision)) {
       sealedBytes -= chunks.get(worthless).heapBytes();
       worthless++;
     }
     chunks.subList(0, worthless).clear();
-return shortcuts.forget(revision, max); }
+    return shortcuts.forget(revision, max);
+  }
 
-/** The lowest revision to which a compaction leaves changes of about so many bytes of heap. */
-long revisionKeeping(long heapBytes) {
-long left = heapBytes;
-for (int i = chunks.size() - 1; i >= 0; i--) {
-Chunk chunk = chunks.get(i);
-left -= chunk.heapBytes();
-if (left < 0) { return chunk.next == null ? lastRevision : Math.min(lastRevision, chunk.next.first); }
-}
-return compactRevision;
-}
+  /** The lowest revision to which a compaction leaves changes of about so many bytes of heap. */
+  long revisionKeeping(long heapBytes) {
+    long left = heapBytes;
+    for (int i = chunks.size() - 1; i >= 0; i--) {
+      Chunk chunk = chunks.get(i);
+      left -= chunk.heapBytes();
+      if (left < 0) {
+        return chunk.next == null ? lastRevision : Math.min(lastRevision, chunk.next.first);
+      }
+    }
+    return compactRevision;
+  }
 
   /** The lowest revision to which a compaction frees {@code bytes} or more, else the last. */
   long revisionFreeing(long bytes) {

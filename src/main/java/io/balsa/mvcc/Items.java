@@ -44,6 +44,10 @@ final class Items {
     }
   }
 
+  static KeyValue itemWithoutValue(Version put) {
+    return item(put, Bytes.EMPTY);
+  }
+
   static KeyValue item(Version put, Bytes value) {
     return new KeyValue(
         put.key, value, put.createRevision, put.modRevision, put.version, put.lease);

@@ -1,7 +1,7 @@
 package io.balsa.mvcc;
 
-import io.balsa.mvcc.command.KeyRange;
 import io.balsa.data.Bytes;
+import io.balsa.mvcc.command.KeyRange;
 import java.util.Arrays;
 
 /**
@@ -22,9 +22,11 @@ final class KeyTree {
     /** Whether to go on. */
     boolean visit(Version version);
 
-/** Whether to pass over a part of the range with so many live keys, none of them newer. */
-default boolean skips(long live, long newestRevision) { return false; }
-}
+    /** Whether to pass over a part of the range with so many live keys, none of them newer. */
+    default boolean skips(long live, long newestRevision) {
+      return false;
+    }
+  }
 
   /** What is below a branch, or the root. */
   abstract static class Node {
@@ -293,9 +295,11 @@ default boolean skips(long live, long newestRevision) { return false; }
   }
 
   /** The exclusive upper end of a range that is not a single key; null for none. */
-static Bytes highest(KeyRange keys) { return keys.isUnbounded() ? null : keys.end(); }
+  static Bytes highest(KeyRange keys) {
+    return keys.isUnbounded() ? null : keys.end();
+  }
 
-/** No version of these keys is newer than this. */
+  /** No version of these keys is newer than this. */
   long newestRevision(Bytes low, Bytes high) {
     return newestRevision(root, low, high);
   }
@@ -339,7 +343,11 @@ static Bytes highest(KeyRange keys) { return keys.isUnbounded() ? null : keys.en
     return true;
   }
 
-  private static boolean visit(Node node, Bytes low, Bytes high, Visitor visitor) { if (low == null && high == null && visitor.skips(node.live, node.newestRevision)) { return true; } if (node instanceof Leaf leaf) {
+  private static boolean visit(Node node, Bytes low, Bytes high, Visitor visitor) {
+    if (low == null && high == null && visitor.skips(node.live, node.newestRevision)) {
+      return true;
+    }
+    if (node instanceof Leaf leaf) {
       int end = high == null ? leaf.size : leaf.from(high);
       for (int i = low == null ? 0 : leaf.from(low); i < end; i++) {
         if (!visitor.visit(leaf.version(i))) {

@@ -28,9 +28,11 @@ final class KeyWalk {
   }
 
   /** Goes back to a key that it has passed; the count is of no use then. */
-void rewind(Bytes key) { keyAt = key; }
+  void rewind(Bytes key) {
+    keyAt = key;
+  }
 
-/** How many live keys it has passed. */
+  /** How many live keys it has passed. */
   long count() {
     return count;
   }

@@ -35,7 +35,7 @@ final class Leases {
 
   private final Map<Long, Entry> entries = new TreeMap<>();
   private long attachedKeys;
-private long attachedKeyBytes; // Of the copies that the entries hold.
+  private long attachedKeyBytes; // Of the copies that the entries hold.
   // Counts all grants and renewals, and so makes every value of Lease.renewals unique.
   private long sequence;
 
@@ -53,9 +53,11 @@ private long attachedKeyBytes; // Of the copies that the entries hold.
   }
 
   /** The heap that it really takes: each attached key is a copy. */
-long heapBytes() { return bytes() + attachedKeyBytes; }
+  long heapBytes() {
+    return bytes() + attachedKeyBytes;
+  }
 
-long sequence() {
+  long sequence() {
     return sequence;
   }
 
@@ -89,9 +91,11 @@ long sequence() {
   }
 
   /** The lowest key attached to a lease that exists, or null. */
-Bytes firstKey(long id) { return entries.get(id).keys.ceiling(Bytes.EMPTY); }
+  Bytes firstKey(long id) {
+    return entries.get(id).keys.ceiling(Bytes.EMPTY);
+  }
 
-Lease grant(long id, long ttlSeconds) {
+  Lease grant(long id, long ttlSeconds) {
     return restore(new Lease(id, ttlSeconds, ++sequence));
   }
 
@@ -112,20 +116,24 @@ Lease grant(long id, long ttlSeconds) {
   }
 
   /** Its keys must be detached. */
-void end(long id) { entries.remove(id); }
+  void end(long id) {
+    entries.remove(id);
+  }
 
   /** A lease of 0, or one that has ended, is none. */
   void attach(long id, Bytes key) {
     Entry entry = id == 0 ? null : entries.get(id);
     if (entry != null && entry.keys.add(key)) {
-      attachedKeys++; attachedKeyBytes += Version.heapBytes(key.length());
+      attachedKeys++;
+      attachedKeyBytes += Version.heapBytes(key.length());
     }
   }
 
   void detach(long id, Bytes key) {
     Entry entry = id == 0 ? null : entries.get(id);
     if (entry != null && entry.keys.remove(key)) {
-      attachedKeys--; attachedKeyBytes -= Version.heapBytes(key.length());
+      attachedKeys--;
+      attachedKeyBytes -= Version.heapBytes(key.length());
     }
   }
 }

@@ -1,9 +1,9 @@
 package io.balsa.mvcc;
 
-import java.util.Optional;
 import io.balsa.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A walk along every value that can be read or watched, which says where they lie and moves some of
@@ -75,9 +75,10 @@ public final class Relocation {
     long positionBefore = position;
     int changesBefore = changes;
     versionsLeft = versionsMax;
-    bytesLeft = bytesMax; waiting = false;
+    bytesLeft = bytesMax;
+    waiting = false;
     boolean isDone = takeKeys() && takeHistory() && takeChanges(compactRevision);
-    
+
     if (waiting) {
       keyAt = keyBefore;
       revision = revisionBefore;
@@ -162,10 +163,18 @@ public final class Relocation {
     if (version != null && version.length > 0) {
       boolean leaves = places.mustLeave(version.place);
       bytesLeft -= leaves ? version.length : 0;
-      alive.add(new Found(version, newer, leaves ? valueToMove(version) : null, isChange)); } }
+      alive.add(new Found(version, newer, leaves ? valueToMove(version) : null, isChange));
+    }
+  }
 
-/** Null if it is missing, or corrupt: that stays where it is, and keeps its segment. */
-private Bytes valueToMove(Version version) {
-try { Optional<Bytes> value = store.items().value(version); waiting |= value.isEmpty(); return value.orElse(null);
-} catch (CorruptValueException e) { return null; } }
+  /** Null if it is missing, or corrupt: that stays where it is, and keeps its segment. */
+  private Bytes valueToMove(Version version) {
+    try {
+      Optional<Bytes> value = store.items().value(version);
+      waiting |= value.isEmpty();
+      return value.orElse(null);
+    } catch (CorruptValueException e) {
+      return null;
+    }
+  }
 }

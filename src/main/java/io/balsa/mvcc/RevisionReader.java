@@ -7,7 +7,8 @@ import io.balsa.data.Bytes;
  * while commands and compactions go on, and as often as is wanted.
  *
  * <p>On the store's own thread. The caller calls {@link #prepare} until that has no more to do, and
- * then {@link #next}. Must be closed: it keeps what is compacted from being freed, and holds a copy of the keys that were not changed since the compact revision.
+ * then {@link #next}. Must be closed: it keeps what is compacted from being freed, and holds a copy
+ * of the keys that were not changed since the compact revision.
  */
 public final class RevisionReader implements AutoCloseable {
   private final Store store;
@@ -69,7 +70,8 @@ public final class RevisionReader implements AutoCloseable {
                       return true;
                     });
     if (isWhole) {
-      isPrepared = true; items.finish();
+      isPrepared = true;
+      items.finish();
       restart();
     }
     return !isWhole;

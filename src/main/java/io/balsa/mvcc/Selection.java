@@ -1,7 +1,7 @@
 package io.balsa.mvcc;
 
-import io.balsa.data.Checks;
 import io.balsa.data.Bytes;
+import io.balsa.data.Checks;
 import io.balsa.mvcc.command.ItemBytes;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Op.Range;
@@ -49,7 +49,8 @@ final class Selection {
     this.range = range;
     this.view = range.revision() <= 0 ? present : View.after(range.revision());
     this.itemBytes = itemBytes;
-    this.limit = range.limit() <= 0 ? Long.MAX_VALUE - 1 : Math.min(range.limit(), Long.MAX_VALUE - 1);
+    this.limit =
+        range.limit() <= 0 ? Long.MAX_VALUE - 1 : Math.min(range.limit(), Long.MAX_VALUE - 1);
     boolean isCutFirst =
         range.isInKeyOrder() || (range.order() == SortOrder.NONE && !range.isFiltered());
     this.candidatesMax = range.countOnly() ? 0 : isCutFirst ? limit + 1 : Long.MAX_VALUE;
@@ -59,11 +60,11 @@ final class Selection {
   }
 
   /**
- * Does a part of the measuring; returns whether it is complete.
- *
- * @param roomBytes the call ends soon after {@link #memoryBytes} has exceeded this
- */
-boolean measure(Effort effort, long roomBytes) {
+   * Does a part of the measuring; returns whether it is complete.
+   *
+   * @param roomBytes the call ends soon after {@link #memoryBytes} has exceeded this
+   */
+  boolean measure(Effort effort, long roomBytes) {
     if (ranking != null && !ranking.rank(effort)) {
       return false;
     }
@@ -107,7 +108,7 @@ boolean measure(Effort effort, long roomBytes) {
     items++;
     memoryBytes += ValueQueue.heapBytes(version) + valueLength(version);
     if (itemBytes != null) {
-      long length = itemBytes.of(Items.item(version, Bytes.EMPTY), valueLength(version));
+      long length = itemBytes.of(Items.itemWithoutValue(version), valueLength(version));
       bytes += length;
       longestBytes = Math.max(longestBytes, length);
     }
@@ -144,13 +145,13 @@ boolean measure(Effort effort, long roomBytes) {
     long left = bytesMax;
     while (unread > 0 && !effort.isSpent()) {
       if (queue.isEmpty()) {
-Checks.invariant(!walk.isAtEnd(), "range: items are gone, unread and all", unread, items);
-walk.visit(effort, version -> !passes(version) || queue.add(version));
+        Checks.invariant(!walk.isAtEnd(), "range: items are gone, unread and all", unread, items);
+        walk.visit(effort, version -> !passes(version) || queue.add(version));
         continue;
       }
       Version version = queue.first();
       if (bytesMax != Long.MAX_VALUE) {
-        left -= itemBytes.of(Items.item(version, Bytes.EMPTY), valueLength(version));
+        left -= itemBytes.of(Items.itemWithoutValue(version), valueLength(version));
         if (left < 0 && !part.isEmpty()) {
           return;
         }
@@ -168,11 +169,14 @@ walk.visit(effort, version -> !passes(version) || queue.add(version));
   }
 
   /** Holds nothing until the next part is asked for, unless it is sorted. */
-void pause() {
-if (!isKept && !queue.isEmpty()) { walk.rewind(queue.first().key); queue = new ValueQueue(store.items()); }
-}
+  void pause() {
+    if (!isKept && !queue.isEmpty()) {
+      walk.rewind(queue.first().key);
+      queue = new ValueQueue(store.items());
+    }
+  }
 
-boolean isRead() {
+  boolean isRead() {
     return unread == 0;
   }
 
@@ -202,5 +206,8 @@ boolean isRead() {
 
   /** The result of a leaf with these items; once it is measured. */
   OpResult fill(OpResult leaf, List<KeyValue> read) {
-    return leaf instanceof OpResult.Ranged ? new OpResult.Ranged(read, count, candidates > limit) : leaf.withItems(read); }
+    return leaf instanceof OpResult.Ranged
+        ? new OpResult.Ranged(read, count, candidates > limit)
+        : leaf.withItems(read);
+  }
 }

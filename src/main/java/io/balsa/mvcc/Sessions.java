@@ -1,10 +1,10 @@
 package io.balsa.mvcc;
 
-import io.balsa.mvcc.command.OpResult;
 import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.OpResultCodec;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
@@ -81,14 +81,15 @@ final class Sessions {
   }
 
   /**
- * Remembers the answer to a new write, in place of that of the lowest sequence if need be.
- *
- * @param result null if it is known to be too large
- */
-Answer add(Once once, long revision, OpResult result) {
-boolean small = result != null && OpResultCodec.bytesMax(result) <= Once.ANSWER_BYTES_MAX;
-Answer answer = new Answer(once.sequence(), revision, small ? OpResultCodec.encode(result) : Bytes.EMPTY);
-add(once.session(), answer);
+   * Remembers the answer to a new write, in place of that of the lowest sequence if need be.
+   *
+   * @param result null if it is known to be too large
+   */
+  Answer add(Once once, long revision, OpResult result) {
+    boolean small = result != null && OpResultCodec.bytesMax(result) <= Once.ANSWER_BYTES_MAX;
+    Answer answer =
+        new Answer(once.sequence(), revision, small ? OpResultCodec.encode(result) : Bytes.EMPTY);
+    add(once.session(), answer);
     return answer;
   }
 

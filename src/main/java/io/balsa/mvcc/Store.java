@@ -4,11 +4,9 @@ import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
-import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.Ops;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.command.Result.Refused;
@@ -24,9 +22,9 @@ import java.util.Optional;
  * revision, however many keys it changes; a command that changes none, or is refused, takes none. A
  * refusal is a {@link Result.Refused} and leaves everything as it was.
  *
- * <p>A command is applied in steps of bounded work, and reads values only to compare or keep them. Between
- * the steps readers see the store as it was before the command. Reads, and the items that a write answers
- * with, are an {@link Answer}.
+ * <p>A command is applied in steps of bounded work, and reads values only to compare or keep them.
+ * Between the steps readers see the store as it was before the command. Reads, and the items that a
+ * write answers with, are an {@link Answer}.
  *
  * <p>One thread only. The caller applies the commands in the order of the log, and calls {@link
  * #compactStep} from time to time: a compaction is in force at once, but its memory comes back in
@@ -42,33 +40,36 @@ public final class Store {
   private static final int EFFECT_ANSWER = 7;
   private static final int EFFECT_LEASE_CHECKPOINT = 8;
 
-  // What the deletion of a key takes in the history: beside its bytes, or beside what the tree takes.
-private static final int DELETION_BYTES = 48;
-private static final int DELETION_BYTES_BEYOND_TREE = 28;
+  // What the deletion of a key takes in the history: beside its bytes, or beside what the tree
+  // takes.
+  private static final int DELETION_BYTES = 48;
+  private static final int DELETION_BYTES_BEYOND_TREE = 28;
 
-/** A command that may take several steps. */
-interface Applying {
-/** Goes on; the result, or null if there is more to do. */
-Result step(Effort effort);
+  /** A command that may take several steps. */
+  interface Applying {
+    /** Goes on; the result, or null if there is more to do. */
+    Result step(Effort effort);
 
-/** Whether the last step has found a value missing. */
-default boolean isWaiting() { return false; }
-}
+    /** Whether the last step has found a value missing. */
+    default boolean isWaiting() {
+      return false;
+    }
+  }
 
-private final KeyTree tree;
+  private final KeyTree tree;
   private final Leases leases;
   private final Sessions sessions;
   private final StateHash hash = new StateHash();
   private final Items items;
-  
+
   private final History history;
   private final Sweep sweep;
   private long revision;
   private long compactRevision;
   private final Tally live = new Tally();
-private long liveKeyBytes;
-private Applying applying; // Null between commands.
-private long hashBefore; // That command.
+  private long liveKeyBytes;
+  private Applying applying; // Null between commands.
+  private long hashBefore; // That command.
 
   /** An empty store at revision 1, with its values in memory. */
   public Store() {
@@ -89,7 +90,8 @@ private long hashBefore; // That command.
   Store(long compactRevision, Store from) {
     this(compactRevision, from.items, from.tree, from.leases, from.sessions);
     while (from.sweep.step(from.revision + 1, Integer.MAX_VALUE)) {} // Leaves no deletion.
-    live.add(from.live); liveKeyBytes = from.liveKeyBytes;
+    live.add(from.live);
+    liveKeyBytes = from.liveKeyBytes;
     hash.restore(from.stateHash());
   }
 
@@ -102,59 +104,82 @@ private long hashBefore; // That command.
     revision = Math.max(1, compactRevision);
     history = new History(compactRevision, revision);
     sweep = new Sweep(tree, history, compactRevision);
+  }
+
+  /** As the other, in as few steps as missing values allow, and without limits. */
+  public Result apply(Command command) {
+    return apply(command, WorkLimits.NONE, new Effort(Long.MAX_VALUE));
+  }
+
+  /**
+   * Applies the next command of the log, or does the next step of it.
+   *
+   * @return null if it is not finished: call again with the same command, and if the store {@link
+   *     #isWaiting} once the missing values are fetched
+   * @throws CorruptValueException if it needs a value that cannot be had
+   */
+  public Result apply(Command command, WorkLimits limits, Effort effort) {
+    if (applying == null) {
+      hashBefore = hash.value();
+      applying = begin(command, limits);
     }
+    Result result = applying.step(effort);
+    if (result != null) {
+      applying = null;
+      commit();
+    }
+    return result;
+  }
 
-/** As the other, in as few steps as missing values allow, and without limits. */
-public Result apply(Command command) { return apply(command, WorkLimits.NONE, new Effort(Long.MAX_VALUE)); }
+  private Applying begin(Command command, WorkLimits limits) {
+    if (command instanceof Command.Write write) {
+      return write(write.op(), null, limits);
+    }
+    if (command instanceof Command.WriteOnce write) {
+      Result known = knownAnswer(write.once());
+      return known != null ? effort -> known : write(write.op(), write.once(), limits);
+    }
+    if (command instanceof Command.LeaseRevoke revoke) {
+      return leases.contains(revoke.id()) ? end(revoke.id()) : effort -> noLease(revoke.id());
+    }
+    if (command instanceof Command.LeaseExpire expire) {
+      return expire(expire);
+    }
+    return effort -> applyAtOnce(command);
+  }
 
-/**
- * Applies the next command of the log, or does the next step of it.
- *
- * @return null if it is not finished: call again with the same command, and if the store {@link #isWaiting} once the missing values are fetched
- * @throws CorruptValueException if it needs a value that cannot be had
- */
-public Result apply(Command command, WorkLimits limits, Effort effort) {
-if (applying == null) {
-hashBefore = hash.value();
-applying = begin(command, limits);
-}
-Result result = applying.step(effort);
-if (result != null) { applying = null; commit(); }
-return result;
-}
+  private Result applyAtOnce(Command command) {
+    if (command instanceof Command.Compact compact) {
+      return compact(compact.revision());
+    }
+    if (command instanceof Command.LeaseKeepAlive keepAlive) {
+      return renew(keepAlive.id());
+    }
+    return command instanceof Command.LeaseGrant grant
+        ? grant(grant)
+        : record((Command.LeaseCheckpoint) command);
+  }
 
-private Applying begin(Command command, WorkLimits limits) {
-if (command instanceof Command.Write write) { return write(write.op(), null, limits); }
-if (command instanceof Command.WriteOnce write) {
-Result known = knownAnswer(write.once());
-return known != null ? effort -> known : write(write.op(), write.once(), limits);
-}
-if (command instanceof Command.LeaseRevoke revoke) {
-return leases.contains(revoke.id()) ? end(revoke.id()) : effort -> noLease(revoke.id());
-}
-if (command instanceof Command.LeaseExpire expire) { return expire(expire); }
-return effort -> applyAtOnce(command);
-}
+  /** Whether a command is begun and not finished. */
+  public boolean isApplying() {
+    return applying != null;
+  }
 
-private Result applyAtOnce(Command command) {
-if (command instanceof Command.Compact compact) { return compact(compact.revision()); }
-if (command instanceof Command.LeaseKeepAlive keepAlive) { return renew(keepAlive.id()); }
-return command instanceof Command.LeaseGrant grant ? grant(grant) : record((Command.LeaseCheckpoint) command);
-}
+  /** Whether that command has found a value missing. */
+  public boolean isWaiting() {
+    return applying != null && applying.isWaiting();
+  }
 
-/** Whether a command is begun and not finished. */
-public boolean isApplying() { return applying != null; }
+  /**
+   * Whether that command has made some of its changes. An {@link Answer}, a hash and a watch do not
+   * see them. But the keys of leases must not be read then, no snapshot be begun, and no value be
+   * moved.
+   */
+  public boolean isChanging() {
+    return history.isInRevision();
+  }
 
-/** Whether that command has found a value missing. */
-public boolean isWaiting() { return applying != null && applying.isWaiting(); }
-
-/**
- * Whether that command has made some of its changes. An {@link Answer}, a hash and a watch do not see them.
- * But the keys of leases must not be read then, no snapshot be begun, and no value be moved.
- */
-public boolean isChanging() { return history.isInRevision(); }
-
-/**
+  /**
    * Whether the write of this name was applied and its session goes on. No says little: it may be
    * forgotten, and another member may have applied it already.
    */
@@ -192,7 +217,9 @@ public boolean isChanging() { return history.isInRevision(); }
   }
 
   /** A hash over every effect since the beginning: equal wherever the same log was applied. */
-  public long stateHash() { return applying == null ? hash.value() : hashBefore; }
+  public long stateHash() {
+    return applying == null ? hash.value() : hashBefore;
+  }
 
   /** How many keys there are. */
   public long keys() {
@@ -229,26 +256,52 @@ public boolean isChanging() { return history.isInRevision(); }
 
   /** The heap, in bytes, that everything but the values takes on this member: nearly exact. */
   public long indexBytes() {
-    return tree.heapBytes() + history.heapBytes() + leases.heapBytes() + sessions.bytes(); }
+    return tree.heapBytes() + history.heapBytes() + leases.heapBytes() + sessions.bytes();
+  }
 
-/** Of {@link #indexBytes}, what the changes take, including those that a reader keeps from being swept. */
-public long historyIndexBytes() { return history.heapBytes(); }
+  /**
+   * Of {@link #indexBytes}, what the changes take, including those that a reader keeps from being
+   * swept.
+   */
+  public long historyIndexBytes() {
+    return history.heapBytes();
+  }
 
-/** By how much {@link #indexBytes} grows at most if all keys are deleted, until that is compacted. */
-public long deletionBytes() {
-return Math.min(liveKeyBytes + DELETION_BYTES * keys(), tree.heapBytes() + DELETION_BYTES_BEYOND_TREE * keys()); }
+  /**
+   * By how much {@link #indexBytes} grows at most if all keys are deleted, until that is compacted.
+   */
+  public long deletionBytes() {
+    return Math.min(
+        liveKeyBytes + DELETION_BYTES * keys(),
+        tree.heapBytes() + DELETION_BYTES_BEYOND_TREE * keys());
+  }
 
-/** Whether deleted keys are in the index that a compaction to the present revision frees. */
-public boolean hasDeletionsToCompact() { return history.held().deletions > history.lastDeletions().deletions; }
+  /** Whether deleted keys are in the index that a compaction to the present revision frees. */
+  public boolean hasDeletionsToCompact() {
+    return history.held().deletions > history.lastDeletions().deletions;
+  }
 
-/** As {@link #historyBytes}, of the keys that the present revision deleted: they stay until there is another. */
-public long lastDeletionsBytes() { return history.lastDeletions().bytes; }
+  /**
+   * As {@link #historyBytes}, of the keys that the present revision deleted: they stay until there
+   * is another.
+   */
+  public long lastDeletionsBytes() {
+    return history.lastDeletions().bytes;
+  }
 
-/** The lowest revision to which a compaction leaves about {@code bytes} of {@link #historyIndexBytes}. */
-public long revisionKeeping(long bytes) { return history.revisionKeeping(bytes); }
+  /**
+   * The lowest revision to which a compaction leaves about {@code bytes} of {@link
+   * #historyIndexBytes}.
+   */
+  public long revisionKeeping(long bytes) {
+    return history.revisionKeeping(bytes);
+  }
 
-/** Whether a key exists now. */
-public boolean contains(Bytes key) { Version newest = tree.locate(key); return newest != null && !newest.isDeletion(); }
+  /** Whether a key exists now. */
+  public boolean contains(Bytes key) {
+    Version newest = tree.locate(key);
+    return newest != null && !newest.isDeletion();
+  }
 
   /**
    * The estimated heap, in bytes, of what is there only for reads of the past and for watches: what
@@ -346,24 +399,27 @@ public boolean contains(Bytes key) { Version newest = tree.locate(key); return n
   }
 
   private Applying write(Op op, Once once, WorkLimits limits) {
-Refused refused = Execution.check(op);
-return refused != null ? effort -> refused : new Execution(this, op, once, limits);
-}
+    Refused refused = Execution.check(op);
+    return refused != null ? effort -> refused : new Execution(this, op, once, limits);
+  }
 
-/** What a write is answered that must not be applied; null if it is a new one. */
-private Result knownAnswer(Once once) {
-return leases.contains(once.session()) ? sessions.answer(once) : new Refused(Refusal.LEASE_NOT_FOUND,
- once + " may have been applied before: the session has ended, or there never was one");
-}
+  /** What a write is answered that must not be applied; null if it is a new one. */
+  private Result knownAnswer(Once once) {
+    return leases.contains(once.session())
+        ? sessions.answer(once)
+        : new Refused(
+            Refusal.LEASE_NOT_FOUND,
+            once + " may have been applied before: the session has ended, or there never was one");
+  }
 
-/** As {@link Sessions#add(Once, long, OpResult)}. */
-void remember(Once once, long at, OpResult result) {
-Sessions.Answer answer = sessions.add(once, at, result);
-hash.add(EFFECT_ANSWER).add(once.session()).add(answer.sequence());
-hash.add(answer.revision()).add(answer.result());
-}
+  /** As {@link Sessions#add(Once, long, OpResult)}. */
+  void remember(Once once, long at, OpResult result) {
+    Sessions.Answer answer = sessions.add(once, at, result);
+    hash.add(EFFECT_ANSWER).add(once.session()).add(answer.sequence());
+    hash.add(answer.revision()).add(answer.result());
+  }
 
-private Result compact(long to) {
+  private Result compact(long to) {
     if (to <= compactRevision) {
       return new Refused(
           Refusal.COMPACTED, "compaction to " + to + ": already compacted to " + compactRevision);
@@ -396,12 +452,14 @@ private Result compact(long to) {
   }
 
   private Applying expire(Command.LeaseExpire expire) {
-Lease lease = leases.get(expire.id());
-if (lease == null) { return effort -> noLease(expire.id()); }
-return lease.renewals() == expire.renewals() ? end(expire.id()) : effort -> lease(lease);
-}
+    Lease lease = leases.get(expire.id());
+    if (lease == null) {
+      return effort -> noLease(expire.id());
+    }
+    return lease.renewals() == expire.renewals() ? end(expire.id()) : effort -> lease(lease);
+  }
 
-private Result record(Command.LeaseCheckpoint checkpoint) {
+  private Result record(Command.LeaseCheckpoint checkpoint) {
     long recorded = 0;
     for (Command.Remaining left : checkpoint.leases()) {
       Lease lease = leases.get(left.id());
@@ -418,20 +476,23 @@ private Result record(Command.LeaseCheckpoint checkpoint) {
   }
 
   private Applying end(long id) {
-long keysBefore = keys();
-return effort -> {
-for (Bytes key = leases.firstKey(id); key != null; key = leases.firstKey(id)) {
-if (effort.isSpent()) { return null; }
-effort.spend(key.length());
-delete(tree.locate(key));
-}
-leases.end(id); sessions.end(id);
-hash.add(EFFECT_LEASE_END).add(id);
-return new Result.LeaseEnded(id, keysBefore - keys());
-};
-}
+    long keysBefore = keys();
+    return effort -> {
+      for (Bytes key = leases.firstKey(id); key != null; key = leases.firstKey(id)) {
+        if (effort.isSpent()) {
+          return null;
+        }
+        effort.spend(key.length());
+        delete(tree.locate(key));
+      }
+      leases.end(id);
+      sessions.end(id);
+      hash.add(EFFECT_LEASE_END).add(id);
+      return new Result.LeaseEnded(id, keysBefore - keys());
+    };
+  }
 
-private static Result lease(Lease lease) {
+  private static Result lease(Lease lease) {
     return new Result.Lease(lease.id(), lease.ttlSeconds());
   }
 
@@ -483,7 +544,8 @@ private static Result lease(Lease lease) {
   /** Adds an item that was current at the compact revision; its key was located last. */
   void restore(Version item) {
     live.addPut(item);
-    live.bytes += item.keyBytes(); liveKeyBytes += item.key.length();
+    live.bytes += item.keyBytes();
+    liveKeyBytes += item.key.length();
     leases.attach(item.lease, item.key);
     tree.place(item);
   }
@@ -493,13 +555,13 @@ private static Result lease(Lease lease) {
   }
 
   /** Puts the key that was located last. */
-Version put(Version newest, Bytes key, Bytes value, long lease) {
-Version after = put(newest, key, items.add(value), value.length(), lease);
-hash.add(EFFECT_PUT).add(after.modRevision).add(after.key).add(value).add(lease);
-return after;
-}
+  Version put(Version newest, Bytes key, Bytes value, long lease) {
+    Version after = put(newest, key, items.add(value), value.length(), lease);
+    hash.add(EFFECT_PUT).add(after.modRevision).add(after.key).add(value).add(lease);
+    return after;
+  }
 
-/** Puts the key that was located last, with a value that is kept. */
+  /** Puts the key that was located last, with a value that is kept. */
   Version put(Version newest, Bytes key, long place, int length, long lease) {
     boolean alive = newest != null && !newest.isDeletion();
     long next = revision + 1;
@@ -519,7 +581,8 @@ return after;
         leases.detach(newest.lease, key);
       }
     } else {
-      live.bytes += after.keyBytes(); liveKeyBytes += key.length();
+      live.bytes += after.keyBytes();
+      liveKeyBytes += key.length();
     }
     live.addPut(after);
     leases.attach(lease, key);
@@ -532,16 +595,19 @@ return after;
   void delete(Version before) {
     Version after = new Version(before.key, revision + 1, history.makeRoom(before.key));
     live.subtractPut(before);
-    live.bytes -= before.keyBytes(); liveKeyBytes -= before.key.length();
+    live.bytes -= before.keyBytes();
+    liveKeyBytes -= before.key.length();
     leases.detach(before.lease, before.key);
     tree.place(after);
     history.add(after, before);
     hash.add(EFFECT_DELETE).add(after.modRevision).add(before.key);
   }
 
-  long revisionAfterCommit() { return isChanging() ? revision + 1 : revision; }
+  long revisionAfterCommit() {
+    return isChanging() ? revision + 1 : revision;
+  }
 
-/** Ends the command under way: what it changed becomes one revision. */
+  /** Ends the command under way: what it changed becomes one revision. */
   void commit() {
     revision = history.commit();
   }

@@ -1,7 +1,7 @@
 package io.balsa.mvcc;
 
-import java.util.Optional;
 import io.balsa.data.Bytes;
+import java.util.Optional;
 
 /**
  * A hash over every version of every key from the compact revision up to another, as they could be
@@ -14,7 +14,7 @@ import io.balsa.data.Bytes;
 public final class StoreHash implements AutoCloseable {
   private static final int UNIT_BYTES = 1024; // Of key and value count as one more version.
 
-private final Store store;
+  private final Store store;
   private final long revision;
   private final long compactRevision;
   private final StateHash hash = new StateHash();
@@ -48,12 +48,13 @@ private final Store store;
    * @return whether there is more to do
    */
   public boolean step(int versionsMax) {
-    budget = versionsMax; waiting = false;
+    budget = versionsMax;
+    waiting = false;
     long hashBefore = hash.value();
     Bytes keyBefore = keyAt;
     Version lastBefore = last;
     boolean done = addOlder() && store.tree().visit(keyAt, null, this::visit);
-    
+
     if (waiting) {
       hash.restore(hashBefore);
       keyAt = keyBefore;
@@ -111,7 +112,8 @@ private final Store store;
   }
 
   private void add(Version version) {
-    budget = Math.max(0, budget - 1 - (version.key.length() + Math.max(0, version.length)) / UNIT_BYTES);
+    budget =
+        Math.max(0, budget - 1 - (version.key.length() + Math.max(0, version.length)) / UNIT_BYTES);
     boolean oldest = version.modRevision <= compactRevision;
     // What was gone at the compact revision is swept sooner on one member than on another.
     if (version.modRevision <= revision && !(oldest && version.isDeletion())) {
@@ -124,7 +126,9 @@ private final Store store;
     hash.add(version.key).add(version.modRevision);
     if (!version.isDeletion()) {
       hash.add(version.createRevision).add(version.version).add(version.lease);
-      Optional<Bytes> value = store.items().value(version); value.ifPresent(hash::add); waiting |= value.isEmpty();
+      Optional<Bytes> value = store.items().value(version);
+      value.ifPresent(hash::add);
+      waiting |= value.isEmpty();
     }
   }
 

@@ -1,9 +1,9 @@
 package io.balsa.mvcc;
 
-import io.balsa.mvcc.command.View;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
+import io.balsa.mvcc.command.View;
 import io.balsa.mvcc.lease.Lease;
 import java.util.List;
 import java.util.Map;
@@ -298,7 +298,10 @@ public final class StoreSnapshot implements AutoCloseable {
 
   /** Not if the compact revision itself deleted it again: then only a watch can see it. */
   private boolean isItem(Version put) {
-    Version item = store.history().at(store.tree().locate(put.key), View.after(compactRevision), Effort.step());
+    Version item =
+        store
+            .history()
+            .at(store.tree().locate(put.key), View.after(compactRevision), Effort.step());
     return item != null && item.modRevision == compactRevision; // No revision puts a key twice.
   }
 

@@ -1,8 +1,6 @@
 package io.balsa.mvcc;
 
 import java.util.TreeMap;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Gives back the memory of what is compacted, bit by bit. It follows the history, not the keys: so
@@ -12,8 +10,8 @@ final class Sweep {
   private final KeyTree tree;
   private final History history;
   // How many readers began at each compact revision: what those still read must not go.
-private final TreeMap<Long, Integer> floors = new TreeMap<>();
-// Swept are all changes below this revision, and of its own so many, up to this position.
+  private final TreeMap<Long, Integer> floors = new TreeMap<>();
+  // Swept are all changes below this revision, and of its own so many, up to this position.
   private long revision;
   private int changes;
   private long position;
@@ -36,7 +34,7 @@ private final TreeMap<Long, Integer> floors = new TreeMap<>();
   /** Looks at no more than {@code versionsMax} versions; whether there is more to do. */
   boolean step(long compactRevision, int versionsMax) {
     long target = floors.isEmpty() ? compactRevision : Math.min(compactRevision, floors.firstKey());
-int budget = versionsMax;
+    int budget = versionsMax;
     while (revision < target && budget > 0) {
       budget -= sweep(history.chunk(revision), budget);
     }

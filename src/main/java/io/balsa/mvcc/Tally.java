@@ -5,19 +5,21 @@ final class Tally {
   long bytes; // See Version#bytes.
   long versions;
   long deletions; // Among the versions.
-long values; // That are not empty.
+  long values; // That are not empty.
   long valueBytes;
 
   void add(Tally other) {
     bytes += other.bytes;
-    versions += other.versions; deletions += other.deletions;
+    versions += other.versions;
+    deletions += other.deletions;
     values += other.values;
     valueBytes += other.valueBytes;
   }
 
   void subtract(Tally other) {
     bytes -= other.bytes;
-    versions -= other.versions; deletions -= other.deletions;
+    versions -= other.versions;
+    deletions -= other.deletions;
     values -= other.values;
     valueBytes -= other.valueBytes;
   }
@@ -30,9 +32,12 @@ long values; // That are not empty.
   }
 
   /** The history keeps a key with each change. */
-void addOverwritten(Version put) { addPut(put); bytes += put.key.length(); }
+  void addOverwritten(Version put) {
+    addPut(put);
+    bytes += put.key.length();
+  }
 
-void subtractPut(Version put) {
+  void subtractPut(Version put) {
     bytes -= put.bytes();
     versions--;
     values -= put.length > 0 ? 1 : 0;
@@ -41,6 +46,8 @@ void subtractPut(Version put) {
 
   /** A deletion is kept with its key, which has no other version. */
   void addDeletion(Version deletion) {
-    bytes += deletion.bytes() + deletion.keyBytes(); versions++; deletions++;
+    bytes += deletion.bytes() + deletion.keyBytes();
+    versions++;
+    deletions++;
   }
 }

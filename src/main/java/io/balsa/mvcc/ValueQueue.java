@@ -20,7 +20,7 @@ final class ValueQueue {
   private final ArrayDeque<Version> versions = new ArrayDeque<>(2);
   private long heapBytes;
   private long valueBytes;
-private boolean waiting;
+  private boolean waiting;
 
   ValueQueue(Items items) {
     this.items = items;
@@ -29,13 +29,15 @@ private boolean waiting;
   /** Adds one at the end; returns whether more should be added before values are read. */
   boolean add(Version version) {
     versions.addLast(version);
-    heapBytes += heapBytes(version); valueBytes += version.length;
+    heapBytes += heapBytes(version);
+    valueBytes += version.length;
     return versions.size() < AHEAD_VERSIONS && heapBytes + valueBytes < AHEAD_BYTES;
   }
 
   void addFirst(Version version) {
     versions.addFirst(version);
-    heapBytes += heapBytes(version); valueBytes += version.length;
+    heapBytes += heapBytes(version);
+    valueBytes += version.length;
   }
 
   boolean isEmpty() {
@@ -47,7 +49,9 @@ private boolean waiting;
   }
 
   void removeFirst() {
-    Version removed = versions.removeFirst(); heapBytes -= heapBytes(removed); valueBytes -= removed.length;
+    Version removed = versions.removeFirst();
+    heapBytes -= heapBytes(removed);
+    valueBytes -= removed.length;
   }
 
   /**

@@ -6,8 +6,8 @@ import io.balsa.data.Bytes;
  * Where the values of a store lie: beside it, for they may be more than fits into memory. Used on
  * the store's own thread, and never waits.
  *
- * <p>A value that is not in memory is noted as missing. The step that needs it ends there, and the work goes on
- * once the caller of the store has had the missing values fetched.
+ * <p>A value that is not in memory is noted as missing. The step that needs it ends there, and the
+ * work goes on once the caller of the store has had the missing values fetched.
  */
 public interface Values {
   /** The place of every empty value. */

@@ -12,6 +12,7 @@ public final class StatusJson {
     JsonText json = new JsonText();
     json.object();
     json.id("clusterId", status.clusterId());
+    json.id("peerClusterId", status.peerClusterId());
     member(json, "self", status.self());
     member(json, "leader", status.leader());
     json.number("term", status.term());

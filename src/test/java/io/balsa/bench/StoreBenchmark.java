@@ -2,6 +2,7 @@ package io.balsa.bench;
 
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
@@ -59,14 +60,14 @@ public class StoreBenchmark {
   /** Reads one key. */
   @Benchmark
   public Result get() {
-    return store.read(Op.Range.of(KeyRange.of(nextKey()), 0, 0, false));
+    return Whole.read(store, Op.Range.of(KeyRange.of(nextKey()), 0, 0, false));
   }
 
   /** Reads the next hundred keys. */
   @Benchmark
   public Result range() {
     KeyRange keysAfter = new KeyRange(nextKey(), KeyRange.UNBOUNDED);
-    return store.read(Op.Range.of(keysAfter, 0, RANGE_KEYS, false));
+    return Whole.read(store, Op.Range.of(keysAfter, 0, RANGE_KEYS, false));
   }
 
   private static Command put(Bytes key) {

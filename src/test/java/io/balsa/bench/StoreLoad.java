@@ -5,6 +5,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreLoader;
 import io.balsa.mvcc.StoreSnapshot;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
@@ -61,7 +62,8 @@ public final class StoreLoad {
         OPERATIONS / RANGE_KEYS,
         i -> {
           Bytes from = key(random.nextInt(), 0);
-          store.read(Op.Range.of(new KeyRange(from, KeyRange.UNBOUNDED), 0, RANGE_KEYS, false));
+          Whole.read(
+              store, Op.Range.of(new KeyRange(from, KeyRange.UNBOUNDED), 0, RANGE_KEYS, false));
         });
     measure(
         "put an old key",
@@ -83,7 +85,7 @@ public final class StoreLoad {
   }
 
   private void get(int[] drawn, int which) {
-    store.read(Op.Range.of(KeyRange.of(key(drawn[which], which)), 0, 0, false));
+    Whole.read(store, Op.Range.of(KeyRange.of(key(drawn[which], which)), 0, 0, false));
   }
 
   private void compact() {

@@ -57,6 +57,7 @@ final class SickCluster {
       return new Report(
           url,
           clusterId,
+          clusterId,
           name + "id",
           name,
           version,

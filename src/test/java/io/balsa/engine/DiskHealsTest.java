@@ -40,8 +40,7 @@ class DiskHealsTest {
     System.out.println("repeat: mvn test -Dtest=DiskHealsTest -Dseed=" + seed);
     cluster = new EngineCluster(seed);
     cluster.walOptions = new WalOptions(64 << 10, 512 << 10);
-    cluster.valueOptions =
-        new ValueOptions(0, 256 << 10, Long.MAX_VALUE, SEGMENT_BYTES, 8 << 10, DEAD_BYTES_MIN);
+    cluster.valueOptions = new ValueOptions(0, 256 << 10, SEGMENT_BYTES, 8 << 10, DEAD_BYTES_MIN);
     cluster.founders(diskBytes.length);
     for (EngineMember member : cluster.members.values()) {
       member.files.capacity(diskBytes[(int) member.id - 1]);

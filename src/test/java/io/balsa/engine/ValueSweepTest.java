@@ -35,7 +35,7 @@ class ValueSweepTest {
   private void begin(int keys) throws StorageException {
     cluster = new EngineCluster(seed);
     cluster.valueOptions =
-        new ValueOptions(0, Long.MAX_VALUE, Long.MAX_VALUE, SEGMENT_BYTES, 1 << 10, SEGMENT_BYTES);
+        new ValueOptions(0, Long.MAX_VALUE, SEGMENT_BYTES, 1 << 10, SEGMENT_BYTES);
     cluster.snapshotEntries = snapshotEntries;
     cluster.founders(1);
     member = cluster.leader();

@@ -127,10 +127,24 @@ class KeyTreeTest {
     assertThat(visited).hasSameSizeAs(expected);
     Iterator<Version> each = visited.iterator();
     assertThat(expected.stream().allMatch(version -> isSame(each.next(), version))).isTrue();
-    assertThat(tree.count(low, high, Long.MAX_VALUE, history)).isEqualTo(expected.size());
-    long then = revision - random.nextInt(200);
-    assertThat(tree.count(low, high, then, history))
-        .isEqualTo(expected.stream().filter(version -> version.createRevision <= then).count());
+    long[] live = new long[1];
+    tree.visit(
+        low,
+        high,
+        new KeyTree.Visitor() {
+          @Override
+          public boolean visit(Version version) {
+            live[0]++;
+            return true;
+          }
+
+          @Override
+          public boolean skips(long count, long newestRevision) {
+            live[0] += count;
+            return true;
+          }
+        });
+    assertThat(live[0]).isEqualTo(expected.size());
     assertThat(tree.newestRevision(low, high))
         .isGreaterThanOrEqualTo(
             expected.stream().mapToLong(version -> version.modRevision).max().orElse(0));

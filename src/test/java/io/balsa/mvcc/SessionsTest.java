@@ -24,7 +24,7 @@ class SessionsTest {
 
   @BeforeEach
   void begin() {
-    store.apply(new Command.LeaseGrant(SESSION, 10));
+    Whole.apply(store, new Command.LeaseGrant(SESSION, 10));
   }
 
   @Test
@@ -118,7 +118,7 @@ class SessionsTest {
   @Test
   void aWriteOfAnEndedOrUnknownSessionIsRefused() {
     put(1, "a");
-    store.apply(new Command.LeaseRevoke(SESSION));
+    Whole.apply(store, new Command.LeaseRevoke(SESSION));
 
     assertThat(put(1, "a"))
         .isEqualTo(
@@ -126,9 +126,11 @@ class SessionsTest {
                 Refusal.LEASE_NOT_FOUND,
                 "write 1 of session 7f may have been applied before: the session has ended, or"
                     + " there never was one"));
-    store.apply(new Command.LeaseGrant(9, 10));
-    store.apply(new Command.LeaseExpire(9, 2));
-    assertThat(fault(store.apply(new Command.WriteOnce(new Once(9, 1), Op.Put.of(KEY, KEY, 0)))))
+    Whole.apply(store, new Command.LeaseGrant(9, 10));
+    Whole.apply(store, new Command.LeaseExpire(9, 2));
+    assertThat(
+            fault(
+                Whole.apply(store, new Command.WriteOnce(new Once(9, 1), Op.Put.of(KEY, KEY, 0)))))
         .isEqualTo(Refusal.LEASE_NOT_FOUND);
     assertThat(store.revision()).isEqualTo(2);
   }
@@ -136,21 +138,21 @@ class SessionsTest {
   @Test
   void aSessionBeginsAnewWithALeaseOfTheSameId() {
     put(5, "a");
-    store.apply(new Command.LeaseRevoke(SESSION));
-    store.apply(new Command.LeaseGrant(SESSION, 10));
+    Whole.apply(store, new Command.LeaseRevoke(SESSION));
+    Whole.apply(store, new Command.LeaseGrant(SESSION, 10));
 
     assertThat(put(5, "b")).isEqualTo(new Result.Written(3, new OpResult.Put(3, 2, null)));
   }
 
   @Test
   void sessionsKnowNothingOfEachOther() {
-    store.apply(new Command.LeaseGrant(8, 10));
+    Whole.apply(store, new Command.LeaseGrant(8, 10));
     put(1, "a");
 
-    store.apply(new Command.WriteOnce(new Once(8, 1), Op.Put.of(KEY, Bytes.utf8("b"), 0)));
+    Whole.apply(store, new Command.WriteOnce(new Once(8, 1), Op.Put.of(KEY, Bytes.utf8("b"), 0)));
 
     assertThat(value()).isEqualTo("b");
-    store.apply(new Command.LeaseRevoke(8));
+    Whole.apply(store, new Command.LeaseRevoke(8));
     assertThat(put(1, "x")).isEqualTo(new Result.Written(2, new OpResult.Put(2, 1, null)));
   }
 
@@ -171,7 +173,7 @@ class SessionsTest {
 
   @Test
   void answersCountAsLiveBytesUntilTheSessionEnds() {
-    store.apply(new Command.Write(Op.Put.of(KEY, Bytes.utf8("1234567"), 0)));
+    Whole.apply(store, new Command.Write(Op.Put.of(KEY, Bytes.utf8("1234567"), 0)));
     long keys = store.liveBytes();
     Op nothing = new Op.DeleteRange(KeyRange.of(Bytes.utf8("missing")), false);
 
@@ -183,7 +185,7 @@ class SessionsTest {
     assertThat(store.liveBytes() - keys).isEqualTo(80 + 128 * (40 + 40 + 8));
     assertThat(store.revision()).isEqualTo(2);
 
-    store.apply(new Command.LeaseRevoke(SESSION));
+    Whole.apply(store, new Command.LeaseRevoke(SESSION));
     assertThat(store.liveBytes()).isEqualTo(keys - 320); // The lease itself.
   }
 
@@ -219,7 +221,7 @@ class SessionsTest {
     put(1, "a");
     Result first = write(2, readAndWrite);
     put(3, "c");
-    store.apply(new Command.Compact(store.revision()));
+    Whole.apply(store, new Command.Compact(store.revision()));
     while (store.compactStep(100)) {}
 
     assertThat(write(2, readAndWrite)).isEqualTo(first);
@@ -240,11 +242,12 @@ class SessionsTest {
   }
 
   private Result write(long sequence, Op op) {
-    return store.apply(new Command.WriteOnce(new Once(SESSION, sequence), op));
+    return Whole.apply(store, new Command.WriteOnce(new Once(SESSION, sequence), op));
   }
 
   private String value() {
-    Result.Written read = (Result.Written) store.read(Op.Range.of(KeyRange.of(KEY), 0, 0, false));
+    Result.Written read =
+        (Result.Written) Whole.read(store, Op.Range.of(KeyRange.of(KEY), 0, 0, false));
     return ((OpResult.Ranged) read.result()).items().get(0).value().asUtf8().orElseThrow();
   }
 

@@ -136,7 +136,7 @@ class StoreModelTest {
           command instanceof Command.WriteOnce write
               && model.answers.containsKey(write.once().session())
               && model.answers.get(write.once().session()).containsKey(write.once().sequence());
-      Result result = values.get(() -> store.apply(decoded));
+      Result result = values.get(() -> Whole.apply(store, decoded));
       Object expected = model.apply(command);
       check(result, expected);
       if (repeated || expected instanceof Refusal) {
@@ -155,7 +155,7 @@ class StoreModelTest {
 
     private void read() {
       Op op = random.nextInt(3) > 0 ? commands.range(model.revision()) : readOnly();
-      check(values.get(() -> store.read(op)), model.read(op));
+      check(values.get(() -> Whole.read(store, op)), model.read(op));
     }
 
     private Op readOnly() {
@@ -441,7 +441,7 @@ class StoreModelTest {
         });
     long first = Math.max(1, model.compactRevision);
     for (long revision = first; revision <= model.revision(); revision++) {
-      Result all = store.read(Op.Range.of(KeyRange.ALL, revision, 0, false));
+      Result all = Whole.read(store, Op.Range.of(KeyRange.ALL, revision, 0, false));
       assertThat(all).isEqualTo(model.read(Op.Range.of(KeyRange.ALL, revision, 0, false)));
     }
     ChangeReader reader = store.changesAfter(first - 1);

@@ -29,15 +29,15 @@ class StoreSnapshotTest {
     Store loaded = load(slices(store, 100));
 
     assertThat(loaded.revision()).isEqualTo(1);
-    assertThat(loaded.apply(put("a", "1"))).isEqualTo(store.apply(put("a", "1")));
+    assertThat(Whole.apply(loaded, put("a", "1"))).isEqualTo(Whole.apply(store, put("a", "1")));
   }
 
   @Test
   void slicesKeepToTheirSizeUnlessOneRecordIsLarger() {
     for (int i = 0; i < 100; i++) {
-      store.apply(put("key" + i, "x".repeat(50)));
+      Whole.apply(store, put("key" + i, "x".repeat(50)));
     }
-    store.apply(put("large", "x".repeat(5000)));
+    Whole.apply(store, put("large", "x".repeat(5000)));
 
     List<Bytes> slices = slices(store, 1000);
 
@@ -48,35 +48,35 @@ class StoreSnapshotTest {
   @Test
   void theCutStaysWhileEverythingIsOverwrittenCompactedAndSwept() throws MalformedException {
     for (int i = 0; i < 300; i++) {
-      store.apply(put("key" + i % 100, "old " + i));
+      Whole.apply(store, put("key" + i % 100, "old " + i));
     }
-    store.apply(new Command.Compact(250));
+    Whole.apply(store, new Command.Compact(250));
     Op all = Op.Range.of(KeyRange.ALL, 250, 0, false);
-    Object expected = store.read(all);
+    Object expected = Whole.read(store, all);
     StoreSnapshot snapshot = store.snapshot();
 
     List<Bytes> slices = new ArrayList<>();
     for (Bytes slice = snapshot.next(200); slice != null; slice = snapshot.next(200)) {
       slices.add(slice);
-      store.apply(put("key" + slices.size() % 100, "new"));
-      store.apply(
-          new Command.Write(new Op.DeleteRange(KeyRange.prefix(Bytes.utf8("key5")), false)));
-      store.apply(new Command.Compact(store.revision()));
+      Whole.apply(store, put("key" + slices.size() % 100, "new"));
+      Whole.apply(
+          store, new Command.Write(new Op.DeleteRange(KeyRange.prefix(Bytes.utf8("key5")), false)));
+      Whole.apply(store, new Command.Compact(store.revision()));
       while (store.compactStep(100)) {}
     }
 
     Store loaded = load(ScarceValues.fill(store.items().values(), slices, 100));
     assertThat(loaded.revision()).isEqualTo(301);
-    assertThat(loaded.read(all)).isEqualTo(expected);
+    assertThat(Whole.read(loaded, all)).isEqualTo(expected);
   }
 
   @Test
   void aClosedSnapshotKeepsNothingBack() {
     StoreSnapshot snapshot = store.snapshot();
-    store.apply(put("a", "1"));
-    store.apply(new Command.Write(new Op.DeleteRange(KeyRange.ALL, false)));
-    store.apply(put("b", "1"));
-    store.apply(new Command.Compact(4));
+    Whole.apply(store, put("a", "1"));
+    Whole.apply(store, new Command.Write(new Op.DeleteRange(KeyRange.ALL, false)));
+    Whole.apply(store, put("b", "1"));
+    Whole.apply(store, new Command.Compact(4));
     while (store.compactStep(100)) {}
     assertThat(store.tree().locate(Bytes.utf8("a"))).isNotNull();
 
@@ -89,13 +89,14 @@ class StoreSnapshotTest {
 
   @Test
   void keysThatOneRevisionChangedTwiceAreLoadedAsTheyWere() throws MalformedException {
-    store.apply(put("a", "0"));
-    store.apply(put("b", "0"));
+    Whole.apply(store, put("a", "0"));
+    Whole.apply(store, put("b", "0"));
     Op all = new Op.DeleteRange(KeyRange.ALL, false);
     List<Op> ops = List.of(all, putOp("a", "1"), putOp("c", "1"), all, nested(putOp("d", "1")));
-    store.apply(new Command.Write(new Op.Txn(List.of(), ops, List.of())));
-    store.apply(put("c", "2"));
-    store.apply(
+    Whole.apply(store, new Command.Write(new Op.Txn(List.of(), ops, List.of())));
+    Whole.apply(store, put("c", "2"));
+    Whole.apply(
+        store,
         new Command.Write(
             new Op.Txn(
                 List.of(),
@@ -103,12 +104,13 @@ class StoreSnapshotTest {
                     nested(putOp("c", "3")),
                     nested(new Op.DeleteRange(KeyRange.prefix(Bytes.utf8("c")), false))),
                 List.of())));
-    store.apply(new Command.Write(new Op.Txn(List.of(), List.of(all, putOp("d", "2")), List.of())));
-    store.apply(put("e", "1"));
+    Whole.apply(
+        store, new Command.Write(new Op.Txn(List.of(), List.of(all, putOp("d", "2")), List.of())));
+    Whole.apply(store, put("e", "1"));
 
     for (long compactRevision : new long[] {0, 3, 4, 5, 6, 7, 8}) {
       if (compactRevision > 0) {
-        store.apply(new Command.Compact(compactRevision));
+        Whole.apply(store, new Command.Compact(compactRevision));
       }
       for (int sweep = 0; sweep < 2; sweep++) {
         List<Bytes> slices = slices(store, 10_000);
@@ -160,9 +162,9 @@ class StoreSnapshotTest {
 
   @Test
   void answersOfSessionsAreCutWithTheRestAndAreLoadedWhole() throws MalformedException {
-    store.apply(new Command.LeaseGrant(7, 10));
-    store.apply(new Command.LeaseGrant(8, 10));
-    store.apply(new Command.LeaseGrant(9, 10));
+    Whole.apply(store, new Command.LeaseGrant(7, 10));
+    Whole.apply(store, new Command.LeaseGrant(8, 10));
+    Whole.apply(store, new Command.LeaseGrant(9, 10));
     for (int i = 1; i <= 200; i++) {
       once(8, i);
     }
@@ -179,12 +181,12 @@ class StoreSnapshotTest {
     Store loaded = load(slices);
 
     assertThat(loaded.revision()).isEqualTo(202);
-    assertThat(loaded.apply(onceCommand(8, 72))).isInstanceOf(Result.Refused.class);
-    assertThat(loaded.apply(onceCommand(8, 73)))
+    assertThat(Whole.apply(loaded, onceCommand(8, 72))).isInstanceOf(Result.Refused.class);
+    assertThat(Whole.apply(loaded, onceCommand(8, 73)))
         .isEqualTo(new Result.Written(74, new OpResult.Put(74, 73, null)));
-    assertThat(loaded.apply(onceCommand(9, Long.MAX_VALUE)))
+    assertThat(Whole.apply(loaded, onceCommand(9, Long.MAX_VALUE)))
         .isEqualTo(new Result.Written(202, new OpResult.Put(202, 201, null)));
-    assertThat(loaded.apply(onceCommand(7, 1)))
+    assertThat(Whole.apply(loaded, onceCommand(7, 1)))
         .isEqualTo(new Result.Written(203, new OpResult.Put(203, 202, null)));
   }
 
@@ -197,7 +199,7 @@ class StoreSnapshotTest {
     // Reads take no revision and so may change places.
     Op read = Op.Range.of(KeyRange.ALL, 0, 0, false);
     for (long sequence : new long[] {5, 4, 9}) {
-      store.apply(new Command.WriteOnce(new Once(8, sequence), read));
+      Whole.apply(store, new Command.WriteOnce(new Once(8, sequence), read));
     }
     for (long sequence : new long[] {9, 5, 4}) {
       other.apply(new Command.WriteOnce(new Once(8, sequence), read));
@@ -234,11 +236,12 @@ class StoreSnapshotTest {
 
   @Test
   void whatIsRecordedOfLeasesIsLoadedAndOldSnapshotsWithoutItToo() throws MalformedException {
-    store.apply(new Command.LeaseGrant(7, 600));
-    store.apply(new Command.LeaseGrant(8, 600));
-    store.apply(new Command.LeaseGrant(9, 600));
+    Whole.apply(store, new Command.LeaseGrant(7, 600));
+    Whole.apply(store, new Command.LeaseGrant(8, 600));
+    Whole.apply(store, new Command.LeaseGrant(9, 600));
     once(8, 1);
-    store.apply(
+    Whole.apply(
+        store,
         new Command.LeaseCheckpoint(
             List.of(new Command.Remaining(8, 2, 299), new Command.Remaining(9, 3, 301))));
     for (int bytesMax : new int[] {1, 10_000}) {
@@ -279,7 +282,8 @@ class StoreSnapshotTest {
   }
 
   private void once(long session, long sequence) {
-    assertThat(store.apply(onceCommand(session, sequence))).isInstanceOf(Result.Written.class);
+    assertThat(Whole.apply(store, onceCommand(session, sequence)))
+        .isInstanceOf(Result.Written.class);
   }
 
   private static Command onceCommand(long session, long sequence) {
@@ -312,18 +316,21 @@ class StoreSnapshotTest {
   }
 
   private List<Bytes> someSlices() {
-    store.apply(new Command.LeaseGrant(7, 10));
-    store.apply(new Command.LeaseGrant(8, 10));
+    Whole.apply(store, new Command.LeaseGrant(7, 10));
+    Whole.apply(store, new Command.LeaseGrant(8, 10));
     for (int i = 0; i < 12; i++) {
-      store.apply(new Command.WriteOnce(new Once(8, 3 + i), Op.Put.of(Bytes.utf8("o"), KEY, 0)));
+      Whole.apply(
+          store, new Command.WriteOnce(new Once(8, 3 + i), Op.Put.of(Bytes.utf8("o"), KEY, 0)));
     }
     for (int i = 0; i < 60; i++) {
-      store.apply(new Command.Write(Op.Put.of(Bytes.utf8("k" + i), Bytes.utf8("v"), i % 2 * 7)));
+      Whole.apply(
+          store, new Command.Write(Op.Put.of(Bytes.utf8("k" + i), Bytes.utf8("v"), i % 2 * 7)));
       if (i % 7 == 0) {
-        store.apply(new Command.Write(new Op.DeleteRange(KeyRange.of(Bytes.utf8("k" + i)), false)));
+        Whole.apply(
+            store, new Command.Write(new Op.DeleteRange(KeyRange.of(Bytes.utf8("k" + i)), false)));
       }
     }
-    store.apply(new Command.Compact(40));
+    Whole.apply(store, new Command.Compact(40));
     return slices(store, 150);
   }
 

@@ -29,15 +29,15 @@ class StoreTest {
   @Test
   void anAnswerThatTakesTooMuchMemoryIsRefused() {
     for (int i = 0; i < 100; i++) {
-      store.apply(
-          new Command.Write(Op.Put.of(Bytes.utf8("k" + i), Bytes.utf8("v".repeat(500)), 0)));
+      Whole.apply(
+          store, new Command.Write(Op.Put.of(Bytes.utf8("k" + i), Bytes.utf8("v".repeat(500)), 0)));
     }
 
-    Result whole = store.read(Op.Range.of(KeyRange.ALL, 0, 0, false), 20_000);
+    Result whole = Whole.read(store, Op.Range.of(KeyRange.ALL, 0, 0, false), 20_000);
     assertThat(((Result.Refused) whole).refusal()).isEqualTo(Refusal.ANSWER_TOO_LARGE);
-    assertThat(store.read(Op.Range.of(KeyRange.ALL, 0, 20, false), 20_000))
+    assertThat(Whole.read(store, Op.Range.of(KeyRange.ALL, 0, 20, false), 20_000))
         .isInstanceOf(Result.Written.class);
-    assertThat(store.read(Op.Range.of(KeyRange.ALL, 0, 0, false)))
+    assertThat(Whole.read(store, Op.Range.of(KeyRange.ALL, 0, 0, false)))
         .isInstanceOf(Result.Written.class);
   }
 
@@ -427,7 +427,7 @@ class StoreTest {
             Op.Range.of(KeyRange.ALL, 9, 0, false));
 
     for (Op fault : faults) {
-      assertThat(store.apply(new Command.Write(txn(putOp("b", "1"), txn(fault)))))
+      assertThat(Whole.apply(store, new Command.Write(txn(putOp("b", "1"), txn(fault)))))
           .isInstanceOf(Result.Refused.class);
       assertThat(store.stateHash()).isEqualTo(hash);
       assertThat(keys(KeyRange.ALL)).containsExactly("a");
@@ -453,7 +453,7 @@ class StoreTest {
     assertThat(fault(txn(Op.Range.of(KeyRange.ALL, -2, 0, false)))).isEqualTo(Refusal.COMPACTED);
     run(txn(Op.Range.of(KeyRange.ALL, -1, 0, false)));
 
-    store.apply(new Command.Compact(2));
+    Whole.apply(store, new Command.Compact(2));
 
     assertThat(get("a", -1)).isEqualTo(get("a", 0));
     assertThat(fault(txn(Op.Range.of(KeyRange.ALL, -1, 0, false)))).isEqualTo(Refusal.COMPACTED);
@@ -465,7 +465,7 @@ class StoreTest {
     put("a", "2");
     put("a", "3");
 
-    assertThat(store.apply(new Command.Compact(3))).isEqualTo(new Result.Compacted(3));
+    assertThat(Whole.apply(store, new Command.Compact(3))).isEqualTo(new Result.Compacted(3));
 
     assertThat(readFault(2)).isEqualTo(Refusal.COMPACTED);
     assertThat(get("a", 3)).isEqualTo(item("a", "2", 2, 3, 2, 0));
@@ -477,7 +477,7 @@ class StoreTest {
   void compactingAgainOrBelowOrAboveIsRefused() {
     put("a", "1");
     put("a", "2");
-    store.apply(new Command.Compact(2));
+    Whole.apply(store, new Command.Compact(2));
 
     assertThat(fault(new Command.Compact(2))).isEqualTo(Refusal.COMPACTED);
     assertThat(fault(new Command.Compact(1))).isEqualTo(Refusal.COMPACTED);
@@ -489,12 +489,12 @@ class StoreTest {
     put("a", "1");
     delete(KeyRange.of(key("a")));
     put("b", "1");
-    store.apply(new Command.Compact(3));
+    Whole.apply(store, new Command.Compact(3));
     while (store.compactStep(1)) {}
 
     assertThat(changes(3)).containsExactly(deleted("a", 3));
 
-    store.apply(new Command.Compact(4));
+    Whole.apply(store, new Command.Compact(4));
     while (store.compactStep(1)) {}
     assertThat(store.revisions()).isEqualTo(1);
     assertThat(store.historyBytes()).isZero();
@@ -507,7 +507,7 @@ class StoreTest {
     }
     assertThat(store.indexBytes()).isGreaterThan(20_000 * 20);
 
-    store.apply(new Command.Compact(store.revision()));
+    Whole.apply(store, new Command.Compact(store.revision()));
     while (store.compactStep(1_000)) {}
 
     assertThat(store.indexBytes()).isLessThan(60_000);
@@ -518,7 +518,7 @@ class StoreTest {
     for (int i = 0; i < 500; i++) {
       put("k" + i % 10, "v" + i);
     }
-    store.apply(new Command.Compact(450));
+    Whole.apply(store, new Command.Compact(450));
     OpResult before = run(Op.Range.of(KeyRange.ALL, 450, 0, false));
 
     int steps = 1;
@@ -550,7 +550,7 @@ class StoreTest {
     assertThat(ranged(Op.Range.of(KeyRange.ALL, 2_501, 0, false)).items()).isEqualTo(items);
     assertThat(ranged(Op.Range.of(KeyRange.ALL, 2_502, 0, false)).items()).isEmpty();
     assertThat(store.revisions()).isEqualTo(5_001);
-    store.apply(new Command.Compact(2_503));
+    Whole.apply(store, new Command.Compact(2_503));
     while (store.compactStep(1_000)) {}
     assertThat(store.revisions()).isEqualTo(1);
     assertThat(keys(KeyRange.ALL)).containsExactly("key of some length 10003");
@@ -598,7 +598,7 @@ class StoreTest {
     assertThat(store.revisionFreeing(105)).isEqualTo(5);
     assertThat(store.revisionFreeing(1_000_000)).isEqualTo(5);
 
-    store.apply(new Command.Compact(3));
+    Whole.apply(store, new Command.Compact(3));
     assertThat(store.historyBytes()).isEqualTo(104);
   }
 
@@ -609,7 +609,8 @@ class StoreTest {
     run(Op.Put.of(key("a"), key("1"), 7));
     put("c", "1");
 
-    assertThat(store.apply(new Command.LeaseRevoke(7))).isEqualTo(new Result.LeaseEnded(7, 2));
+    assertThat(Whole.apply(store, new Command.LeaseRevoke(7)))
+        .isEqualTo(new Result.LeaseEnded(7, 2));
 
     assertThat(store.revision()).isEqualTo(5);
     assertThat(changes(5)).isEqualTo(List.of(deleted("a", 5), deleted("b", 5)));
@@ -622,7 +623,8 @@ class StoreTest {
   void revokingALeaseWithoutKeysTakesNoRevision() {
     grant(7, 10);
 
-    assertThat(store.apply(new Command.LeaseRevoke(7))).isEqualTo(new Result.LeaseEnded(7, 0));
+    assertThat(Whole.apply(store, new Command.LeaseRevoke(7)))
+        .isEqualTo(new Result.LeaseEnded(7, 0));
     assertThat(store.revision()).isEqualTo(1);
   }
 
@@ -635,7 +637,7 @@ class StoreTest {
     put("a", "2");
 
     assertThat(store.leaseKeys(7)).isEmpty();
-    store.apply(new Command.LeaseRevoke(7));
+    Whole.apply(store, new Command.LeaseRevoke(7));
     assertThat(get("a", 0)).isEqualTo(item("a", "2", 2, 3, 2, 0));
   }
 
@@ -645,7 +647,8 @@ class StoreTest {
 
     assertThat(fault(new Command.LeaseGrant(7, 20))).isEqualTo(Refusal.LEASE_EXISTS);
     assertThat(fault(new Command.LeaseKeepAlive(8))).isEqualTo(Refusal.LEASE_NOT_FOUND);
-    assertThat(store.apply(new Command.LeaseKeepAlive(7))).isEqualTo(new Result.Lease(7, 10));
+    assertThat(Whole.apply(store, new Command.LeaseKeepAlive(7)))
+        .isEqualTo(new Result.Lease(7, 10));
   }
 
   @Test
@@ -653,14 +656,15 @@ class StoreTest {
     grant(7, 10);
     run(Op.Put.of(key("a"), key("1"), 7));
     long seen = store.lease(7).orElseThrow().renewals();
-    store.apply(new Command.LeaseKeepAlive(7));
+    Whole.apply(store, new Command.LeaseKeepAlive(7));
     long hash = store.stateHash();
 
-    assertThat(store.apply(new Command.LeaseExpire(7, seen))).isEqualTo(new Result.Lease(7, 10));
+    assertThat(Whole.apply(store, new Command.LeaseExpire(7, seen)))
+        .isEqualTo(new Result.Lease(7, 10));
     assertThat(store.stateHash()).isEqualTo(hash);
 
     long seenNow = store.lease(7).orElseThrow().renewals();
-    assertThat(store.apply(new Command.LeaseExpire(7, seenNow)))
+    assertThat(Whole.apply(store, new Command.LeaseExpire(7, seenNow)))
         .isEqualTo(new Result.LeaseEnded(7, 1));
   }
 
@@ -674,7 +678,7 @@ class StoreTest {
     assertThat(store.lease(7)).contains(new Lease(7, 600, seen, 300));
     assertThat(store.lease(8).orElseThrow().remainingSeconds()).isEqualTo(600);
 
-    store.apply(new Command.LeaseKeepAlive(7));
+    Whole.apply(store, new Command.LeaseKeepAlive(7));
     assertThat(store.lease(7).orElseThrow().remainingSeconds()).isEqualTo(600);
   }
 
@@ -690,24 +694,24 @@ class StoreTest {
     assertThat(record(7, seen, 0)).isEqualTo(new Result.Recorded(0));
     assertThat(record(8, seen, 100)).isEqualTo(new Result.Recorded(0));
     assertThat(store.stateHash()).isEqualTo(hash);
-    store.apply(new Command.LeaseKeepAlive(7));
+    Whole.apply(store, new Command.LeaseKeepAlive(7));
     assertThat(record(7, seen, 100)).isEqualTo(new Result.Recorded(0));
     assertThat(store.lease(7).orElseThrow().remainingSeconds()).isEqualTo(600);
   }
 
   private Result record(long id, long renewals, long seconds) {
-    return store.apply(
-        new Command.LeaseCheckpoint(List.of(new Command.Remaining(id, renewals, seconds))));
+    return Whole.apply(
+        store, new Command.LeaseCheckpoint(List.of(new Command.Remaining(id, renewals, seconds))));
   }
 
   @Test
   void anExpiryOfALeaseThatWasGrantedAnewHasNoEffect() {
     grant(7, 10);
     long seen = store.lease(7).orElseThrow().renewals();
-    store.apply(new Command.LeaseRevoke(7));
+    Whole.apply(store, new Command.LeaseRevoke(7));
     grant(7, 10);
 
-    store.apply(new Command.LeaseExpire(7, seen));
+    Whole.apply(store, new Command.LeaseExpire(7, seen));
 
     assertThat(store.lease(7)).isPresent();
   }
@@ -734,15 +738,15 @@ class StoreTest {
     long before = store.stateHash();
     grant(1, 1);
     long granted = store.stateHash();
-    store.apply(new Command.LeaseKeepAlive(1));
+    Whole.apply(store, new Command.LeaseKeepAlive(1));
     long renewed = store.stateHash();
-    store.apply(new Command.Compact(2));
+    Whole.apply(store, new Command.Compact(2));
     assertThat(List.of(before, granted, renewed, store.stateHash())).doesNotHaveDuplicates();
   }
 
   @Test
   void aReadThatMayWriteIsAnError() {
-    assertThatThrownBy(() -> store.read(txn(putOp("a", "1"))))
+    assertThatThrownBy(() -> Whole.read(store, txn(putOp("a", "1"))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("must not write");
   }
@@ -756,12 +760,12 @@ class StoreTest {
   }
 
   private void grant(long id, long ttlSeconds) {
-    assertThat(store.apply(new Command.LeaseGrant(id, ttlSeconds)))
+    assertThat(Whole.apply(store, new Command.LeaseGrant(id, ttlSeconds)))
         .isEqualTo(new Result.Lease(id, ttlSeconds));
   }
 
   private OpResult run(Op op) {
-    Result result = store.apply(new Command.Write(op));
+    Result result = Whole.apply(store, new Command.Write(op));
     assertThat(result).isInstanceOf(Result.Written.class);
     return ((Result.Written) result).result();
   }
@@ -771,12 +775,12 @@ class StoreTest {
   }
 
   private Refusal fault(Command command) {
-    return ((Result.Refused) store.apply(command)).refusal();
+    return ((Result.Refused) Whole.apply(store, command)).refusal();
   }
 
   private Refusal readFault(long revision) {
     Op op = Op.Range.of(KeyRange.ALL, revision, 0, false);
-    return ((Result.Refused) store.read(op)).refusal();
+    return ((Result.Refused) Whole.read(store, op)).refusal();
   }
 
   private boolean holds(Compare compare) {
@@ -784,7 +788,7 @@ class StoreTest {
   }
 
   private OpResult.Ranged ranged(Op.Range range) {
-    return (OpResult.Ranged) ((Result.Written) store.read(range)).result();
+    return (OpResult.Ranged) ((Result.Written) Whole.read(store, range)).result();
   }
 
   private KeyValue get(String key, long revision) {

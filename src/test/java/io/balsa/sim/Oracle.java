@@ -6,6 +6,7 @@ import io.balsa.engine.replica.EngineInsight;
 import io.balsa.mvcc.ChangeReader;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreHash;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
@@ -245,7 +246,7 @@ final class Oracle {
     }
     long revision = copy.store().revision();
     Result.Written all =
-        (Result.Written) copy.store().read(Op.Range.of(KeyRange.ALL, revision, 0, false));
+        (Result.Written) Whole.read(copy.store(), Op.Range.of(KeyRange.ALL, revision, 0, false));
     Violation.unless(
         copy.store().stateHash() == hashes[place]
             && ((OpResult.Ranged) all.result()).items().equals(itemsAt(KeyRange.ALL, revision)),

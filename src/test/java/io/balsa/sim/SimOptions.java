@@ -34,7 +34,6 @@ record SimOptions(
     return new ValueOptions(
         0,
         valueBufferBytes, // So that reads are held back.
-        Long.MAX_VALUE,
         valueSegmentBytes,
         valueBufferBytes,
         valueSegmentBytes);

@@ -1,6 +1,5 @@
 package io.balsa.api.etcd;
 
-import io.vertx.core.Future;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.balsa.api.ApiOptions;
@@ -13,6 +12,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.protocol.GrpcCode;
+import io.vertx.core.Future;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
@@ -155,9 +155,11 @@ abstract class EtcdCall extends InboundCall {
   }
 
   /** Asks the replica; the reply is taken even if the call has ended. */
-final Future<Reply> askAnyway(Request asked) { return askReplica(asked, timeoutMillis(), credentials()); }
+  final Future<Reply> askAnyway(Request asked) {
+    return askReplica(asked, timeoutMillis(), credentials());
+  }
 
-private void ask(Request asked, Credentials by, Consumer<Reply> then) {
+  private void ask(Request asked, Credentials by, Consumer<Reply> then) {
     askReplica(asked, timeoutMillis(), by)
         .onSuccess(
             reply -> {

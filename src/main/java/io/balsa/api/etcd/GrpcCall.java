@@ -166,7 +166,9 @@ final class GrpcCall extends UnaryCall {
   }
 
   @Override
-  AnswerFormat.Factory answerFormat() { return AnswerFormat::message; }
+  AnswerFormat.Factory answerFormat() {
+    return AnswerFormat::message;
+  }
 
   @Override
   Future<Void> writePart(ProtoWriter message) {

@@ -82,7 +82,9 @@ final class JsonCall extends UnaryCall {
   }
 
   @Override
-  AnswerFormat.Factory answerFormat() { return (header, answer) -> AnswerFormat.json(route.response(), header, answer); }
+  AnswerFormat.Factory answerFormat() {
+    return (header, answer) -> AnswerFormat.json(route.response(), header, answer);
+  }
 
   @Override
   Future<Void> writePart(ProtoWriter message) {

@@ -1,13 +1,13 @@
 package io.balsa.api.etcd;
 
-import io.balsa.mvcc.command.Result;
-import java.util.ArrayList;
-import java.util.Arrays;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Answers;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
+import io.balsa.mvcc.command.Result;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -22,10 +22,10 @@ final class KvResponse {
   private long revision; // Of the store at the current part of a transaction.
   private long[] revisions; // Of each part that is not a transaction itself, in order.
   private int parts;
-// Of an answer in parts: the sections that are not passed yet, and where their items belong.
-private List<Result.Section> sections;
-private final List<Integer> gaps = new ArrayList<>(0); // Counted from the end, the last first.
-private int gapBytes;
+  // Of an answer in parts: the sections that are not passed yet, and where their items belong.
+  private List<Result.Section> sections;
+  private final List<Integer> gaps = new ArrayList<>(0); // Counted from the end, the last first.
+  private int gapBytes;
 
   private KvResponse(int capacity) {
     this.out = new ProtoWriter(capacity);
@@ -38,37 +38,39 @@ private int gapBytes;
    */
   static ProtoWriter of(Answers.Header header, long revision, OpResult result) {
     return new KvResponse(HEADER_BYTES + capacity(result)).write(header, revision, result);
-}
+  }
 
-/**
- * What a response has beside its items: the bytes before those of each section, and after the last.
- * The caller has checked that the whole is shorter than 2 GiB.
- */
-static List<byte[]> around(Answers.Header header, Result.InParts answer) {
-KvResponse response = new KvResponse(HEADER_BYTES + capacity(answer.outline()));
-response.sections = new ArrayList<>(answer.sections());
-byte[] all = response.write(header, answer.revision(), answer.outline()).toArray();
-List<byte[]> pieces = new ArrayList<>();
-int from = 0;
-for (int i = response.gaps.size() - 1; i >= -1; i--) {
-int to = i < 0 ? all.length : all.length - response.gaps.get(i);
-pieces.add(Arrays.copyOfRange(all, from, to));
-from = to;
-}
-return pieces;
-}
+  /**
+   * What a response has beside its items: the bytes before those of each section, and after the
+   * last. The caller has checked that the whole is shorter than 2 GiB.
+   */
+  static List<byte[]> around(Answers.Header header, Result.InParts answer) {
+    KvResponse response = new KvResponse(HEADER_BYTES + capacity(answer.outline()));
+    response.sections = new ArrayList<>(answer.sections());
+    byte[] all = response.write(header, answer.revision(), answer.outline()).toArray();
+    List<byte[]> pieces = new ArrayList<>();
+    int from = 0;
+    for (int i = response.gaps.size() - 1; i >= -1; i--) {
+      int to = i < 0 ? all.length : all.length - response.gaps.get(i);
+      pieces.add(Arrays.copyOfRange(all, from, to));
+      from = to;
+    }
+    return pieces;
+  }
 
-private ProtoWriter write(Answers.Header header, long after, OpResult result) {
-if (result instanceof OpResult.Txn txn) {
-revision = changes(txn) ? after - 1 : after;
-revisions = new long[parts(txn)];
-follow(txn, after);
-txn(txn);
-} else { body(result); }
-return header(out, header, after);
-}
+  private ProtoWriter write(Answers.Header header, long after, OpResult result) {
+    if (result instanceof OpResult.Txn txn) {
+      revision = changes(txn) ? after - 1 : after;
+      revisions = new long[parts(txn)];
+      follow(txn, after);
+      txn(txn);
+    } else {
+      body(result);
+    }
+    return header(out, header, after);
+  }
 
-/** Writes the header, which is the first field of every response. */
+  /** Writes the header, which is the first field of every response. */
   static ProtoWriter header(ProtoWriter out, Answers.Header header, long revision) {
     int before = out.size();
     return out.number(4, header.term())
@@ -152,16 +154,22 @@ return header(out, header, after);
   }
 
   private void items(int field, List<KeyValue> items) {
-    if (sections == null) { items(out, field, items); } else { gaps.add(out.size()); gapBytes += (int) sections.remove(sections.size() - 1).bytes(); } }
+    if (sections == null) {
+      items(out, field, items);
+    } else {
+      gaps.add(out.size());
+      gapBytes += (int) sections.remove(sections.size() - 1).bytes();
+    }
+  }
 
-/** Pairs alone, in the field that this put, deletion or range has for them. */
-static ProtoWriter pairs(OpResult leaf, List<KeyValue> items) {
-ProtoWriter out = new ProtoWriter(capacity(items));
-items(out, leaf instanceof OpResult.Deleted ? 3 : 2, items);
-return out;
-}
+  /** Pairs alone, in the field that this put, deletion or range has for them. */
+  static ProtoWriter pairs(OpResult leaf, List<KeyValue> items) {
+    ProtoWriter out = new ProtoWriter(capacity(items));
+    items(out, leaf instanceof OpResult.Deleted ? 3 : 2, items);
+    return out;
+  }
 
-/** What follows the pairs of a range response. */
+  /** What follows the pairs of a range response. */
   static ProtoWriter rangeEnd(long count, boolean more) {
     return new ProtoWriter(ITEM_BYTES).number(4, count).bool(3, more);
   }

@@ -1,6 +1,5 @@
 package io.balsa.api.etcd;
 
-import io.balsa.mvcc.command.Precondition;
 import io.balsa.api.EventLoopState;
 import io.balsa.api.etcd.proto.etcdserverpb.CompactionRequest;
 import io.balsa.data.ProtoWriter;
@@ -9,7 +8,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Ops;
-import io.balsa.mvcc.command.Refusal;
+import io.balsa.mvcc.command.Precondition;
 import io.balsa.protocol.GrpcCode;
 import java.util.Map;
 
@@ -18,11 +17,13 @@ final class KvService {
   private static final String NAME = "/etcdserverpb.KV/";
 
   // What an answer may take in memory to come in one piece. That of a write cannot be refused.
-private static final Request.InParts SHORT_READ = new Request.InParts(1 << 20, KvResponse::itemBytes);
-private static final Request.InParts SHORT_WRITE = new Request.InParts(UnaryCall.LONG_ANSWER_BYTES, KvResponse::itemBytes);
-private static final Request.InParts ALWAYS = new Request.InParts(-1, KvResponse::itemBytes);
+  private static final Request.InParts SHORT_READ =
+      new Request.InParts(1 << 20, KvResponse::itemBytes);
+  private static final Request.InParts SHORT_WRITE =
+      new Request.InParts(UnaryCall.LONG_ANSWER_BYTES, KvResponse::itemBytes);
+  private static final Request.InParts ALWAYS = new Request.InParts(-1, KvResponse::itemBytes);
 
-private final EventLoopState loop;
+  private final EventLoopState loop;
 
   KvService(EventLoopState loop) {
     this.loop = loop;
@@ -49,26 +50,42 @@ private final EventLoopState loop;
     if (!isRead && message.length > loop.options().request().maxBytes()) {
       throw Errors.tooLarge();
     }
-    ask(call, isRead ? new Request.Read(read.op(), read.serializable(), SHORT_READ) : new Request.Write(read.op(), Precondition.NONE, null, SHORT_WRITE), call.answerFormat());
-}
+    ask(
+        call,
+        isRead
+            ? new Request.Read(read.op(), read.serializable(), SHORT_READ)
+            : new Request.Write(read.op(), Precondition.NONE, null, SHORT_WRITE),
+        call.answerFormat());
+  }
 
-/** Sends a short answer at once. A long one, or a read that must wait for room, comes in parts. */
-private static void ask(UnaryCall call, Request request, AnswerFormat.Factory format) {
-call.askAnyway(request).onSuccess(reply -> {
-if (reply instanceof Reply.AnswerOpened opened) { LongAnswer.send(call, opened, format);
-} else if (!call.isClosed()) { call.run(() -> reply(call, request, Errors.expect(Reply.Done.class, reply))); }
-});
-}
+  /**
+   * Sends a short answer at once. A long one, or a read that must wait for room, comes in parts.
+   */
+  private static void ask(UnaryCall call, Request request, AnswerFormat.Factory format) {
+    call.askAnyway(request)
+        .onSuccess(
+            reply -> {
+              if (reply instanceof Reply.AnswerOpened opened) {
+                LongAnswer.send(call, opened, format);
+              } else if (!call.isClosed()) {
+                call.run(() -> reply(call, request, Errors.expect(Reply.Done.class, reply)));
+              }
+            });
+  }
 
-private static void reply(UnaryCall call, Request request, Reply.Done done) {
-ProtoWriter answer = KvResponse.of(call.header(), done.revision(), done.result());
-if (answer.size() >= UnaryCall.LONG_ANSWER_BYTES && !call.loop().limits().hasRoomForAnswer(answer.size())
- && request instanceof Request.Read read && read.inParts() != ALWAYS) {
-ask(call, new Request.Read(read.op(), read.serializable(), ALWAYS), call.answerFormat());
-} else { call.reply(answer); }
-}
+  private static void reply(UnaryCall call, Request request, Reply.Done done) {
+    ProtoWriter answer = KvResponse.of(call.header(), done.revision(), done.result());
+    if (answer.size() >= UnaryCall.LONG_ANSWER_BYTES
+        && !call.loop().limits().hasRoomForAnswer(answer.size())
+        && request instanceof Request.Read read
+        && read.inParts() != ALWAYS) {
+      ask(call, new Request.Read(read.op(), read.serializable(), ALWAYS), call.answerFormat());
+    } else {
+      call.reply(answer);
+    }
+  }
 
-/** Reads a range as etcd 3.7 does, which takes neither another order nor filters. */
+  /** Reads a range as etcd 3.7 does, which takes neither another order nor filters. */
   private static void stream(UnaryCall call, KvRequest.Read read) {
     Op.Range range = (Op.Range) read.op();
     Ops.check(range, 0)

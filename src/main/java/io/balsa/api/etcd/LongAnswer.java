@@ -1,11 +1,10 @@
 package io.balsa.api.etcd;
 
-import io.balsa.mvcc.command.Result;
 import io.balsa.api.InFlightLimits;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
-import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.Result;
 import io.vertx.core.buffer.Buffer;
 
 /**
@@ -19,27 +18,39 @@ final class LongAnswer {
 
   private final UnaryCall call;
   private final long answer;
-private final InFlightLimits limits;
-private final long partBytes; // Held for each part: an item may be longer than others.
+  private final InFlightLimits limits;
+  private final long partBytes; // Held for each part: an item may be longer than others.
 
-private AnswerFormat format;
-private boolean isOpen = true; // At the replica.
-private boolean isBegun; // The client was sent something.
+  private AnswerFormat format;
+  private boolean isOpen = true; // At the replica.
+  private boolean isBegun; // The client was sent something.
 
-private LongAnswer(UnaryCall call, Reply.AnswerOpened opened) {
-this.call = call; this.answer = opened.answer(); this.limits = call.loop().limits();
-this.partBytes = opened.result().sections().stream().mapToLong(Result.Section::longestBytes).reduce(PART_BYTES, Math::max);
-}
+  private LongAnswer(UnaryCall call, Reply.AnswerOpened opened) {
+    this.call = call;
+    this.answer = opened.answer();
+    this.limits = call.loop().limits();
+    this.partBytes =
+        opened.result().sections().stream()
+            .mapToLong(Result.Section::longestBytes)
+            .reduce(PART_BYTES, Math::max);
+  }
 
-/** Takes the answer even if the call has ended: it must be closed then. */
-static void send(UnaryCall call, Reply.AnswerOpened opened, AnswerFormat.Factory format) {
-LongAnswer answer = new LongAnswer(call, opened);
-if (call.isClosed()) { answer.close(); return; }
-call.whenOver(answer::close);
-call.run(() -> { answer.format = format.of(call.header(), opened.result()); answer.next(); });
-}
+  /** Takes the answer even if the call has ended: it must be closed then. */
+  static void send(UnaryCall call, Reply.AnswerOpened opened, AnswerFormat.Factory format) {
+    LongAnswer answer = new LongAnswer(call, opened);
+    if (call.isClosed()) {
+      answer.close();
+      return;
+    }
+    call.whenOver(answer::close);
+    call.run(
+        () -> {
+          answer.format = format.of(call.header(), opened.result());
+          answer.next();
+        });
+  }
 
-private void next() {
+  private void next() {
     limits.whenRoomForAnswer(partBytes, this::ask);
   }
 

@@ -57,7 +57,7 @@ abstract class UnaryCall extends EtcdCall {
   abstract void head();
 
   /** How the parts of a long answer are written. */
-abstract AnswerFormat.Factory answerFormat();
+  abstract AnswerFormat.Factory answerFormat();
 
   /**
    * How long the client waits, in milliseconds; 0 for no limit.

@@ -110,9 +110,11 @@ public final class EtcdBackupWriter implements AutoCloseable {
   }
 
   /** Whether it keeps parts of the history that are compacted. */
-public boolean isCompacted() { return store.compactRevision() > changes.compactRevision(); }
+  public boolean isCompacted() {
+    return store.compactRevision() > changes.compactRevision();
+  }
 
-/** Whether the last part was taken. */
+  /** Whether the last part was taken. */
   public boolean isAtEnd() {
     return layout != null && written == layout.bytes();
   }

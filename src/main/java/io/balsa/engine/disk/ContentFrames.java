@@ -16,9 +16,9 @@ public final class ContentFrames {
   public static final int FORMAT_VERSION_OF_PLACES = 3;
 
   /** From cluster version 3 on: it has users and roles, and the cluster's own state. */
-public static final int FORMAT_VERSION_WITH_CLUSTER = 4;
+  public static final int FORMAT_VERSION_WITH_CLUSTER = 4;
 
-private Bytes bytes = Bytes.EMPTY;
+  private Bytes bytes = Bytes.EMPTY;
   private int position; // Where the next frame begins.
 
   /** Adds the next bytes of the content. */
@@ -64,7 +64,10 @@ private Bytes bytes = Bytes.EMPTY;
       }
       version = reader.u8();
     }
-    if (version != FORMAT_VERSION && version != FORMAT_VERSION_WITH_AUTH && version != FORMAT_VERSION_WITH_CLUSTER) { throw new OtherVersionException(version, FORMAT_VERSION_WITH_CLUSTER);
+    if (version != FORMAT_VERSION
+        && version != FORMAT_VERSION_WITH_AUTH
+        && version != FORMAT_VERSION_WITH_CLUSTER) {
+      throw new OtherVersionException(version, FORMAT_VERSION_WITH_CLUSTER);
     }
     return version;
   }

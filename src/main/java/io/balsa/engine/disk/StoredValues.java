@@ -301,10 +301,15 @@ public final class StoredValues implements Values {
    * that has begun is done, and {@link #settled} was called.
    */
   public boolean isCrowded() {
-    return fetchedBytes + expectedBytes > options.fetchedBytesMax(); }
+    return fetchedBytes + expectedBytes > options.fetchedBytesMax();
+  }
 
-/** Whether the next fetch is large enough: work that has its values should not ask for more yet. */
-public boolean isAskedEnough() { return expectedBytes > options.fetchedBytesMax() / 2; }
+  /**
+   * Whether the next fetch is large enough: work that has its values should not ask for more yet.
+   */
+  public boolean isAskedEnough() {
+    return expectedBytes > options.fetchedBytesMax() / 2;
+  }
 
   /**
    * Releases fetched values. If work has just missed a value, those that it used stay; otherwise

@@ -9,19 +9,13 @@ import io.balsa.engine.MemoryBudget;
  * @param recentBytesMax of the cache of small values: at least 1 MiB, or 0 for none. The cache of
  *     large values takes half as much again
  * @param transitBytes for the write buffer, and in equal parts for fetched and unwritten values
- * @param answerBytesMax what an answer may take that is put together in memory; larger ones are
- *     refused
  * @param segmentBytes after which a segment is complete
  * @param bufferBytes of values that wait to be written together
  * @param deadBytesMin of values that nobody can reach, before any space is given back
  */
 public record ValueOptions(
-    long recentBytesMax,
-    long transitBytes,
-    long answerBytesMax,
-    int segmentBytes,
-    int bufferBytes,
-    long deadBytesMin) {
+    long recentBytesMax, long transitBytes, int segmentBytes, int bufferBytes, long deadBytesMin) {
+
   private static final long TRANSIT_BYTES = (64 << 20) + (256 << 10);
   static final int SEGMENT_BYTES = 32 << 20;
   private static final int BUFFER_BYTES = 256 << 10;
@@ -38,16 +32,15 @@ public record ValueOptions(
     return new ValueOptions(
         recent < RecentValues.BYTES_MIN ? 0 : recent,
         budget.transitBytes(),
-        budget.answerBytes(),
         SEGMENT_BYTES,
         (int) Math.min(BUFFER_BYTES, budget.transitBytes() / 8),
         DEAD_BYTES_MIN);
   }
 
-  /** Defaults, with answers of any size. */
+  /** Defaults with this cache. */
   public static ValueOptions of(long recentBytesMax) {
     return new ValueOptions(
-        recentBytesMax, TRANSIT_BYTES, Long.MAX_VALUE, SEGMENT_BYTES, BUFFER_BYTES, DEAD_BYTES_MIN);
+        recentBytesMax, TRANSIT_BYTES, SEGMENT_BYTES, BUFFER_BYTES, DEAD_BYTES_MIN);
   }
 
   /** Of values that were read from the disk for work under way, or are about to be. */

@@ -55,7 +55,11 @@ final class Admission {
     }
     if (request instanceof Request.Auth auth) {
       return add(
-          asked, Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())), 0, null, null);
+          asked,
+          Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())),
+          0,
+          null,
+          null);
     }
     if (request instanceof Request.MemberAdd member) {
       return addMember(asked, member);
@@ -106,12 +110,17 @@ final class Admission {
     }
     Command command = once == null ? new Command.Write(op) : new Command.WriteOnce(once, op);
     long indexBytes = Growth.ofIndex(op, key -> false);
-if (indexBytes > 0 && !state.index.hasRoom(indexBytes + proposals.indexBytes()) && !isRepeated(once)) {
-long newBytes = Growth.ofIndex(op, state.machine.store()::contains);
-Reply refusal = state.index.check(newBytes, indexBytes, proposals.indexBytes());
-if (refusal != null) { return refusal; }
-}
-return add(asked, command, indexBytes, WriteKind.of(write)); }
+    if (indexBytes > 0
+        && !state.index.hasRoom(indexBytes + proposals.indexBytes())
+        && !isRepeated(once)) {
+      long newBytes = Growth.ofIndex(op, state.machine.store()::contains);
+      Reply refusal = state.index.check(newBytes, indexBytes, proposals.indexBytes());
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    return add(asked, command, indexBytes, WriteKind.of(write));
+  }
 
   private static String fault(Once once, Op op) {
     if (once.session() == 0) {
@@ -138,9 +147,15 @@ return add(asked, command, indexBytes, WriteKind.of(write)); }
     if (!state.quota.hasRoom(LEASE_BYTES, proposals.bytes())) {
       return state.quota.refuse(LEASE_BYTES);
     }
-    Reply refusal = state.index.hasRoom(LEASE_BYTES + proposals.indexBytes()) ? null : state.index.check(LEASE_BYTES, LEASE_BYTES, proposals.indexBytes());
-if (refusal != null) { return refusal; }
-long id = grant.id(); while (id == 0 || (grant.id() == 0 && state.machine.store().lease(id).isPresent())) {
+    Reply refusal =
+        state.index.hasRoom(LEASE_BYTES + proposals.indexBytes())
+            ? null
+            : state.index.check(LEASE_BYTES, LEASE_BYTES, proposals.indexBytes());
+    if (refusal != null) {
+      return refusal;
+    }
+    long id = grant.id();
+    while (id == 0 || (grant.id() == 0 && state.machine.store().lease(id).isPresent())) {
       id = random.nextLong() >>> 1;
     }
     long ttlSeconds = Math.max(grant.ttlSeconds(), state.options.leaseTtlSecondsMin);
@@ -196,12 +211,16 @@ long id = grant.id(); while (id == 0 || (grant.id() == 0 && state.machine.store(
     return by.isUser() || state.machine.auth().isEnabled() ? by : Credentials.NOBODY;
   }
 
-  private Reply add(ClientRequest asked, Bytes payload, long indexBytes, ConfChange change, WriteKind kind) {
+  private Reply add(
+      ClientRequest asked, Bytes payload, long indexBytes, ConfChange change, WriteKind kind) {
     Reply refusal = overload(asked.caller().client());
     if (refusal == null) {
       proposals.add(
           new Proposals.Pending(
-              asked.caller(), payload, indexBytes, change,
+              asked.caller(),
+              payload,
+              indexBytes,
+              change,
               kind,
               asked.trace(),
               asked.sinceNanos(),

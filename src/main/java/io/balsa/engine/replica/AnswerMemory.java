@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * The replica's half of the budget for answers; the client port has the other. An eighth of it is
- * for the replies of one turn, and an eighth is shared by all unfinished answers. The rest is for one
- * large answer at a time, so that two of them never wait for each other's memory.
+ * for the replies of one turn, and an eighth is shared by all unfinished answers. The rest is for
+ * one large answer at a time, so that two of them never wait for each other's memory.
  */
 final class AnswerMemory {
   private static final long ITEM_SLACK_BYTES = 64 << 10;

@@ -153,13 +153,16 @@ final class AnswerQueue {
     long now = state.nowNanos;
     Predicate<Job> isLate = job -> job.asked.isLate(now);
     for (Job late : take(List.of(parked), isLate)) {
-      giveUp(late, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, "other large answers take the memory"));
+      giveUp(
+          late,
+          new Reply.Refused(Refusal.TOO_MANY_REQUESTS, "other large answers take the memory"));
     }
     for (Job late : take(all, isLate)) {
       state.slow.timedOut(late.asked, now);
       giveUp(late, new Reply.Refused(Refusal.TIMEOUT, "the keys and values were not read in time"));
     }
-    if (state.index.isHistoryFull() || state.machine.store().historyIndexBytes() > state.options.historyBytes) {
+    if (state.index.isHistoryFull()
+        || state.machine.store().historyIndexBytes() > state.options.historyBytes) {
       for (Job compacted : take(all, job -> job.work.isCompacted())) {
         giveUp(compacted, OpenAnswers.COMPACTED);
       }
@@ -176,7 +179,8 @@ final class AnswerQueue {
   /** The client behind this address is gone. */
   void forget(String address) {
     Reply.Refused gone = new Reply.Refused(Refusal.STOPPING, "the client is gone");
-    take(all, job -> job.asked.caller().address().equals(address)).forEach(job -> giveUp(job, gone));
+    take(all, job -> job.asked.caller().address().equals(address))
+        .forEach(job -> giveUp(job, gone));
     open.closeAll(address::equals);
   }
 

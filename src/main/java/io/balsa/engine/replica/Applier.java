@@ -1,10 +1,10 @@
 package io.balsa.engine.replica;
 
-import io.balsa.mvcc.Effort;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Result;
@@ -32,12 +32,13 @@ final class Applier {
   private final LeaderDuties duties;
   private final Tokens tokens;
   private final StateReader reader;
-private final AnswerQueue unanswered;
-private final Notices notices;
+  private final AnswerQueue unanswered;
+  private final Notices notices;
 
-/** Takes the notices of members as they are applied. */
-interface Notices { void applied(long origin, Envelope.Notice notice); }
-
+  /** Takes the notices of members as they are applied. */
+  interface Notices {
+    void applied(long origin, Envelope.Notice notice);
+  }
 
   /**
    * Entries to apply.
@@ -49,7 +50,7 @@ interface Notices { void applied(long origin, Envelope.Notice notice); }
   private final Deque<Batch> batches = new ArrayDeque<>();
   private List<ConfChange> changes = List.of(); // Of the batch that is being applied.
   private int done; // Entries of it.
-  
+
   private boolean membersChanged = true;
   private boolean removed;
 
@@ -58,7 +59,11 @@ interface Notices { void applied(long origin, Envelope.Notice notice); }
       Proposals proposals,
       LeaderDuties duties,
       Tokens tokens,
-      StateReader reader, AnswerQueue unanswered, Notices notices) { this.unanswered = unanswered; this.notices = notices;
+      StateReader reader,
+      AnswerQueue unanswered,
+      Notices notices) {
+    this.unanswered = unanswered;
+    this.notices = notices;
     this.self = state.options.self.id();
     this.stepEntriesMax = state.options.applyEntriesMax;
     this.state = state;
@@ -105,8 +110,11 @@ interface Notices { void applied(long origin, Envelope.Notice notice); }
         }
         Entry entry = batch.entries().get(done);
         boolean wasChanging = state.machine.store().isChanging();
-if (!apply(entry, effort)) { return; } done++;
-entries = wasChanging ? stepEntriesMax : entries + 1; // Others have waited for its end.
+        if (!apply(entry, effort)) {
+          return;
+        }
+        done++;
+        entries = wasChanging ? stepEntriesMax : entries + 1; // Others have waited for its end.
 
         bytes += entry.data().length();
       }
@@ -118,7 +126,7 @@ entries = wasChanging ? stepEntriesMax : entries + 1; // Others have waited for 
   }
 
   /** Returns false if the entry needs more steps. */
-private boolean apply(Entry entry, Effort effort) {
+  private boolean apply(Entry entry, Effort effort) {
     StateMachine.Outcome outcome = null;
     if (entry.index() > state.machine.applied().index()) { // Or an installed snapshot has it.
       outcome = state.machine.apply(entry, effort);
@@ -155,7 +163,12 @@ private boolean apply(Entry entry, Effort effort) {
       if (pending != null) {
         state.history.written(state.nowNanos - pending.sinceNanos());
         state.slow.applied(pending, batches.element().sinceNanos(), state.nowNanos);
-        answer(pending, applied.result()); } } else if (outcome instanceof StateMachine.Outcome.Noticed noticed) { waitingFor(entry, outcome); notices.applied(noticed.origin(), noticed.notice()); } else if (outcome instanceof StateMachine.Outcome.AuthApplied applied) {
+        answer(pending, applied.result());
+      }
+    } else if (outcome instanceof StateMachine.Outcome.Noticed noticed) {
+      waitingFor(entry, outcome);
+      notices.applied(noticed.origin(), noticed.notice());
+    } else if (outcome instanceof StateMachine.Outcome.AuthApplied applied) {
       state.counts.proposalsApplied++;
       if (applied.answer() instanceof AuthAnswer.Token token) {
         tokens.add(token, state.nowNanos);
@@ -176,12 +189,15 @@ private boolean apply(Entry entry, Effort effort) {
   }
 
   private void answer(Proposals.Pending pending, Result result) {
-if (result instanceof Result.Unread unread) {
-unanswered.add(ClientRequest.applied(pending, state.nowNanos), reader.begin(unread, pending.kind()));
-} else { state.answers.answer(pending.caller(), reader.applied(result, pending.kind())); }
-}
+    if (result instanceof Result.Unread unread) {
+      unanswered.add(
+          ClientRequest.applied(pending, state.nowNanos), reader.begin(unread, pending.kind()));
+    } else {
+      state.answers.answer(pending.caller(), reader.applied(result, pending.kind()));
+    }
+  }
 
-private Proposals.Pending waitingFor(Entry entry, StateMachine.Outcome outcome) {
+  private Proposals.Pending waitingFor(Entry entry, StateMachine.Outcome outcome) {
     return outcome.origin() == self
         ? proposals.applied(outcome.number(), entry.data(), state.nowNanos)
         : null;

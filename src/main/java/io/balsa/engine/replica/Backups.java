@@ -1,10 +1,10 @@
 package io.balsa.engine.replica;
 
-import io.balsa.mvcc.Effort;
 import io.balsa.data.Bytes;
 import io.balsa.engine.backup.EtcdBackupWriter;
 import io.balsa.engine.backup.EtcdBackupWriter.Origin;
 import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.command.Refusal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,14 +35,19 @@ final class Backups {
   }
 
   private final ReplicaState replica;
-private final Map<Long, Open> open = new LinkedHashMap<>();
+  private final Map<Long, Open> open = new LinkedHashMap<>();
   private long last;
 
-  Backups(ReplicaState replica) { this.replica = replica; }
+  Backups(ReplicaState replica) {
+    this.replica = replica;
+  }
 
   /** Begins a backup of the present state, the {@link #newest}. Returns null, or a refusal. */
   Reply open(String address, StateMachine state, long nowNanos) {
-    if (open.size() >= OPEN_MAX || (!open.isEmpty() && !replica.index.hasRoomForCopies(open.size() + 1))) { return new Reply.Refused( Refusal.TOO_MANY_REQUESTS, open.size() + " snapshots are being read, no more are begun");
+    if (open.size() >= OPEN_MAX
+        || (!open.isEmpty() && !replica.index.hasRoomForCopies(open.size() + 1))) {
+      return new Reply.Refused(
+          Refusal.TOO_MANY_REQUESTS, open.size() + " snapshots are being read, no more are begun");
     }
     EtcdBackupWriter writer =
         new EtcdBackupWriter(
@@ -65,20 +70,27 @@ private final Map<Long, Open> open = new LinkedHashMap<>();
   }
 
   /** The work for the next part. */
-AnswerWork next(String address, long backup) {
-return new AnswerWork() {
-@Override public Reply step(Effort effort) { return next(address, backup, replica.nowNanos); }
+  AnswerWork next(String address, long backup) {
+    return new AnswerWork() {
+      @Override
+      public Reply step(Effort effort) {
+        return next(address, backup, replica.nowNanos);
+      }
 
-@Override public boolean isWaiting() { return true; // A step that gives no part has missed values.
-}
-};
-}
+      @Override
+      public boolean isWaiting() {
+        return true; // A step that gives no part has missed values.
+      }
+    };
+  }
 
-private Reply next(String address, long backup, long nowNanos) {
+  private Reply next(String address, long backup, long nowNanos) {
     Open found = open.get(backup);
     if (found == null || !found.address.equals(address)) {
       return new Reply.Refused(
-          Refusal.INVALID, "snapshot %d is not being read: it was idle, or kept more compacted history than the index has room for".formatted(backup));
+          Refusal.INVALID,
+          "snapshot %d is not being read: it was idle, or kept more compacted history than the index has room for"
+              .formatted(backup));
     }
     found.usedNanos = nowNanos;
     Bytes part = found.writer.next();
@@ -103,7 +115,10 @@ private Reply next(String address, long backup, long nowNanos) {
   }
 
   void tick(long nowNanos) {
-    closeIf(each -> nowNanos - each.usedNanos > IDLE_NANOS_MAX || (each.writer.isCompacted() && replica.index.isHistoryFull()));
+    closeIf(
+        each ->
+            nowNanos - each.usedNanos > IDLE_NANOS_MAX
+                || (each.writer.isCompacted() && replica.index.isHistoryFull()));
   }
 
   void closeAll(String address) {

@@ -20,11 +20,16 @@ record ClientRequest(
     long deadlineNanos,
     Trace trace,
     long stalledNanos) {
-  /** Of a write that was applied now, and whose answer has yet to be read. It has no request any more. */
-static ClientRequest applied(Proposals.Pending write, long nowNanos) {
-return new ClientRequest(write.caller(), null, Credentials.TRUSTED, nowNanos, write.deadlineNanos(), null, 0); }
+  /**
+   * Of a write that was applied now, and whose answer has yet to be read. It has no request any
+   * more.
+   */
+  static ClientRequest applied(Proposals.Pending write, long nowNanos) {
+    return new ClientRequest(
+        write.caller(), null, Credentials.TRUSTED, nowNanos, write.deadlineNanos(), null, 0);
+  }
 
-ClientRequest by(Credentials user) {
+  ClientRequest by(Credentials user) {
     return new ClientRequest(caller, request, user, sinceNanos, deadlineNanos, trace, stalledNanos);
   }
 

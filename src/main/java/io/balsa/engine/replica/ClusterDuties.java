@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterDuties {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterDuties.class);
-  // A restored history begins at the microsecond of its restore, counted from 2025. So it lies above
+  // A restored history begins at the microsecond of its restore, counted from 2025. So it lies
+  // above
   // all that earlier restores have given out, and below 2^53, where JSON numbers stop being exact.
   private static final long EPOCH_MILLIS = 1_735_689_600_000L;
   private static final long REVISIONS_PER_MILLI = 1_000;

@@ -24,7 +24,10 @@ final class ClusterState {
   private final SortedMap<Long, Long> divergedSince = new TreeMap<>();
 
   /** The cluster goes on with the keys of another: its first leader begins its history. */
-  void markRestored() { version = ClusterVersion.LATEST; awaitsHistory = true; }
+  void markRestored() {
+    version = ClusterVersion.LATEST;
+    awaitsHistory = true;
+  }
 
   int version() {
     return version;
@@ -65,7 +68,9 @@ final class ClusterState {
     historyId = id;
   }
 
-  /** The id that clients see. Members know each other by {@code foundingId}, which restores share. */
+  /**
+   * The id that clients see. Members know each other by {@code foundingId}, which restores share.
+   */
   long clusterId(long foundingId) {
     return historyId == 0 ? foundingId : historyId;
   }

@@ -14,10 +14,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares this member's state with that of the others, through the log.
  *
- * <p>The leader proposes a check every two seconds while the state changes, and each member one when
- * it starts. Every member notes its hash at that entry and reports it. A member whose hash differs
- * from the one that a majority of the voters reports has diverged. It serves no more, and says so in
- * the log, so that all members show it and it remembers it after a restart.
+ * <p>The leader proposes a check every two seconds while the state changes, and each member one
+ * when it starts. Every member notes its hash at that entry and reports it. A member whose hash
+ * differs from the one that a majority of the voters reports has diverged. It serves no more, and
+ * says so in the log, so that all members show it and it remembers it after a restart.
  */
 final class HashChecks {
   private static final Logger LOG = LoggerFactory.getLogger(HashChecks.class);
@@ -62,7 +62,8 @@ final class HashChecks {
         rounds.remove();
       }
       long hash = state.machine.stateHash();
-      rounds.add(new Round(state.machine.applied().index(), hash, new TreeMap<>(Map.of(self, hash))));
+      rounds.add(
+          new Round(state.machine.applied().index(), hash, new TreeMap<>(Map.of(self, hash))));
       checkedTerm = state.machine.applied().term();
       hasAsked |= origin == self;
       isReported = false;
@@ -114,7 +115,8 @@ final class HashChecks {
     }
     if (!isReported) {
       isReported = true;
-      proposals.accept(new Envelope.HashReport(rounds.getLast().index(), rounds.getLast().ownHash()));
+      proposals.accept(
+          new Envelope.HashReport(rounds.getLast().index(), rounds.getLast().ownHash()));
     }
     if (wantsCheck() && check.isDue(state)) {
       proposals.accept(new Envelope.HashCheck());

@@ -1,7 +1,7 @@
 package io.balsa.engine.replica;
 
-import io.balsa.mvcc.CorruptValueException;
 import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreHash;
 import io.balsa.mvcc.command.Refusal;
@@ -64,9 +64,14 @@ final class Hashes {
   void step() {
     Waiting first = waiting.peek();
     boolean isDone;
-try { isDone = first != null && !first.hash().step(STEP_VERSIONS); } catch (CorruptValueException e) {
-waiting.remove().hash().close(); answers.answer(first.caller(), new Reply.Refused(Refusal.VALUE_CORRUPT, e.getMessage())); return; }
-if (isDone) {
+    try {
+      isDone = first != null && !first.hash().step(STEP_VERSIONS);
+    } catch (CorruptValueException e) {
+      waiting.remove().hash().close();
+      answers.answer(first.caller(), new Reply.Refused(Refusal.VALUE_CORRUPT, e.getMessage()));
+      return;
+    }
+    if (isDone) {
       waiting.remove();
       StoreHash hash = first.hash();
       answers.answer(

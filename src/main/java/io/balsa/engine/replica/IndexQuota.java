@@ -1,22 +1,22 @@
 package io.balsa.engine.replica;
 
-import java.util.Map;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Refusal;
+import java.util.Map;
 
 /**
- * Keeps the index within its share of the memory budget. Every member holds every key, so the smallest
- * share among the members counts.
+ * Keeps the index within its share of the memory budget. Every member holds every key, so the
+ * smallest share among the members counts.
  *
- * <p>Keys, leases and the room to delete every key may take seven eighths of it. The history has what they
- * leave: the leader compacts it, and writes are held back while that lags.
+ * <p>Keys, leases and the room to delete every key may take seven eighths of it. The history has
+ * what they leave: the leader compacts it, and writes are held back while that lags.
  */
 final class IndexQuota {
   private static final long NEARLY_FULL_BYTES_MAX = 8 << 20;
 
   private final ReplicaState state;
-private long refusedBytes; // Of the last write that this member refused.
+  private long refusedBytes; // Of the last write that this member refused.
 
   IndexQuota(ReplicaState state) {
     this.state = state;
@@ -26,7 +26,8 @@ private long refusedBytes; // Of the last write that this member refused.
     return state.machine.store();
   }
 
-  private long shareBytes() {
+  /** The smallest among the members. */
+  long shareBytes() {
     long least = state.options.budget.indexBytes();
     for (Map.Entry<Long, Long> share : state.machine.cluster().indexBytesMax().entrySet()) {
       least = share.getKey() == state.options.self.id() ? least : Math.min(least, share.getValue());
@@ -40,21 +41,23 @@ private long refusedBytes; // Of the last write that this member refused.
   }
 
   /** Writes are refused that would make {@link #keyBytes} more. */
-  long keyBytesMax() {
+  private long keyBytesMax() {
     return shareBytes() / 8 * 7;
   }
 
   /** Whether new keys are refused, or a write like the last refused one would be. */
-boolean isFull() { return keyBytes() + Math.max(refusedBytes, keyBytesMax() / 200) > keyBytesMax(); }
+  boolean isFull() {
+    return keyBytes() + Math.max(refusedBytes, keyBytesMax() / 200) > keyBytesMax();
+  }
 
-private long historyBytesMax() {
+  private long historyBytesMax() {
     long share = shareBytes();
     return Math.max(share - keyBytes(), share / 8);
   }
 
   /**
-   * Whether a write certainly has room. Each member may fill its part of what is free with writes that the
-   * others do not know of yet.
+   * Whether a write certainly has room. Each member may fill its part of what is free with writes
+   * that the others do not know of yet.
    *
    * @param bytes by which it, and this member's other pending writes, can enlarge the index
    */
@@ -62,7 +65,8 @@ private long historyBytesMax() {
     long members = Math.max(1, state.machine.membership().members().size());
     long share = shareBytes();
     long keys = keyBytes();
-    return bytes * members <= Math.min(share / 8 * 7 - keys, share - keys - store().historyIndexBytes());
+    return bytes * members
+        <= Math.min(share / 8 * 7 - keys, share - keys - store().historyIndexBytes());
   }
 
   /**
@@ -76,11 +80,14 @@ private long historyBytesMax() {
   Reply check(long newBytes, long bytes, long pendingBytes) {
     // The deletions of the newest revision can be compacted only when there is another.
     boolean freesMore =
-        store().compactRevision() == store().revision() && store().lastDeletionsBytes() >= bytes / 4;
+        store().compactRevision() == store().revision()
+            && store().lastDeletionsBytes() >= bytes / 4;
     if (freesMore && pendingBytes == 0) {
       return null;
     }
-    if (newBytes > 0 && keyBytes() + newBytes > keyBytesMax()) { refusedBytes = newBytes; return new Reply.Refused(
+    if (newBytes > 0 && keyBytes() + newBytes > keyBytesMax()) {
+      refusedBytes = newBytes;
+      return new Reply.Refused(
           Refusal.SPACE_EXCEEDED,
           ("keys and leases take %d bytes of memory, %d more would exceed the %d that the smallest"
                   + " member has for them: delete keys or revoke leases, or raise the heap or"
@@ -90,7 +97,7 @@ private long historyBytesMax() {
     long members = Math.max(1, state.machine.membership().members().size());
     long free = historyBytesMax() - store().historyIndexBytes();
     boolean isOverwrite = newBytes == 0 && (pendingBytes + bytes) * members <= free;
-if (free > 0 && (pendingBytes == 0 || isOverwrite)) {
+    if (free > 0 && (pendingBytes == 0 || isOverwrite)) {
       return null;
     }
     return new Reply.Refused(
@@ -116,6 +123,7 @@ if (free > 0 && (pendingBytes == 0 || isOverwrite)) {
 
   /** Whether a copy of all keys fits, beside those that there are. */
   boolean hasRoomForCopies(int copies) {
-    return store().indexBytes() + copies * store().deletionBytes() <= state.options.budget.indexBytes();
+    return store().indexBytes() + copies * store().deletionBytes()
+        <= state.options.budget.indexBytes();
   }
 }

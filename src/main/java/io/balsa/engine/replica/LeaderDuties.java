@@ -142,7 +142,7 @@ final class LeaderDuties {
       to = store.revisionFreeing(surplus + state.options.historyBytes / HISTORY_SHARE);
     }
     to = Math.max(to, state.index.compactTo());
-return switch (state.options.autoCompaction.mode()) {
+    return switch (state.options.autoCompaction.mode()) {
       case NONE -> to;
       case PERIODIC -> Math.max(to, periodic(nowNanos));
       case REVISION -> Math.max(to, byRevision(store, nowNanos));

@@ -29,8 +29,9 @@ import java.util.random.RandomGenerator;
 final class Proposals {
   /** A proposal and its caller. */
   static final class Pending {
-    private final Caller caller; private final Bytes payload;
-private final long indexBytes;
+    private final Caller caller;
+    private final Bytes payload;
+    private final long indexBytes;
     private final ConfChange change;
     private final WriteKind kind;
     private final Trace trace;
@@ -50,14 +51,18 @@ private final long indexBytes;
      * @param indexBytes by which it can enlarge the index
      * @param trace null if it is not traced
      */
-Pending(Caller caller, Bytes payload, long indexBytes,
+    Pending(
+        Caller caller,
+        Bytes payload,
+        long indexBytes,
         ConfChange change,
         WriteKind kind,
         Trace trace,
         long sinceNanos,
         long deadlineNanos) {
       this.caller = caller;
-      this.payload = payload; this.indexBytes = indexBytes;
+      this.payload = payload;
+      this.indexBytes = indexBytes;
       this.change = change;
       this.kind = kind;
       this.trace = trace;
@@ -74,9 +79,11 @@ Pending(Caller caller, Bytes payload, long indexBytes,
       return kind;
     }
 
-    long deadlineNanos() { return deadlineNanos; }
+    long deadlineNanos() {
+      return deadlineNanos;
+    }
 
-/** When the caller asked. */
+    /** When the caller asked. */
     long sinceNanos() {
       return sinceNanos;
     }
@@ -132,13 +139,9 @@ Pending(Caller caller, Bytes payload, long indexBytes,
 
   private long bytes;
   private long indexBytes;
-private long nextNumber;
+  private long nextNumber;
 
   /** Without a limit on the bytes that are sent. */
-  Proposals(long self, long firstNumber, RandomGenerator random) {
-    this(self, firstNumber, Long.MAX_VALUE, random);
-  }
-
   /**
    * @param sentBytesMax while so much is sent and not applied, further proposals wait
    */
@@ -166,9 +169,11 @@ private long nextNumber;
   }
 
   /** By how much all of them can enlarge the index. */
-long indexBytes() { return indexBytes; }
+  long indexBytes() {
+    return indexBytes;
+  }
 
-/** How many there are of a client. */
+  /** How many there are of a client. */
   int sizeOf(Client client) {
     return waiting.openOf(client);
   }
@@ -179,11 +184,14 @@ long indexBytes() { return indexBytes; }
   }
 
   /** Whether {@link #send} has something to send. */
-  boolean canSend(boolean ofClients) { return !own.isEmpty() || (ofClients && sent.hasRoom() && !(again.isEmpty() && waiting.isEmpty()));
+  boolean canSend(boolean ofClients) {
+    return !own.isEmpty()
+        || (ofClients && sent.hasRoom() && !(again.isEmpty() && waiting.isEmpty()));
   }
 
   void add(Pending pending) {
-    bytes += pending.bytes(); indexBytes += pending.indexBytes;
+    bytes += pending.bytes();
+    indexBytes += pending.indexBytes;
     waiting.add(pending.caller.client(), pending);
   }
 
@@ -196,11 +204,13 @@ long indexBytes() { return indexBytes; }
   }
 
   /**
- * Numbers the next proposals and sends them to the leader of {@code term}.
- *
- * @param ofClients false sends only this member's own
- */
-  List<Entry> send(long term, boolean ofClients, long nowNanos) { List<Entry> batch = new ArrayList<>(); while (ofClients && sent.hasRoom()) {
+   * Numbers the next proposals and sends them to the leader of {@code term}.
+   *
+   * @param ofClients false sends only this member's own
+   */
+  List<Entry> send(long term, boolean ofClients, long nowNanos) {
+    List<Entry> batch = new ArrayList<>();
+    while (ofClients && sent.hasRoom()) {
       Pending pending = again.isEmpty() ? waiting.poll() : again.remove();
       if (pending == null) {
         break;
@@ -350,7 +360,8 @@ long indexBytes() { return indexBytes; }
   }
 
   private Pending finished(Pending pending) {
-    bytes -= pending.bytes(); indexBytes -= pending.indexBytes;
+    bytes -= pending.bytes();
+    indexBytes -= pending.indexBytes;
     waiting.close(pending.caller.client());
     return pending;
   }

@@ -212,7 +212,8 @@ public record Recovery(
       StoredValues values)
       throws StorageException {
     Recovery founded = founded(founders, store.recovered().report(), keys, users, values);
-    founded.state().membership().exclude(strangers); founded.state().cluster().markRestored();
+    founded.state().membership().exclude(strangers);
+    founded.state().cluster().markRestored();
     keep(store, founded);
   }
 

@@ -1,9 +1,7 @@
 package io.balsa.engine.replica;
 
-import io.balsa.engine.LogMemory;
-import io.balsa.mvcc.Store;
-import io.balsa.data.Bytes;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.LogMemory;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
@@ -14,6 +12,7 @@ import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.Entry;
@@ -63,7 +62,7 @@ public final class Replica {
   private boolean introduced; // In this run: what the log says otherwise since is meant so.
   private boolean stopped;
   private boolean diverged;
-private boolean sweeping;
+  private boolean sweeping;
   private long authJudged; // The hash of the auth state by which the open watches were judged.
 
   /**
@@ -91,20 +90,20 @@ private boolean sweeping;
     values.handOver(out::toValues);
 
     OpenAnswers open = new OpenAnswers(state.answerMemory);
-this.unanswered = new AnswerQueue(state, values, open);
-this.cluster = new ClusterDuties(state, random);
-long proposedBytes = LogMemory.of(options.budget.logBytes()).proposedBytes();
-this.proposals = new Proposals(self, firstNumber, proposedBytes, random);
-this.reads = new Reads(random.nextLong());
+    this.unanswered = new AnswerQueue(state, values, open);
+    this.cluster = new ClusterDuties(state, random);
+    long proposedBytes = LogMemory.of(options.budget.logBytes()).proposedBytes();
+    this.proposals = new Proposals(self, firstNumber, proposedBytes, random);
+    this.reads = new Reads(random.nextLong());
     this.watches = new WatchDesk(state.machine.store(), options, answers);
     this.duties = new LeaderDuties(state, recovery.leases());
     this.reader = new StateReader(state, duties::leases);
-Tokens tokens = new Tokens();
+    Tokens tokens = new Tokens();
     this.applier = new Applier(state, proposals, duties, tokens, reader, unanswered, this::noticed);
     this.files = new StateFiles(state, values, this::installed);
     this.status = new StatusReport(state, values);
     this.backups = new Backups(state);
-this.requests =
+    this.requests =
         new RequestHandler(
             state,
             reader,
@@ -114,7 +113,9 @@ this.requests =
             this::status,
             hashes,
             backups,
-            open, reads, unanswered);
+            open,
+            reads,
+            unanswered);
   }
 
   /** Takes one input. */
@@ -152,11 +153,12 @@ this.requests =
 
   /** Does what the inputs of a turn asked for, and sends what came of them. */
   public void flush() {
-    
+
     if (canApply()) {
       applier.step();
     }
-    unanswered.step(); requests.serveReads();
+    unanswered.step();
+    requests.serveReads();
     if (!stopped) {
       propose();
     }
@@ -166,41 +168,49 @@ this.requests =
     sweeping = state.machine.store().compactStep(SWEEP_VERSIONS);
     judgeWatches();
     hashes.step();
-    
+
     watches.poll(state.machine.store().revision());
     applier.tellPeers();
     answers.send(header(), proposals.writeShare(), out);
     unanswered.sent();
-files.reclaim(this::oldestRevisionRead);
-fetchValues();
-applier.tellRemoved(); // Last: who asked for it has been answered.
-}
+    files.reclaim(this::oldestRevisionRead);
+    fetchValues();
+    applier.tellRemoved(); // Last: who asked for it has been answered.
+  }
 
-/** Releases the values that were fetched for this turn, and fetches those that are missing. */
-private void fetchValues() {
-if (!values.isFetching()) { values.settled(); if (values.isMissing()) { values.fetch(); } }
-}
+  /** Releases the values that were fetched for this turn, and fetches those that are missing. */
+  private void fetchValues() {
+    if (!values.isFetching()) {
+      values.settled();
+      if (values.isMissing()) {
+        values.fetch();
+      }
+    }
+  }
 
-/** Whoever may still read values has begun at this revision or later. */
-private long oldestRevisionRead() {
-Store store = state.machine.store();
-long oldest = Math.min(watches.nextRevision(), unanswered.oldestRevision());
-oldest = Math.min(oldest, Math.min(hashes.oldestRevision(), backups.oldestRevision()));
-return store.isApplying() ? Math.min(oldest, store.revision()) : oldest;
-}
+  /** Whoever may still read values has begun at this revision or later. */
+  private long oldestRevisionRead() {
+    Store store = state.machine.store();
+    long oldest = Math.min(watches.nextRevision(), unanswered.oldestRevision());
+    oldest = Math.min(oldest, Math.min(hashes.oldestRevision(), backups.oldestRevision()));
+    return store.isApplying() ? Math.min(oldest, store.revision()) : oldest;
+  }
 
-private void noticed(long origin, Envelope.Notice notice) {
-cluster.applied(origin, state.machine.applied().term(), notice);
-state.checks.applied(origin, notice);
-if (notice instanceof Envelope.NewHistory) { watches.moveTo(state.machine.store()); out.leadership(leadership()); }
-if (state.checks.hasDiverged() && !diverged) {
-diverged = true;
-out.toRaft(new RaftInput.Diverged());
-endRequests(requests.diverged());
-}
-}
+  private void noticed(long origin, Envelope.Notice notice) {
+    cluster.applied(origin, state.machine.applied().term(), notice);
+    state.checks.applied(origin, notice);
+    if (notice instanceof Envelope.NewHistory) {
+      watches.moveTo(state.machine.store());
+      out.leadership(leadership());
+    }
+    if (state.checks.hasDiverged() && !diverged) {
+      diverged = true;
+      out.toRaft(new RaftInput.Diverged());
+      endRequests(requests.diverged());
+    }
+  }
 
-/** Judges open watches after a change of users, before they deliver later changes. */
+  /** Judges open watches after a change of users, before they deliver later changes. */
   private void judgeWatches() {
     if (authJudged != state.machine.auth().stateHash()) {
       authJudged = state.machine.auth().stateHash();
@@ -221,15 +231,18 @@ endRequests(requests.diverged());
         || (watches.hasWork() && (isHere || !watches.isWaiting()))
         || unanswered.hasWork()
         || files.hasWork()
-        
         || canApply();
   }
 
-  /** Entries wait for a snapshot that they follow, for values to be read, and for those to be written. */
+  /**
+   * Entries wait for a snapshot that they follow, for values to be read, and for those to be
+   * written.
+   */
   private boolean canApply() {
     return applier.hasWork()
         && !files.isInstalling()
-        && !values.isBehind() && !(applier.isWaiting() && values.isFetching());
+        && !values.isBehind()
+        && !(applier.isWaiting() && values.isFetching());
   }
 
   /** The index of the last entry applied. */
@@ -248,7 +261,8 @@ endRequests(requests.diverged());
     RaftView view = state.view;
     if (state.knowsLeader() && !view.transferring()) {
       boolean takesClients = !state.machine.cluster().awaitsHistory();
-if (proposals.canSend(takesClients)) { List<Entry> entries = proposals.send(view.term(), takesClients, state.nowNanos);
+      if (proposals.canSend(takesClients)) {
+        List<Entry> entries = proposals.send(view.term(), takesClients, state.nowNanos);
         out.toRaft(new RaftInput.Propose(view.term(), entries, proposals.takeTraces()));
       }
     } else {
@@ -286,7 +300,8 @@ if (proposals.canSend(takesClients)) { List<Entry> entries = proposals.send(view
   private Leadership leadership() {
     long leader = state.view.leader();
     return new Leadership(
-        state.clusterId(), member(self),
+        state.clusterId(),
+        member(self),
         leader == Message.NOBODY ? null : member(leader),
         state.view.term());
   }
@@ -315,7 +330,8 @@ if (proposals.canSend(takesClients)) { List<Entry> entries = proposals.send(view
   /** Continues with the state of an installed snapshot. */
   private void installed(StateMachine restored) {
 
-    counts.snapshotsInstalled++; state.checks.restart();
+    counts.snapshotsInstalled++;
+    state.checks.restart();
     state.machine = restored;
     watches.moveTo(restored.store());
     duties.restart(restored.store(), state.nowNanos);
@@ -360,10 +376,16 @@ if (proposals.canSend(takesClients)) { List<Entry> entries = proposals.send(view
         proposeOwn(new Envelope.KeyValueCommand(command));
       }
       publish();
-if (state.knowsLeader()) {
-cluster.propose(this::proposeOwn); state.checks.propose(this::proposeOwn); } } }
+      if (state.knowsLeader()) {
+        cluster.propose(this::proposeOwn);
+        state.checks.propose(this::proposeOwn);
+      }
+    }
+  }
 
-private void proposeOwn(Envelope.Payload payload) { proposals.addOwn(Envelope.encode(payload)); }
+  private void proposeOwn(Envelope.Payload payload) {
+    proposals.addOwn(Envelope.encode(payload));
+  }
 
   private String noLeader() {
     return state.knowsLeader()
@@ -400,16 +422,19 @@ private void proposeOwn(Envelope.Payload payload) { proposals.addOwn(Envelope.en
     duties.stop();
     files.stop();
     proposals.dropOwn();
-endRequests(new Reply.Refused(Refusal.STOPPING, RequestHandler.STOPPING));
-}
+    endRequests(new Reply.Refused(Refusal.STOPPING, RequestHandler.STOPPING));
+  }
 
-private void endRequests(Reply.Refused refused) {
-for (Proposals.Pending pending : proposals.takeIf(each -> true)) {
-answers.answer(pending.caller(), new Reply.Refused(refused.refusal(), pending.isSent(), refused.detail())); }
-requests.endAll(refused);
-}
+  private void endRequests(Reply.Refused refused) {
+    for (Proposals.Pending pending : proposals.takeIf(each -> true)) {
+      answers.answer(
+          pending.caller(),
+          new Reply.Refused(refused.refusal(), pending.isSent(), refused.detail()));
+    }
+    requests.endAll(refused);
+  }
 
-/** The refusal of this name; a leader of a later version may have others. */
+  /** The refusal of this name; a leader of a later version may have others. */
   private static Refusal refusal(String code) {
     for (Refusal refusal : Refusal.values()) {
       if (refusal.name().equals(code)) {

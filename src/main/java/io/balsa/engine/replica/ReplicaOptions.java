@@ -1,7 +1,7 @@
 package io.balsa.engine.replica;
 
-import io.balsa.engine.ClusterVersion;
 import io.balsa.data.Checks;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
 
@@ -111,7 +111,9 @@ public final class ReplicaOptions {
 
   /** Sets the memory that the member may use. */
   public ReplicaOptions withBudget(MemoryBudget budget) {
-    this.budget = budget; this.pendingBytesMax = Math.min(pendingBytesMax, budget.requestBytes() / 4); // Each is held twice.
+    this.budget = budget;
+    this.pendingBytesMax =
+        Math.min(pendingBytesMax, budget.requestBytes() / 4); // Each is held twice.
 
     return this;
   }

@@ -15,9 +15,9 @@ final class ReplicaState {
   final SampleHistory history = new SampleHistory();
   final Quota quota = new Quota(this);
   final IndexQuota index = new IndexQuota(this);
-final SlowRequests slow;
-final HashChecks checks;
-final AnswerMemory answerMemory;
+  final SlowRequests slow;
+  final HashChecks checks;
+  final AnswerMemory answerMemory;
 
   /** Everything applied so far; replaced when a snapshot is installed. */
   StateMachine machine;
@@ -36,7 +36,9 @@ final AnswerMemory answerMemory;
     this.options = options;
     this.out = out;
     this.machine = machine;
-    this.nowNanos = nowNanos; this.checks = new HashChecks(this); this.answerMemory = new AnswerMemory(options.budget);
+    this.nowNanos = nowNanos;
+    this.checks = new HashChecks(this);
+    this.answerMemory = new AnswerMemory(options.budget);
     this.slow = new SlowRequests(options.self.id(), options.slowRequestNanos, nowNanos);
     this.view =
         new RaftView(
@@ -61,6 +63,8 @@ final AnswerMemory answerMemory;
     return view.leader() != 0;
   }
 
-/** The id that clients see. */
-long clusterId() { return machine.cluster().clusterId(options.clusterId); }
+  /** The id that clients see. */
+  long clusterId() {
+    return machine.cluster().clusterId(options.clusterId);
+  }
 }

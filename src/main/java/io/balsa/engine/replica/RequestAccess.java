@@ -35,7 +35,6 @@ final class RequestAccess {
   private static boolean isForUsers(Request request) {
     return request instanceof Request.Write
         || request instanceof Request.Read
-        
         || (request instanceof Request.Change change && isOfLease(change.command()))
         || request instanceof Request.LeaseGet
         || request instanceof Request.LeaseList

@@ -1,13 +1,11 @@
 package io.balsa.engine.replica;
 
-import io.balsa.engine.request.WatchEvent;
-import java.util.ArrayList;
-import java.util.function.Predicate;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.AuthQuery;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Command;
@@ -15,8 +13,10 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Ops;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.Message;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,8 +28,8 @@ final class RequestHandler {
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long TIMEOUT_MILLIS_MAX = 24L * 60 * 60 * 1000;
   private static final long WATCH_WAIT_MILLIS = 7_000; // Until its token is known.
-// The histories of two restores that are a second apart begin so far from each other.
-private static final long OTHER_HISTORY_REVISIONS = 1_000_000;
+  // The histories of two restores that are a second apart begin so far from each other.
+  private static final long OTHER_HISTORY_REVISIONS = 1_000_000;
 
   private final ReplicaState state;
   private final StateReader reader;
@@ -42,8 +42,8 @@ private static final long OTHER_HISTORY_REVISIONS = 1_000_000;
   private final OpenAnswers open;
   private final Reads reads;
   private final AnswerQueue unanswered;
-// They look at more than keys, and wait for the end of an entry that is applied in steps.
-private final List<ClientRequest> deferred = new ArrayList<>();
+  // They look at more than keys, and wait for the end of an entry that is applied in steps.
+  private final List<ClientRequest> deferred = new ArrayList<>();
   private final Transfers transfers = new Transfers();
 
   RequestHandler(
@@ -55,7 +55,9 @@ private final List<ClientRequest> deferred = new ArrayList<>();
       Supplier<Reply.MemberStatus> status,
       Hashes hashes,
       Backups backups,
-      OpenAnswers open, Reads reads, AnswerQueue unanswered) {
+      OpenAnswers open,
+      Reads reads,
+      AnswerQueue unanswered) {
     this.state = state;
     this.reader = reader;
     this.admission = admission;
@@ -90,7 +92,10 @@ private final List<ClientRequest> deferred = new ArrayList<>();
           new ClientRequest(caller, request, call.by(), sinceNanos, deadlineNanos, call.trace(), 0);
       if (isStopping) {
         state.answers.refuse(asked, new Reply.Refused(Refusal.STOPPING, STOPPING));
-      } else if (state.checks.divergedSince() != 0 && !isDiagnostic(request)) { state.answers.refuse(asked, diverged()); } else if (asked.hasToken()) { identify(asked, false);
+      } else if (state.checks.divergedSince() != 0 && !isDiagnostic(request)) {
+        state.answers.refuse(asked, diverged());
+      } else if (asked.hasToken()) {
+        identify(asked, false);
       } else {
         take(asked);
       }
@@ -98,15 +103,24 @@ private final List<ClientRequest> deferred = new ArrayList<>();
   }
 
   /** What a member that has diverged still answers, so that operators see what is wrong. */
-private static boolean isDiagnostic(Request request) {
-return request instanceof Request.Status || request instanceof Request.History || request instanceof Request.Hash
- || request instanceof Request.RootCheck || request instanceof Request.MemberList; }
+  private static boolean isDiagnostic(Request request) {
+    return request instanceof Request.Status
+        || request instanceof Request.History
+        || request instanceof Request.Hash
+        || request instanceof Request.RootCheck
+        || request instanceof Request.MemberList;
+  }
 
-Reply.Refused diverged() {
-return new Reply.Refused(Refusal.DIVERGED, "this member's state differs from the majority's since index " + state.checks.divergedSince() + ": use another member, and run balsa doctor"); }
+  Reply.Refused diverged() {
+    return new Reply.Refused(
+        Refusal.DIVERGED,
+        "this member's state differs from the majority's since index "
+            + state.checks.divergedSince()
+            + ": use another member, and run balsa doctor");
+  }
 
-/**
- * Looks up the user of a token. The log may hold a token that this member has not applied yet.
+  /**
+   * Looks up the user of a token. The log may hold a token that this member has not applied yet.
    *
    * @param isUpToDate whether everything is applied that was committed when the request came
    */
@@ -138,7 +152,13 @@ return new Reply.Refused(Refusal.DIVERGED, "this member's state differs from the
   }
 
   private void take(ClientRequest asked) {
-    if (asked.request() instanceof Request.WatchOpen watch) { if (state.machine.cluster().awaitsHistory() || isOfOtherHistory(watch)) { waitForRead(asked); } else { open(asked, watch); } } else if (asked.request() instanceof Request.Read read) {
+    if (asked.request() instanceof Request.WatchOpen watch) {
+      if (state.machine.cluster().awaitsHistory() || isOfOtherHistory(watch)) {
+        waitForRead(asked);
+      } else {
+        open(asked, watch);
+      }
+    } else if (asked.request() instanceof Request.Read read) {
       read(asked, read.op(), read.serializable());
     } else if (isOfOwnState(asked.request())) {
       Refusal refusal = check(asked);
@@ -165,7 +185,8 @@ return new Reply.Refused(Refusal.DIVERGED, "this member's state differs from the
         || request instanceof Request.BackupOpen
         || request instanceof Request.BackupNext
         || request instanceof Request.BackupClose
-        || request instanceof Request.AnswerNext || request instanceof Request.AnswerClose;
+        || request instanceof Request.AnswerNext
+        || request instanceof Request.AnswerClose;
   }
 
   private void answerFromOwnState(ClientRequest asked) {
@@ -183,24 +204,41 @@ return new Reply.Refused(Refusal.DIVERGED, "this member's state differs from the
     } else if (asked.request() instanceof Request.BackupClose close) {
       state.answers.answer(caller, backups.close(caller.address(), close.backup()));
     } else if (asked.request() instanceof Request.AnswerClose close) {
-state.answers.answer(caller, open.close(caller.address(), close.answer()));
-} else { serve(asked); } }
+      state.answers.answer(caller, open.close(caller.address(), close.answer()));
+    } else {
+      serve(asked);
+    }
+  }
 
-private void open(ClientRequest asked, Request.WatchOpen watch) {
-String address = asked.caller().address();
-Refusal refusal = state.machine.access().checkWatch(asked.by(), watch.keys());
-long revision = state.machine.store().revision();
-if (refusal != null) { watches.refuse(address, watch.watch(), refusal);
-} else if (isOfOtherHistory(watch)) {
-String reason = "revision " + watch.startRevision() + " is of another restore of this cluster, which is at " + revision + ": read the keys again";
-state.answers.event(address, new WatchEvent.Ended(watch.watch(), reason, Refusal.FUTURE_REVISION));
-} else { watches.open(address, watch, asked.by(), state.nowNanos, revision); } }
+  private void open(ClientRequest asked, Request.WatchOpen watch) {
+    String address = asked.caller().address();
+    Refusal refusal = state.machine.access().checkWatch(asked.by(), watch.keys());
+    long revision = state.machine.store().revision();
+    if (refusal != null) {
+      watches.refuse(address, watch.watch(), refusal);
+    } else if (isOfOtherHistory(watch)) {
+      String reason =
+          "revision "
+              + watch.startRevision()
+              + " is of another restore of this cluster, which is at "
+              + revision
+              + ": read the keys again";
+      state.answers.event(
+          address, new WatchEvent.Ended(watch.watch(), reason, Refusal.FUTURE_REVISION));
+    } else {
+      watches.open(address, watch, asked.by(), state.nowNanos, revision);
+    }
+  }
 
-/** The revisions of an earlier restore count as compacted; those of a later one would never come. */
-private boolean isOfOtherHistory(Request.WatchOpen watch) {
-return state.machine.cluster().isRestored() && watch.startRevision() - state.machine.store().revision() > OTHER_HISTORY_REVISIONS; }
+  /**
+   * The revisions of an earlier restore count as compacted; those of a later one would never come.
+   */
+  private boolean isOfOtherHistory(Request.WatchOpen watch) {
+    return state.machine.cluster().isRestored()
+        && watch.startRevision() - state.machine.store().revision() > OTHER_HISTORY_REVISIONS;
+  }
 
-/**
+  /**
    * Whether to judge the request by everything committed when it came. It may name a member or a
    * lease from then. What is reserved for root is not judged again when applied, so an old state
    * must not judge it.
@@ -220,7 +258,6 @@ return state.machine.cluster().isRestored() && watch.startRevision() - state.mac
 
   private static boolean isLinearizableRead(Request request) {
     return request instanceof Request.Read
-        
         || request instanceof Request.LeaseGet
         || request instanceof Request.LeaseList
         || request instanceof Request.WhoAmI
@@ -260,11 +297,18 @@ return state.machine.cluster().isRestored() && watch.startRevision() - state.mac
 
   /** Serves the requests whose read index is applied. */
   void serveReads() {
-if (!deferred.isEmpty() && !state.machine.store().isChanging()) { takeDeferred(any -> true).forEach(this::serve); }
-if (state.machine.cluster().awaitsHistory()) { return; }
-for (ClientRequest asked : reads.takeReady(state.machine.applied().index())) {
+    if (!deferred.isEmpty() && !state.machine.store().isChanging()) {
+      takeDeferred(any -> true).forEach(this::serve);
+    }
+    if (state.machine.cluster().awaitsHistory()) {
+      return;
+    }
+    for (ClientRequest asked : reads.takeReady(state.machine.applied().index())) {
       if (asked.hasToken()) {
-        identify(asked, true); } else if (asked.request() instanceof Request.WatchOpen watch) { open(asked, watch); } else if (isLinearizableRead(asked.request())) {
+        identify(asked, true);
+      } else if (asked.request() instanceof Request.WatchOpen watch) {
+        open(asked, watch);
+      } else if (isLinearizableRead(asked.request())) {
         serve(asked);
       } else {
         change(asked);
@@ -289,38 +333,53 @@ for (ClientRequest asked : reads.takeReady(state.machine.applied().index())) {
   }
 
   private void serve(ClientRequest asked) {
-Request request = asked.request();
-String address = asked.caller().address();
-if (request instanceof Request.AnswerNext part) { unanswered.add(asked, open.next(address, part));
-} else if (request instanceof Request.BackupNext part) { unanswered.add(asked, backups.next(address, part.backup()));
-} else if (unanswered.size() + deferred.size() >= state.options.readsMax) {
-String detail = "%d reads are waiting for the disk, no more are taken".formatted(state.options.readsMax);
-state.answers.answer(asked.caller(), new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
-} else if (request instanceof Request.Read read) { readKeys(asked, read);
-} else if (state.machine.store().isChanging() && (request instanceof Request.BackupOpen || (request instanceof Request.LeaseGet get && get.keys()))) {
-deferred.add(asked);
-} else if (request instanceof Request.BackupOpen) {
-Reply refusal = backups.open(address, state.machine, state.nowNanos);
-if (refusal == null) { unanswered.add(asked, backups.next(address, backups.newest())); } else { state.answers.answer(asked.caller(), refusal); }
-} else {
-state.counts.readsServed++;
-state.slow.read(asked, state.nowNanos);
-state.answers.answer(asked.caller(), reader.read(request, asked.by()));
-} }
+    Request request = asked.request();
+    String address = asked.caller().address();
+    if (request instanceof Request.AnswerNext part) {
+      unanswered.add(asked, open.next(address, part));
+    } else if (request instanceof Request.BackupNext part) {
+      unanswered.add(asked, backups.next(address, part.backup()));
+    } else if (unanswered.size() + deferred.size() >= state.options.readsMax) {
+      String detail =
+          "%d reads are waiting for the disk, no more are taken".formatted(state.options.readsMax);
+      state.answers.answer(asked.caller(), new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
+    } else if (request instanceof Request.Read read) {
+      readKeys(asked, read);
+    } else if (state.machine.store().isChanging()
+        && (request instanceof Request.BackupOpen
+            || (request instanceof Request.LeaseGet get && get.keys()))) {
+      deferred.add(asked);
+    } else if (request instanceof Request.BackupOpen) {
+      Reply refusal = backups.open(address, state.machine, state.nowNanos);
+      if (refusal == null) {
+        unanswered.add(asked, backups.next(address, backups.newest()));
+      } else {
+        state.answers.answer(asked.caller(), refusal);
+      }
+    } else {
+      state.counts.readsServed++;
+      state.slow.read(asked, state.nowNanos);
+      state.answers.answer(asked.caller(), reader.read(request, asked.by()));
+    }
+  }
 
-private void readKeys(ClientRequest asked, Request.Read read) {
-state.counts.readsServed++;
-Refusal denied = reader.check(read, asked.by());
-if (denied == null) { unanswered.add(asked, reader.begin(read)); } else { state.answers.answer(asked.caller(), new Reply.Refused(denied)); }
-}
+  private void readKeys(ClientRequest asked, Request.Read read) {
+    state.counts.readsServed++;
+    Refusal denied = reader.check(read, asked.by());
+    if (denied == null) {
+      unanswered.add(asked, reader.begin(read));
+    } else {
+      state.answers.answer(asked.caller(), new Reply.Refused(denied));
+    }
+  }
 
-private List<ClientRequest> takeDeferred(Predicate<ClientRequest> condition) {
-List<ClientRequest> taken = deferred.stream().filter(condition).toList();
-deferred.removeIf(condition);
-return taken;
-}
+  private List<ClientRequest> takeDeferred(Predicate<ClientRequest> condition) {
+    List<ClientRequest> taken = deferred.stream().filter(condition).toList();
+    deferred.removeIf(condition);
+    return taken;
+  }
 
-// ---- Leadership
+  // ---- Leadership
 
   /** Asks the leader to hand over; returns null, or the answer if there is nothing to wait for. */
   private Reply transfer(ClientRequest asked, String named) {
@@ -374,7 +433,8 @@ return taken;
       state.answers.refuse(late, refused);
     }
     Reply slow = new Reply.Refused(Refusal.TIMEOUT, "a large write was not applied in time");
-for (ClientRequest late : takeDeferred(read -> read.isLate(now))) {state.slow.timedOut(late, now);
+    for (ClientRequest late : takeDeferred(read -> read.isLate(now))) {
+      state.slow.timedOut(late, now);
       state.answers.answer(late.caller(), slow);
     }
     for (Transfers.Transfer late : transfers.takeIf(each -> each.isLate(now))) {
@@ -386,14 +446,17 @@ for (ClientRequest late : takeDeferred(read -> read.isLate(now))) {state.slow.ti
   }
 
   /** Ends everything that waits or is open, because the member serves no more. */
-void endAll(Reply.Refused refused) {
-takeDeferred(any -> true).forEach(read -> state.answers.answer(read.caller(), refused));
-reads.takeIf(read -> true).forEach(read -> state.answers.refuse(read, refused));
-for (Transfers.Transfer transfer : transfers.takeIf(each -> true)) {
-state.answers.answer(transfer.caller(), new Reply.Refused(refused.refusal(), transfer.isAsked(), refused.detail())); }
-watches.endAll(refused.detail());
-hashes.endAll(refused);
-unanswered.endAll(refused);
-backups.closeAll();
-}
+  void endAll(Reply.Refused refused) {
+    takeDeferred(any -> true).forEach(read -> state.answers.answer(read.caller(), refused));
+    reads.takeIf(read -> true).forEach(read -> state.answers.refuse(read, refused));
+    for (Transfers.Transfer transfer : transfers.takeIf(each -> true)) {
+      state.answers.answer(
+          transfer.caller(),
+          new Reply.Refused(refused.refusal(), transfer.isAsked(), refused.detail()));
+    }
+    watches.endAll(refused.detail());
+    hashes.endAll(refused);
+    unanswered.endAll(refused);
+    backups.closeAll();
+  }
 }

@@ -19,7 +19,7 @@ final class SelfCheck {
   private static final long CERTIFICATE_MILLIS_MIN = 14L * 24 * 60 * 60 * 1_000;
   private static final long CLOCK_MILLIS_MAX = 5_000;
   private static final long QUOTA_PERCENT_MAX = 80;
-  private static final long INDEX_PERCENT_MAX = 80;
+  private static final long INDEX_PERCENT_MAX = 80; // Keys may take 87.
 
   private SelfCheck() {}
 
@@ -94,8 +94,7 @@ final class SelfCheck {
   }
 
   private static Optional<Warning> heapSmall(Reply.Memory memory) {
-    long percent =
-        memory.index().usedBytes().orElseThrow() * 100 / Math.max(1, memory.indexBytesMax());
+    long percent = memory.keyBytes() * 100 / Math.max(1, memory.indexBytesMax());
     String limit =
         mib(memory.indexBytesMax())
             + (memory.indexBytesMax() < memory.index().limitBytes()

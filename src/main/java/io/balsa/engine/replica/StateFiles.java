@@ -1,6 +1,5 @@
 package io.balsa.engine.replica;
 
-import java.util.function.LongSupplier;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Keeps the state on the disk: takes snapshots, installs those of the leader, repairs corrupt
@@ -106,21 +106,32 @@ final class StateFiles {
   }
 
   /**
-   * Does a step towards freeing the space of dead values. Values stay where they are while an entry changes keys.
+   * Does a step towards freeing the space of dead values. Values stay where they are while an entry
+   * changes keys.
    *
    * @param revisionNeeded as {@link ValueSweep#delete}
    */
-  void reclaim(LongSupplier revisionNeeded) { repair.step(); if (mayMoveValues()) {
+  void reclaim(LongSupplier revisionNeeded) {
+    repair.step();
+    if (mayMoveValues()) {
       sweep.step(state.machine, snapshots.isTaking());
     }
-    if (sweep.hasRetired()) { sweep.delete(revisionNeeded.getAsLong(), snapshots.newestAlone()); }
+    if (sweep.hasRetired()) {
+      sweep.delete(revisionNeeded.getAsLong(), snapshots.newestAlone());
+    }
   }
 
   /** Whether {@link #reclaim} can do something without new input. */
   boolean hasWork() {
-    return (mayMoveValues() && sweep.hasWork()) || repair.hasWork(); }
+    return (mayMoveValues() && sweep.hasWork()) || repair.hasWork();
+  }
 
-private boolean mayMoveValues() { return !stopped && !isInstalling() && !state.machine.store().isChanging() && !state.machine.cluster().awaitsHistory(); }
+  private boolean mayMoveValues() {
+    return !stopped
+        && !isInstalling()
+        && !state.machine.store().isChanging()
+        && !state.machine.cluster().awaitsHistory();
+  }
 
   boolean isInstalling() {
     return installation != null;

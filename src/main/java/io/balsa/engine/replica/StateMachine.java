@@ -1,6 +1,5 @@
 package io.balsa.engine.replica;
 
-import io.balsa.mvcc.Effort;
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
@@ -11,6 +10,7 @@ import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.disk.ContentFiller;
 import io.balsa.engine.disk.ContentFrames;
+import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreLoader;
@@ -40,16 +40,24 @@ final class StateMachine {
   private static final int SLICE_BYTES = 64 * 1024;
 
   private final Auth auth;
-private final ClusterState cluster;
+  private final ClusterState cluster;
   private final Membership membership;
   private final ProposalNumbers numbers;
   private Store store; // Replaced when the history of a restored cluster begins.
-private EntryId applied;
-private Envelope underWay; // Of the entry whose command is begun and not finished.
+  private EntryId applied;
+  private Envelope underWay; // Of the entry whose command is begun and not finished.
 
-private StateMachine(Store store, Auth auth, ClusterState cluster, Membership membership, ProposalNumbers numbers, EntryId applied) {
-this.store = store; this.auth = auth; this.cluster = cluster;
-this.membership = membership;
+  private StateMachine(
+      Store store,
+      Auth auth,
+      ClusterState cluster,
+      Membership membership,
+      ProposalNumbers numbers,
+      EntryId applied) {
+    this.store = store;
+    this.auth = auth;
+    this.cluster = cluster;
+    this.membership = membership;
     this.numbers = numbers;
     this.applied = applied;
   }
@@ -66,7 +74,11 @@ this.membership = membership;
 
   /** The state before any command of a cluster that begins with these keys and users. */
   static StateMachine genesis(
-      Snapshot snapshot, Collection<MemberInfo> founders, Store keys, Auth users) { return new StateMachine(keys, users, new ClusterState(),
+      Snapshot snapshot, Collection<MemberInfo> founders, Store keys, Auth users) {
+    return new StateMachine(
+        keys,
+        users,
+        new ClusterState(),
         new Membership(snapshot.confState(), founders),
         new ProposalNumbers(),
         snapshot.last());
@@ -86,9 +98,9 @@ this.membership = membership;
     record AuthApplied(long origin, long number, AuthAnswer answer) implements Outcome {}
 
     /** A member has told the others something. */
-record Noticed(long origin, long number, Envelope.Notice notice) implements Outcome {}
+    record Noticed(long origin, long number, Envelope.Notice notice) implements Outcome {}
 
-/** Member data were published. */
+    /** Member data were published. */
     record Published(long origin, long number) implements Outcome {}
 
     /** The membership changed. */
@@ -117,9 +129,12 @@ record Noticed(long origin, long number, Envelope.Notice notice) implements Outc
 
   /** Checks permissions by the present state. */
   Access access() {
-    return new Access(auth, store); }
+    return new Access(auth, store);
+  }
 
-ClusterState cluster() { return cluster; }
+  ClusterState cluster() {
+    return cluster;
+  }
 
   /**
    * A hash of everything that clients can change: equal on all members that applied the same log.
@@ -141,21 +156,24 @@ ClusterState cluster() { return cluster; }
   }
 
   /** As the other, with the effort of one step. */
-Outcome apply(Entry entry) { return apply(entry, Effort.step()); }
+  Outcome apply(Entry entry) {
+    return apply(entry, Effort.step());
+  }
 
-/**
- * Applies the next entry of the log, or does the next step of it.
- *
- * @return null if it is not finished: call again with the same entry, as {@link Store#apply} says
- */
-Outcome apply(Entry entry, Effort effort) {
-Checks.invariant(
+  /**
+   * Applies the next entry of the log, or does the next step of it.
+   *
+   * @return null if it is not finished: call again with the same entry, as {@link Store#apply} says
+   */
+  Outcome apply(Entry entry, Effort effort) {
+    Checks.invariant(
         entry.index() == applied.index() + 1 && entry.term() >= applied.term(),
         "entry applied out of order, index and applied index",
         entry.index(),
         applied.index());
     try {
-      Outcome outcome = entry.type() == EntryType.NORMAL ? applyNormal(entry, effort) : applyChange(entry);
+      Outcome outcome =
+          entry.type() == EntryType.NORMAL ? applyNormal(entry, effort) : applyChange(entry);
       if (outcome != null) {
         applied = entry.id();
       }
@@ -173,7 +191,8 @@ Checks.invariant(
     if (!isNew(envelope)) {
       return new Outcome.Nothing(envelope.origin(), envelope.number());
     }
-    Outcome outcome = apply(envelope, entry, effort); underWay = outcome == null ? envelope : null;
+    Outcome outcome = apply(envelope, entry, effort);
+    underWay = outcome == null ? envelope : null;
     if (outcome != null) {
       took(envelope);
     }
@@ -182,7 +201,8 @@ Checks.invariant(
 
   private Outcome apply(Envelope envelope, Entry entry, Effort effort) throws MalformedException {
     if (envelope.payload() instanceof Envelope.KeyValueCommand kv) {
-      Refusal denied = auth.isEnabled() && underWay == null ? access().check(kv.by(), kv.command()) : null;
+      Refusal denied =
+          auth.isEnabled() && underWay == null ? access().check(kv.by(), kv.command()) : null;
       Result result =
           denied == null
               ? store.apply(kv.command(), cluster.workLimits(), effort)
@@ -201,22 +221,28 @@ Checks.invariant(
       return new Outcome.Published(envelope.origin(), envelope.number());
     }
     if (envelope.payload() instanceof Envelope.Notice notice) {
-take(envelope.origin(), notice);
-return new Outcome.Noticed(envelope.origin(), envelope.number(), notice);
-}
-throw new InvariantException("configuration change in a normal entry: " + entry.id()); }
+      take(envelope.origin(), notice);
+      return new Outcome.Noticed(envelope.origin(), envelope.number(), notice);
+    }
+    throw new InvariantException("configuration change in a normal entry: " + entry.id());
+  }
 
-private void take(long origin, Envelope.Notice notice) throws MalformedException {
-if (notice instanceof Envelope.Upgrade upgrade) { cluster.raise(upgrade.version());
-} else if (notice instanceof Envelope.NewHistory history && cluster.awaitsHistory()) {
-cluster.beginHistory(history.id());
-store = StoreLoader.goOnAt(Math.max(history.revision(), store.revision()), store);
-} else if (notice instanceof Envelope.IndexShare share) { cluster.indexBytesMax().put(origin, share.bytes());
-} else if (notice instanceof Envelope.Diverged diverged) {
-cluster.divergedSince().compute(origin, (member, since) -> diverged.sinceIndex() == 0 ? null : diverged.sinceIndex());
-}
-cluster.keep(membership.members().keySet());
-}
+  private void take(long origin, Envelope.Notice notice) throws MalformedException {
+    if (notice instanceof Envelope.Upgrade upgrade) {
+      cluster.raise(upgrade.version());
+    } else if (notice instanceof Envelope.NewHistory history && cluster.awaitsHistory()) {
+      cluster.beginHistory(history.id());
+      store = StoreLoader.goOnAt(Math.max(history.revision(), store.revision()), store);
+    } else if (notice instanceof Envelope.IndexShare share) {
+      cluster.indexBytesMax().put(origin, share.bytes());
+    } else if (notice instanceof Envelope.Diverged diverged) {
+      cluster
+          .divergedSince()
+          .compute(
+              origin, (member, since) -> diverged.sinceIndex() == 0 ? null : diverged.sinceIndex());
+    }
+    cluster.keep(membership.members().keySet());
+  }
 
   private Outcome applyChange(Entry entry) throws MalformedException {
     ConfChange change = ConfChange.decode(entry.data());
@@ -241,7 +267,8 @@ cluster.keep(membership.members().keySet());
       return new Outcome.ChangeRefused(
           envelope.origin(), envelope.number(), cancel(change), refusal);
     }
-    membership.take(change, about); cluster.keep(membership.members().keySet());
+    membership.take(change, about);
+    cluster.keep(membership.members().keySet());
     return new Outcome.Reconfigured(envelope.origin(), envelope.number(), change, about);
   }
 
@@ -295,13 +322,20 @@ cluster.keep(membership.members().keySet());
     writer.u8(ContentFrames.FORMAT_VERSION_OF_PLACES).varint(segments.size());
     segments.forEach((segment, length) -> writer.varint(segment).varint(length));
     // The oldest format that holds the state, so that members of earlier releases read it.
-int version = auth.stateHash() == 0 ? ContentFrames.FORMAT_VERSION : ContentFrames.FORMAT_VERSION_WITH_AUTH;
-writer.u8(cluster.isVersioned() ? ContentFrames.FORMAT_VERSION_WITH_CLUSTER : version);
-membership.encode(writer);
-numbers.encode(writer);
-if (cluster.isVersioned() || auth.stateHash() != 0) { auth.encode(writer); }
-if (cluster.isVersioned()) { cluster.encode(writer); }
-return writer.toBytes();
+    int version =
+        auth.stateHash() == 0
+            ? ContentFrames.FORMAT_VERSION
+            : ContentFrames.FORMAT_VERSION_WITH_AUTH;
+    writer.u8(cluster.isVersioned() ? ContentFrames.FORMAT_VERSION_WITH_CLUSTER : version);
+    membership.encode(writer);
+    numbers.encode(writer);
+    if (cluster.isVersioned() || auth.stateHash() != 0) {
+      auth.encode(writer);
+    }
+    if (cluster.isVersioned()) {
+      cluster.encode(writer);
+    }
+    return writer.toBytes();
   }
 
   /** The content of a snapshot as a row of frames: the length in four bytes, then the slice. */
@@ -352,7 +386,7 @@ return writer.toBytes();
     private final SortedMap<Long, Long> segments = new TreeMap<>();
     private final ContentFrames frames = new ContentFrames();
     private Auth auth = new Auth();
-private ClusterState cluster = new ClusterState();
+    private ClusterState cluster = new ClusterState();
     private Membership membership;
     private ProposalNumbers numbers;
 
@@ -387,7 +421,12 @@ private ClusterState cluster = new ClusterState();
       int version = ContentFrames.readVersion(reader, segments);
       membership = Membership.decode(snapshot.confState(), reader);
       numbers = ProposalNumbers.decode(reader);
-      if (version != ContentFrames.FORMAT_VERSION) { auth = Auth.decode(reader); } if (version == ContentFrames.FORMAT_VERSION_WITH_CLUSTER) { cluster = ClusterState.decode(reader); }
+      if (version != ContentFrames.FORMAT_VERSION) {
+        auth = Auth.decode(reader);
+      }
+      if (version == ContentFrames.FORMAT_VERSION_WITH_CLUSTER) {
+        cluster = ClusterState.decode(reader);
+      }
       reader.expectEnd();
     }
 

@@ -1,16 +1,15 @@
 package io.balsa.engine.replica;
 
-import io.balsa.mvcc.Answer;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WriteKind;
+import io.balsa.mvcc.Answer;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.auth.AuthQuery;
 import io.balsa.mvcc.auth.Credentials;
-import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.lease.Lease;
@@ -22,33 +21,40 @@ import java.util.function.Supplier;
 
 /** Answers clients from the present state. */
 final class StateReader {
-private static final int KEY_BYTES = 64; // In an answer, beside its own.
-
+  private static final int KEY_BYTES = 64; // In an answer, beside its own.
 
   private final ReplicaState state;
-private final Supplier<LeaseClock> leases;
-private long lastAnswer;
+  private final Supplier<LeaseClock> leases;
+  private long lastAnswer;
 
-StateReader(ReplicaState state, Supplier<LeaseClock> leases) { this.state = state; this.leases = leases; }
+  StateReader(ReplicaState state, Supplier<LeaseClock> leases) {
+    this.state = state;
+    this.leases = leases;
+  }
 
-private Store store() {
+  private Store store() {
     return state.machine.store();
   }
 
   /** Begins the answer to a read of keys that {@link #check} allows. */
-KeyAnswer begin(Request.Read read) {
-return new KeyAnswer(new Answer(store(), read.op(), limits(read.inParts())), null, ++lastAnswer); }
+  KeyAnswer begin(Request.Read read) {
+    return new KeyAnswer(
+        new Answer(store(), read.op(), limits(read.inParts())), null, ++lastAnswer);
+  }
 
-/** Begins the answer to the write that was applied just now. */
-KeyAnswer begin(Result.Unread written, WriteKind kind) {
-return new KeyAnswer(new Answer(store(), written, limits(kind.inParts())), kind, ++lastAnswer); }
+  /** Begins the answer to the write that was applied just now. */
+  KeyAnswer begin(Result.Unread written, WriteKind kind) {
+    return new KeyAnswer(new Answer(store(), written, limits(kind.inParts())), kind, ++lastAnswer);
+  }
 
-private Answer.Limits limits(Request.InParts inParts) {
-long max = state.answerMemory.largeBytesMax();
-return inParts == null ? new Answer.Limits(max, max, null) : new Answer.Limits(Math.min(max, inParts.wholeBytes()), max, inParts.itemBytes());
-}
+  private Answer.Limits limits(Request.InParts inParts) {
+    long max = state.answerMemory.largeBytesMax();
+    return inParts == null
+        ? new Answer.Limits(max, max, null)
+        : new Answer.Limits(Math.min(max, inParts.wholeBytes()), max, inParts.itemBytes());
+  }
 
-/** Answers a read that is not of keys. */
+  /** Answers a read that is not of keys. */
   Reply read(Request request, Credentials by) {
     if (request instanceof Request.AuthLook look) {
       return auth(state.machine.auth().answer(look.query(), by));
@@ -64,21 +70,31 @@ return inParts == null ? new Answer.Limits(max, max, null) : new Answer.Limits(M
       return identity(by);
     }
     if (request instanceof Request.LeaseGet get) {
-      return lease(get); }
-return leases(((Request.LeaseList) request).byEnd());
+      return lease(get);
+    }
+    return leases(((Request.LeaseList) request).byEnd());
   }
 
   private Reply lease(Request.LeaseGet get) {
-Lease lease = store().lease(get.id()).orElse(null);
-if (lease == null) { return new Reply.Refused(Refusal.LEASE_NOT_FOUND, "no lease " + Long.toHexString(get.id())); }
-List<Bytes> keys = get.keys() ? store().leaseKeys(get.id()) : List.of();
-long bytes = keys.stream().mapToLong(key -> KEY_BYTES + key.length()).sum();
-long max = state.answerMemory.largeBytesMax();
-return bytes <= max ? new Reply.Lease(leaseState(lease), keys) : new Reply.Refused(Refusal.ANSWER_TOO_LARGE,
- "the " + keys.size() + " keys of the lease would take more than " + max + " bytes of memory: ask without them, or read them as a range");
-}
+    Lease lease = store().lease(get.id()).orElse(null);
+    if (lease == null) {
+      return new Reply.Refused(Refusal.LEASE_NOT_FOUND, "no lease " + Long.toHexString(get.id()));
+    }
+    List<Bytes> keys = get.keys() ? store().leaseKeys(get.id()) : List.of();
+    long bytes = keys.stream().mapToLong(key -> KEY_BYTES + key.length()).sum();
+    long max = state.answerMemory.largeBytesMax();
+    return bytes <= max
+        ? new Reply.Lease(leaseState(lease), keys)
+        : new Reply.Refused(
+            Refusal.ANSWER_TOO_LARGE,
+            "the "
+                + keys.size()
+                + " keys of the lease would take more than "
+                + max
+                + " bytes of memory: ask without them, or read them as a range");
+  }
 
-private Reply identity(Credentials by) {
+  private Reply identity(Credentials by) {
     Auth auth = state.machine.auth();
     String user = by.isUser() ? by.name() : "";
     // A certificate may name somebody who is no user here.
@@ -101,8 +117,8 @@ private Reply identity(Credentials by) {
   }
 
   /** Why the caller may not read this, or null. */
-Refusal check(Request request, Credentials by) {
-Refusal refusal = RequestAccess.check(state.machine.auth(), request, by);
+  Refusal check(Request request, Credentials by) {
+    Refusal refusal = RequestAccess.check(state.machine.auth(), request, by);
     if (refusal != null || !state.machine.auth().isEnabled()) {
       return refusal;
     }

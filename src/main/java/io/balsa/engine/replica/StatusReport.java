@@ -25,7 +25,7 @@ final class StatusReport {
   }
 
   Reply.MemberStatus of(
-      int proposalsPending, WatchDesk watches, boolean isInstalling, boolean isStopping) {
+      Proposals proposals, WatchDesk watches, boolean isInstalling, boolean isStopping) {
     Store store = state.machine.store();
     RaftView view = state.view;
     Membership membership = state.machine.membership();
@@ -48,9 +48,10 @@ final class StatusReport {
             view.diskUse().snapshotBytes(),
             view.diskUse().freeBytes(),
             view.diskFull());
-    Reply.Memory memory = memory(store);
-    Reply.Agreement agreement = new Reply.Agreement(2, 0, List.of(), false);
+    Reply.Memory memory = memory(store, watches, proposals);
+    Reply.Agreement agreement = state.checks.status();
     return new Reply.MemberStatus(
+        state.clusterId(),
         state.options.clusterId,
         membership.toReply(about),
         leader == null ? null : membership.toReply(leader),
@@ -68,7 +69,7 @@ final class StatusReport {
         memory,
         new Reply.Counters(
             state.counts.leaderChanges,
-            proposalsPending,
+            proposals.size(),
             state.counts.proposalsApplied,
             state.counts.proposalsFailed,
             state.counts.readsServed,
@@ -91,22 +92,24 @@ final class StatusReport {
         ready(agreement, isInstalling, isStopping));
   }
 
-  private Reply.Memory memory(Store store) {
+  private Reply.Memory memory(Store store, WatchDesk watches, Proposals proposals) {
     MemoryBudget budget = state.options.budget;
     return new Reply.Memory(
         store.indexBytes(),
         values.memoryBytes(),
         budget.bytes(),
-        new Reply.Share("index", budget.indexBytes(), store.indexBytes()),
+        new Reply.Share(
+            "index", budget.indexBytes(), state.index.keyBytes() + store.historyIndexBytes()),
         List.of(
             new Reply.Share(
                 "values", budget.cacheBytes() + budget.transitBytes(), values.memoryBytes()),
             new Reply.Share("log", budget.logBytes(), OptionalLong.empty()),
-            new Reply.Share("requests", budget.requestBytes(), OptionalLong.empty()),
-            new Reply.Share("answers", budget.answerBytes(), OptionalLong.empty()),
-            new Reply.Share("watches", budget.watchBytes(), OptionalLong.empty())),
-        budget.indexBytes(),
-        false);
+            new Reply.Share("requests", budget.requestBytes(), proposals.bytes()),
+            new Reply.Share("answers", budget.answerBytes(), state.answerMemory.usedBytes()),
+            new Reply.Share("watches", budget.watchBytes(), watches.usedBytes())),
+        state.index.keyBytes(),
+        state.index.shareBytes(),
+        state.index.isFull());
   }
 
   private static String name(Membership membership, long id) {
@@ -128,6 +131,9 @@ final class StatusReport {
       reasons.add("no leader is known");
     } else if (view.commitAtStart() == RaftView.UNKNOWN) {
       reasons.add("the leader has not confirmed the commit index yet");
+    }
+    if (state.machine.cluster().awaitsHistory()) {
+      reasons.add("the restored cluster has not begun its history yet");
     }
     if (isInstalling) {
       reasons.add("a snapshot is being restored");

@@ -406,6 +406,8 @@ final class ValueSweep {
         && !(isOnlyNewestKept && !newest.namesAny(some.segments()));
   }
 
-/** Whether segments wait to be deleted. */
-boolean hasRetired() { return !retired.isEmpty(); }
+  /** Whether segments wait to be deleted. */
+  boolean hasRetired() {
+    return !retired.isEmpty();
+  }
 }

@@ -20,16 +20,16 @@ public sealed interface Reply {
   record Done(long revision, OpResult result) implements Reply {}
 
   /**
- * An operation on keys is done, and the items of its answer can be read in parts.
- *
- * @param answer names it for {@link Request.AnswerNext}
- */
-record AnswerOpened(long answer, Result.InParts result) implements Reply {}
+   * An operation on keys is done, and the items of its answer can be read in parts.
+   *
+   * @param answer names it for {@link Request.AnswerNext}
+   */
+  record AnswerOpened(long answer, Result.InParts result) implements Reply {}
 
-/**
- * The next items of an answer, all of one section.
- *
- * @param last whether none follows
+  /**
+   * The next items of an answer, all of one section.
+   *
+   * @param last whether none follows
    */
   record AnswerPart(List<KeyValue> items, boolean last) implements Reply {
     public AnswerPart {
@@ -168,6 +168,8 @@ record AnswerOpened(long answer, Result.InParts result) implements Reply {}
   /**
    * The status of a member.
    *
+   * @param peerClusterId by which members know each other, and in their directories; differs in a
+   *     restored cluster
    * @param leader null for none known
    * @param progress by member, on the leader only
    * @param warnings problems that need an operator, though the member may still serve
@@ -176,6 +178,7 @@ record AnswerOpened(long answer, Result.InParts result) implements Reply {}
    */
   record MemberStatus(
       long clusterId,
+      long peerClusterId,
       Member self,
       Member leader,
       long term,
@@ -331,6 +334,8 @@ record AnswerOpened(long answer, Result.InParts result) implements Reply {}
    * @param budgetBytes that the member may use
    * @param index its share of the budget; the use includes room to delete every key
    * @param others the other shares
+   * @param keyBytes of the index's use, all but the history; may grow to 7/8 of {@code
+   *     indexBytesMax}
    * @param indexBytesMax the smallest index share among the members, which limits all of them
    * @param indexFull whether writes that grow the index are refused
    */
@@ -340,6 +345,7 @@ record AnswerOpened(long answer, Result.InParts result) implements Reply {}
       long budgetBytes,
       Share index,
       List<Share> others,
+      long keyBytes,
       long indexBytesMax,
       boolean indexFull) {
     public Memory {

@@ -1,6 +1,5 @@
 package io.balsa.engine.request;
 
-import io.balsa.mvcc.watch.ChangeBytes;
 import io.balsa.mvcc.auth.AuthCommand;
 import io.balsa.mvcc.auth.AuthQuery;
 import io.balsa.mvcc.command.Command;
@@ -9,6 +8,7 @@ import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Precondition;
+import io.balsa.mvcc.watch.ChangeBytes;
 import java.util.List;
 
 /** A request of a client. Any member accepts any request. */
@@ -20,11 +20,14 @@ public sealed interface Request {
    * @param once the name under which it is applied at most once, however often and to whichever
    *     member it is sent, and answered each time as it was the first time; then {@code op} must
    *     write. A refusal says nothing of what was sent earlier under this name. Null for none
-   * @param inParts as of a {@link Read}; without, the write is applied and its answer may be {@link io.balsa.mvcc.command.Refusal#ANSWER_LOST}
+   * @param inParts as of a {@link Read}; without, the write is applied and its answer may be {@link
+   *     io.balsa.mvcc.command.Refusal#ANSWER_LOST}
    */
   record Write(Op op, Precondition onlyIf, Once once, InParts inParts) implements Request {
-/** A write whose answer comes in one piece. */
-public Write(Op op, Precondition onlyIf, Once once) { this(op, onlyIf, once, null); }
+    /** A write whose answer comes in one piece. */
+    public Write(Op op, Precondition onlyIf, Once once) {
+      this(op, onlyIf, once, null);
+    }
 
     /** A write without a condition. */
     public Write(Op op, Once once) {
@@ -44,31 +47,34 @@ public Write(Op op, Precondition onlyIf, Once once) { this(op, onlyIf, once, nul
    * @param inParts null refuses an answer that is too long for the member's memory with {@link
    *     io.balsa.mvcc.command.Refusal#ANSWER_TOO_LARGE}
    */
-record Read(Op op, boolean serializable, InParts inParts) implements Request {
-/** A read whose answer comes in one piece. */
-public Read(Op op, boolean serializable) { this(op, serializable, null); }
-}
+  record Read(Op op, boolean serializable, InParts inParts) implements Request {
+    /** A read whose answer comes in one piece. */
+    public Read(Op op, boolean serializable) {
+      this(op, serializable, null);
+    }
+  }
 
-/**
- * The caller takes a long answer in parts: the reply is {@link Reply.AnswerOpened} then. The caller must read it to its last part, or send {@link AnswerClose}.
- *
- * @param wholeBytes what an answer may take in memory to come in one piece; negative for none
- * @param itemBytes measures a longer one
- */
-record InParts(long wholeBytes, ItemBytes itemBytes) {}
+  /**
+   * The caller takes a long answer in parts: the reply is {@link Reply.AnswerOpened} then. The
+   * caller must read it to its last part, or send {@link AnswerClose}.
+   *
+   * @param wholeBytes what an answer may take in memory to come in one piece; negative for none
+   * @param itemBytes measures a longer one
+   */
+  record InParts(long wholeBytes, ItemBytes itemBytes) {}
 
-/**
- * The next items; answered by {@link Reply.AnswerPart}. Only the caller that opened it can ask.
- *
- * @param answer as {@link Reply.AnswerOpened} named it
- * @param bytesMax how much they take at most, unless it is one item
- */
-record AnswerNext(long answer, long bytesMax) implements Request {}
+  /**
+   * The next items; answered by {@link Reply.AnswerPart}. Only the caller that opened it can ask.
+   *
+   * @param answer as {@link Reply.AnswerOpened} named it
+   * @param bytesMax how much they take at most, unless it is one item
+   */
+  record AnswerNext(long answer, long bytesMax) implements Request {}
 
-/** No more items are wanted; answered by a last part without any. */
-record AnswerClose(long answer) implements Request {}
+  /** No more items are wanted; answered by a last part without any. */
+  record AnswerClose(long answer) implements Request {}
 
-/**
+  /**
    * A compaction, answered by {@link Reply.Compacted}; or the grant, renewal or end of a lease,
    * answered by {@link Reply.Lease} or {@link Reply.LeaseEnded}. A grant of the lease 0 lets the
    * member pick the id.
@@ -206,10 +212,19 @@ record AnswerClose(long answer) implements Request {}
    *     come whole
    */
   record WatchOpen(
-      long watch, KeyRange keys, long startRevision, boolean previous, long creditBytes, ChangeBytes parts) implements Request {
-/** A watch that gets every revision whole. */
-public WatchOpen(long watch, KeyRange keys, long startRevision, boolean previous, long creditBytes) { this(watch, keys, startRevision, previous, creditBytes, null); }
-}
+      long watch,
+      KeyRange keys,
+      long startRevision,
+      boolean previous,
+      long creditBytes,
+      ChangeBytes parts)
+      implements Request {
+    /** A watch that gets every revision whole. */
+    public WatchOpen(
+        long watch, KeyRange keys, long startRevision, boolean previous, long creditBytes) {
+      this(watch, keys, startRevision, previous, creditBytes, null);
+    }
+  }
 
   /** The client took {@code bytes} more: they may be sent anew. */
   record WatchCredit(long watch, long bytes) implements Request {}

@@ -15,7 +15,8 @@ import io.balsa.mvcc.command.Result;
  * @param once the name of the write; null for none
  * @param inParts null if the answer comes in one piece
  */
-public record WriteKind(Class<? extends OpResult> result, boolean isConditional, Once once, Request.InParts inParts) {
+public record WriteKind(
+    Class<? extends OpResult> result, boolean isConditional, Once once, Request.InParts inParts) {
   /** The kind of {@code write}. */
   public static WriteKind of(Request.Write write) {
     Class<? extends OpResult> result = OpResult.Txn.class;

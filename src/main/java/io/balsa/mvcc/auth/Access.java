@@ -82,8 +82,11 @@ public record Access(Auth auth, Store store) {
     return checkKeys(by, lease, Type.READ);
   }
 
-  private Refusal checkKeys(Credentials by, long lease, Type wanted) { if (auth.check(by, KeyRange.ALL, wanted) == null) { return null; // However many keys the lease has.
-} for (Bytes key : store.leaseKeys(lease)) {
+  private Refusal checkKeys(Credentials by, long lease, Type wanted) {
+    if (auth.check(by, KeyRange.ALL, wanted) == null) {
+      return null; // However many keys the lease has.
+    }
+    for (Bytes key : store.leaseKeys(lease)) {
       Refusal refusal = auth.check(by, KeyRange.of(key), wanted);
       if (refusal != null) {
         return refusal;

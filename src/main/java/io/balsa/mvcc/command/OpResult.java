@@ -5,20 +5,25 @@ import java.util.List;
 
 /** What an {@link Op} answers. */
 public sealed interface OpResult {
-/** The results of puts, deletions and ranges in this one, in their order. */
-default List<OpResult> leaves() {
-if (!(this instanceof Txn txn)) { return List.of(this); }
-List<OpResult> leaves = new ArrayList<>();
-txn.results().forEach(each -> leaves.addAll(each.leaves()));
-return leaves;
-}
+  /** The results of puts, deletions and ranges in this one, in their order. */
+  default List<OpResult> leaves() {
+    if (!(this instanceof Txn txn)) {
+      return List.of(this);
+    }
+    List<OpResult> leaves = new ArrayList<>();
+    txn.results().forEach(each -> leaves.addAll(each.leaves()));
+    return leaves;
+  }
 
-/** The result of a put, deletion or range with other items. */
-default OpResult withItems(List<KeyValue> items) {
-if (this instanceof Put put) { return new Put(put.revision(), put.version(), items.isEmpty() ? null : items.get(0)); }
-return this instanceof Ranged ranged ? new Ranged(items, ranged.count(), ranged.more()) : new Deleted(((Deleted) this).deleted(), items);
-}
-
+  /** The result of a put, deletion or range with other items. */
+  default OpResult withItems(List<KeyValue> items) {
+    if (this instanceof Put put) {
+      return new Put(put.revision(), put.version(), items.isEmpty() ? null : items.get(0));
+    }
+    return this instanceof Ranged ranged
+        ? new Ranged(items, ranged.count(), ranged.more())
+        : new Deleted(((Deleted) this).deleted(), items);
+  }
 
   /**
    * Of a range.
@@ -28,9 +33,11 @@ return this instanceof Ranged ranged ? new Ranged(items, ranged.count(), ranged.
    */
   record Ranged(List<KeyValue> items, long count, boolean more) implements OpResult {
     /** Of a range without keys, or one that is not read yet. */
-public static final Ranged NONE = new Ranged(List.of(), 0, false);
+    public static final Ranged NONE = new Ranged(List.of(), 0, false);
 
-public Ranged { items = List.copyOf(items); }
+    public Ranged {
+      items = List.copyOf(items);
+    }
   }
 
   /**

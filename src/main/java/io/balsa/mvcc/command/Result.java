@@ -1,6 +1,7 @@
 package io.balsa.mvcc.command;
 
 import java.util.List;
+
 /** What a {@link Command} answers. */
 public sealed interface Result {
   /**

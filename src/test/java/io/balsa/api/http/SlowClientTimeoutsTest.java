@@ -11,7 +11,8 @@ import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyValue;
-import io.balsa.mvcc.command.Refusal;
+import io.balsa.mvcc.command.OpResult;
+import io.balsa.mvcc.command.Result;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
@@ -160,12 +161,14 @@ class SlowClientTimeoutsTest {
     KeyValue item = new KeyValue(Bytes.utf8("a"), Bytes.wrap(value), 2, 2, 1, 0);
     server.replica.override =
         request -> {
-          if (request instanceof Request.Read) {
-            return new Reply.Refused(Refusal.ANSWER_TOO_LARGE, "too long to be sent at once");
-          }
-          return request instanceof Request.RangeOpen
-              ? new Reply.RangeOpened(7, 2, 1_000, false, 1_000_000_000, 1_000_000)
-              : new Reply.RangePart(List.of(item), request instanceof Request.RangeClose);
+          return request instanceof Request.Read
+              ? new Reply.AnswerOpened(
+                  7,
+                  new Result.InParts(
+                      2,
+                      OpResult.Ranged.NONE,
+                      List.of(new Result.Section(1_000, 1_000_000_000, 1_000_000))))
+              : new Reply.AnswerPart(List.of(item), request instanceof Request.AnswerClose);
         };
     byte[] range =
         RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build().toByteArray();
@@ -176,7 +179,7 @@ class SlowClientTimeoutsTest {
       }
       int stream = 5; // Others on the same connection are served meanwhile.
       long begun = System.nanoTime();
-      while (!server.replica.requests.contains(new Request.RangeClose(7))) {
+      while (!server.replica.requests.contains(new Request.AnswerClose(7))) {
         long parts = partsAsked();
         long millis = (System.nanoTime() - begun) / 1_000_000;
         assertThat(parts).isLessThanOrEqualTo(millis < LIMIT_MILLIS ? 1 : 2);
@@ -191,7 +194,7 @@ class SlowClientTimeoutsTest {
 
   private long partsAsked() {
     return server.replica.requests.stream()
-        .filter(request -> request instanceof Request.RangeNext)
+        .filter(request -> request instanceof Request.AnswerNext)
         .count();
   }
 

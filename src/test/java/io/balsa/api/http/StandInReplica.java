@@ -9,6 +9,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.engine.request.WriteKind;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
@@ -191,7 +192,8 @@ public final class StandInReplica extends VerticleBase {
       }
       Op op = write.onlyIf().guard(write.op());
       Result result =
-          store.apply(
+          Whole.apply(
+              store,
               write.once() == null
                   ? new Command.Write(op)
                   : new Command.WriteOnce(write.once(), op));
@@ -200,7 +202,7 @@ public final class StandInReplica extends VerticleBase {
           : refused(result);
     }
     if (request instanceof Request.Read read) {
-      Result result = store.read(read.op());
+      Result result = Whole.read(store, read.op());
       return result instanceof Result.Written ranged
           ? new Reply.Done(ranged.revision(), ranged.result())
           : refused(result);
@@ -247,7 +249,8 @@ public final class StandInReplica extends VerticleBase {
 
   private Reply changed(Command command) {
     Result result =
-        store.apply(
+        Whole.apply(
+            store,
             command instanceof Command.LeaseGrant grant
                 ? new Command.LeaseGrant(nextLease++, grant.ttlSeconds())
                 : command);
@@ -291,6 +294,7 @@ public final class StandInReplica extends VerticleBase {
     return new Reply.Status(
         new Reply.MemberStatus(
             0xc1,
+            0xc1,
             SELF,
             SELF,
             3,
@@ -311,6 +315,7 @@ public final class StandInReplica extends VerticleBase {
                 3_900,
                 new Reply.Share("index", 1_000, 70),
                 List.of(new Reply.Share("answers", 300, OptionalLong.empty())),
+                50,
                 900,
                 indexFull),
             new Reply.Counters(2, 1, 30, 4, 50, watches.size(), 6, store.leaseCount(), 7, 8, 9),

@@ -7,6 +7,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.AuthState;
 import io.balsa.mvcc.auth.Permission;
@@ -46,7 +47,7 @@ class EtcdBackupReaderTest {
   }
 
   private static List<KeyValue> items(Store store) {
-    Result all = store.read(Op.Range.of(KeyRange.ALL, 0, 0, false));
+    Result all = Whole.read(store, Op.Range.of(KeyRange.ALL, 0, 0, false));
     return ((OpResult.Ranged) ((Result.Written) all).result()).items();
   }
 

@@ -7,6 +7,7 @@ import io.balsa.mvcc.ChangeReader;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreLoader;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.AuthCommand;
 import io.balsa.mvcc.auth.Credentials;
@@ -96,7 +97,7 @@ class EtcdBackupWriterTest {
   }
 
   private static List<KeyValue> items(Store store, long revision) {
-    Result all = store.read(Op.Range.of(KeyRange.ALL, revision, 0, false));
+    Result all = Whole.read(store, Op.Range.of(KeyRange.ALL, revision, 0, false));
     return ((OpResult.Ranged) ((Result.Written) all).result()).items();
   }
 

@@ -7,7 +7,9 @@ import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.request.Request;
+import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.lease.RenewalTimes;
@@ -17,7 +19,9 @@ import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 
 /** Lets the judges of the simulator look into the engine; it changes nothing. */
 public final class EngineInsight {
@@ -28,8 +32,8 @@ public final class EngineInsight {
   private static final Field APPLIER = field(Replica.class, "applier");
   private static final Field WATCHES = field(Replica.class, "watches");
   private static final Field HASHES = field(Replica.class, "hashes");
-  private static final Field STALLED = field(Replica.class, "stalled");
-  private static final Field TRIED = field(StalledReads.class, "tried");
+  private static final Field UNANSWERED = field(Replica.class, "unanswered");
+  private static final Field WAITING = field(AnswerQueue.class, "waiting");
 
   private EngineInsight() {}
 
@@ -74,8 +78,11 @@ public final class EngineInsight {
 
   /** The reads and parts of backups that need values that are not at hand. */
   public static List<Request> waitingRequests(Replica replica) {
-    return ((List<?>) get(TRIED, get(STALLED, replica)))
-        .stream().map(waiting -> ((ClientRequest) waiting).request()).toList();
+    return ((Deque<?>) get(WAITING, get(UNANSWERED, replica)))
+        .stream()
+            .map(job -> ((ClientRequest) get(field(job.getClass(), "asked"), job)).request())
+            .filter(Objects::nonNull)
+            .toList();
   }
 
   /** The newest renewal that a process keeps for the next one. */
@@ -123,9 +130,13 @@ public final class EngineInsight {
 
     /** Applies the next entry. */
     public Applied apply(Entry entry) {
-      StateMachine.Outcome outcome = machine.apply(entry);
+      StateMachine.Outcome outcome = machine.apply(entry, new Effort(Long.MAX_VALUE));
       return outcome instanceof StateMachine.Outcome.Applied applied
-          ? new Applied(applied.origin(), applied.number(), applied.command(), applied.result())
+          ? new Applied(
+              applied.origin(),
+              applied.number(),
+              applied.command(),
+              Whole.answer(machine.store(), applied.result()))
           : new Applied(outcome.origin(), outcome.number(), null, null);
     }
   }

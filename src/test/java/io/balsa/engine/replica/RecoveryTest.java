@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** A start that applies all but the last entry itself, and has no value in memory. */
 class RecoveryTest {
   private static final WalOptions WAL = new WalOptions(8192, 0, 1, 0, () -> 0x5a17);
-  private static final ValueOptions VALUES = new ValueOptions(0, 1 << 20, 1 << 20, 1 << 20, 0, 1);
+  private static final ValueOptions VALUES = new ValueOptions(0, 1 << 20, 1 << 20, 0, 1);
   private static final Bytes KEY = Bytes.utf8("key");
   private static final Bytes VALUE = Bytes.utf8("value");
   private static final Op PUT = Op.Put.of(KEY, VALUE, 0);

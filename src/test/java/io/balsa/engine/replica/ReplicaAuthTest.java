@@ -241,8 +241,10 @@ class ReplicaAuthTest {
             new Request.Status(),
             new Request.Read(empty, true),
             new Request.Read(empty, false),
-            new Request.RangeOpen(
-                Op.Range.of(KeyRange.of(Bytes.utf8("k")), 0, 0, false), true, (item, length) -> 0),
+            new Request.Read(
+                Op.Range.of(KeyRange.of(Bytes.utf8("k")), 0, 0, false),
+                true,
+                new Request.InParts(0, (item, length) -> 0)),
             new Request.Change(new Command.LeaseRevoke(7)))) {
       assertRefused(request, Credentials.NOBODY, Refusal.NO_CREDENTIALS);
       assertRefused(request, Credentials.token("t.1"), Refusal.TOKEN_INVALID);

@@ -8,6 +8,7 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.AuthCommand;
 import io.balsa.mvcc.auth.Credentials;
@@ -81,10 +82,10 @@ class RestorerTest {
 
   private static Bytes read(Recovery recovery, String key) {
     Op range = Op.Range.of(KeyRange.of(Bytes.utf8(key)), 0, 0, false);
-    Result result = recovery.state().store().read(range);
+    Result result = Whole.read(recovery.state().store(), range);
     if (result == null) {
       recovery.values().fetch();
-      result = recovery.state().store().read(range);
+      result = Whole.read(recovery.state().store(), range);
     }
     return ((OpResult.Ranged) ((Result.Written) result).result()).items().get(0).value();
   }

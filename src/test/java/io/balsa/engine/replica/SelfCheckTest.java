@@ -116,7 +116,15 @@ class SelfCheckTest {
   /** Of a member whose own index share is 100 MiB. */
   private static Reply.Memory memory(long usedMib, long limitMib, boolean isFull) {
     Reply.Share index = new Reply.Share("index", 100 * MIB, usedMib * MIB);
-    return new Reply.Memory(MIB, MIB, 400 * MIB, index, List.of(), limitMib * MIB, isFull);
+    return new Reply.Memory(
+        MIB,
+        MIB,
+        400 * MIB,
+        index,
+        List.of(),
+        index.usedBytes().orElseThrow(),
+        limitMib * MIB,
+        isFull);
   }
 
   private static Reply.StoreSize store(long liveMib) {

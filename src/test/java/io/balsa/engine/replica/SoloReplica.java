@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
@@ -142,6 +144,9 @@ final class SoloReplica implements Outbox {
     MemberInfo self = of.self;
     int pendingMax = of.pendingMax;
     long pendingBytesMax = of.pendingBytesMax;
+    // Before version 3 a member proposes no notices, which most tests would only have to pass over.
+    int release = ClusterVersion.FIRST;
+    MemoryBudget budget = new MemoryBudget(8L << 30);
     int readsMax = of.readsMax;
     int watchesMax = of.watchesMax;
     long quotaBytes = of.quotaBytes;
@@ -159,6 +164,8 @@ final class SoloReplica implements Outbox {
       ReplicaOptions options = ReplicaOptions.of(CLUSTER, self);
       options.pendingMax = pendingMax;
       options.pendingBytesMax = pendingBytesMax;
+      options.release = release;
+      options.budget = budget;
       options.readsMax = readsMax;
       options.watchesMax = watchesMax;
       options.quotaBytes = quotaBytes;

@@ -7,6 +7,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.mvcc.HeapValues;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.auth.AuthCommand;
 import io.balsa.mvcc.auth.AuthQuery;
@@ -123,7 +124,7 @@ class StateMachineTest {
     }
 
     Op everything = Op.Range.of(KeyRange.ALL, 0, 0, false);
-    Result.Written read = (Result.Written) loader.finish().store().read(everything);
+    Result.Written read = (Result.Written) Whole.read(loader.finish().store(), everything);
     assertThat(((OpResult.Ranged) read.result()).items())
         .hasSize(2)
         .allSatisfy(

@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Compare;
 import io.balsa.mvcc.command.KeyRange;
@@ -111,11 +112,11 @@ public final class StoppedMember {
       StateMachine state = recovery.state();
       Op all = Op.Range.of(KeyRange.ALL, 0, 0, false);
       Result result =
-          Optional.ofNullable(state.store().read(all))
+          Optional.ofNullable(Whole.read(state.store(), all))
               .orElseGet(
                   () -> {
                     recovery.values().fetch();
-                    return state.store().read(all);
+                    return Whole.read(state.store(), all);
                   });
       Map<String, String> values = new TreeMap<>();
       ((OpResult.Ranged) ((Result.Written) result).result())

@@ -22,8 +22,7 @@ class ValueWalkTest {
   private final StoredValues values =
       new StoredValues(
           new TreeMap<>(),
-          new ValueOptions(
-              0, Long.MAX_VALUE, Long.MAX_VALUE, SEGMENT_BYTES, 1 << 10, SEGMENT_BYTES),
+          new ValueOptions(0, Long.MAX_VALUE, SEGMENT_BYTES, 1 << 10, SEGMENT_BYTES),
           written -> {});
   private final StateMachine state =
       StateMachine.genesis(

@@ -5,6 +5,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.fuzz.Fuzzer;
 import io.balsa.mvcc.RandomCommands;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.Whole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -52,7 +53,8 @@ class CodecFuzzTest {
     Store store = new Store();
     List<byte[]> results = new ArrayList<>();
     while (results.size() < 1_000) {
-      if (store.apply(commands.command(store.revision())) instanceof Result.Written written) {
+      if (Whole.apply(store, commands.command(store.revision()))
+          instanceof Result.Written written) {
         results.add(OpResultCodec.encode(written.result()).toArray());
       }
     }

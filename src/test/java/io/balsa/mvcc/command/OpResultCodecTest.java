@@ -8,6 +8,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.mvcc.RandomCommands;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.Whole;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -117,7 +118,7 @@ class OpResultCodecTest {
     List<OpResult> results = new ArrayList<>();
     while (results.size() < count) {
       Command command = commands.command(store.revision());
-      if (store.apply(command) instanceof Result.Written written) {
+      if (Whole.apply(store, command) instanceof Result.Written written) {
         results.add(written.result());
       }
     }

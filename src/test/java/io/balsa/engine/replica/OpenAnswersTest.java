@@ -8,20 +8,20 @@ import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
-import io.balsa.mvcc.command.ItemBytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Refusal;
+import io.balsa.mvcc.command.Result;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Ranges that clients read in parts. */
-class PinnedRangesTest {
-  private static final ItemBytes ONE = (item, valueLength) -> 1;
-  private static final Request.RangeOpen ALL =
-      new Request.RangeOpen(Op.Range.of(KeyRange.ALL, 0, 0, false), true, ONE);
+/** Answers that clients read in parts. */
+class OpenAnswersTest {
+  private static final Request.InParts ONE = new Request.InParts(0, (item, valueLength) -> 1);
+  private static final Request.Read ALL =
+      new Request.Read(Op.Range.of(KeyRange.ALL, 0, 0, false), true, ONE);
 
   private SoloReplica solo;
 
@@ -37,23 +37,22 @@ class PinnedRangesTest {
   }
 
   private long open() {
-    Reply.RangeOpened opened = (Reply.RangeOpened) solo.call(ALL);
-    assertThat(opened.count()).isEqualTo(9);
-    assertThat(opened.bytes()).isEqualTo(9);
-    return opened.range();
+    Reply.AnswerOpened opened = (Reply.AnswerOpened) solo.call(ALL);
+    assertThat(opened.result().sections()).containsExactly(new Result.Section(9, 9, 1));
+    return opened.answer();
   }
 
   private long next(long range) {
-    return solo.ask(new Request.RangeNext(range, 4));
+    return solo.ask(new Request.AnswerNext(range, 4));
   }
 
   @Test
   void allPartsShowTheStoreAsItWas() {
     long range = open();
     List<String> values = new ArrayList<>();
-    Reply.RangePart part;
+    Reply.AnswerPart part;
     do {
-      part = (Reply.RangePart) solo.replies.get(next(range));
+      part = (Reply.AnswerPart) solo.replies.get(next(range));
       part.items().forEach(item -> values.add(item.value().asUtf8().orElseThrow()));
       solo.call(write("k8", "later"));
       solo.call(new Request.Change(new Command.Compact(solo.status().revision())));
@@ -66,8 +65,8 @@ class PinnedRangesTest {
   @Test
   void whoHasClosedItOrIsGoneGetsNoMore() {
     long closed = open();
-    assertThat(solo.call(new Request.RangeClose(closed)))
-        .isEqualTo(new Reply.RangePart(List.of(), true));
+    assertThat(solo.call(new Request.AnswerClose(closed)))
+        .isEqualTo(new Reply.AnswerPart(List.of(), true));
     solo.assertRefused(next(closed), Refusal.COMPACTED, false);
 
     long left = open();
@@ -84,7 +83,7 @@ class PinnedRangesTest {
     solo.ticks(1);
     assertThat(solo.replies.get(next(range)))
         .as("not compacted")
-        .isInstanceOf(Reply.RangePart.class);
+        .isInstanceOf(Reply.AnswerPart.class);
 
     solo.call(new Request.Change(new Command.Compact(solo.status().revision())));
     solo.ticks(1);
@@ -95,6 +94,6 @@ class PinnedRangesTest {
   void aRevisionThatIsNotThereIsRefused() {
     Op.Range future = Op.Range.of(KeyRange.ALL, 99, 0, false);
     solo.assertRefused(
-        solo.ask(new Request.RangeOpen(future, true, ONE)), Refusal.FUTURE_REVISION, false);
+        solo.ask(new Request.Read(future, true, ONE)), Refusal.FUTURE_REVISION, false);
   }
 }

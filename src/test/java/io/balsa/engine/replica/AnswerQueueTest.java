@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Reads of values that are on the disk, with the test as the disk. */
-class StalledReadsTest {
+class AnswerQueueTest {
   private static final int MIB = 1 << 20;
   private static final int KEYS = 150;
 
