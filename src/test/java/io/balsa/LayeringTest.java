@@ -52,7 +52,9 @@ class LayeringTest {
           entry("raft..", List.of("data", "raft..")),
           entry("mvcc..", List.of("data", "mvcc..")),
           entry("storage..", List.of("data", "raft.message", "storage..")),
-          entry("engine.request", List.of("data", "mvcc.auth", "mvcc.command")),
+          entry(
+              "engine.request",
+              List.of("data", "mvcc.auth", "mvcc.command", "mvcc.watch.Delivery")),
           entry("engine", List.of("data", "raft.message", "mvcc..", "storage", "engine.request")),
           entry("engine.joining", List.of("data", "storage..", "engine")),
           entry(
@@ -141,6 +143,7 @@ class LayeringTest {
                   "data",
                   "net",
                   "engine.MemberInfo",
+                  "engine.MemoryBudget",
                   "engine.replica.ReplicaOptions",
                   "api",
                   "discovery.HazelcastOptions")),

@@ -239,14 +239,14 @@ public final class Answer implements AutoCloseable {
         : current < selections.size() && selections.get(current).isWaiting();
   }
 
-  /** What it holds in the heap, or will hold once the values that it is reading have come. */
+  /** What it holds in the heap. */
   public long heapBytes() {
     if (plan == null) {
       return path.heapBytes();
     }
     long bytes = 0;
     for (Selection selection : selections) {
-      bytes += items.isEmpty() ? selection.heapBytes() : selection.memoryBytes();
+      bytes += selection.heapBytes();
     }
     return bytes;
   }

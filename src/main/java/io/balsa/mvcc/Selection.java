@@ -37,6 +37,7 @@ final class Selection {
   private long bytes; // By itemBytes.
   private long longestBytes;
   private long unread;
+  private long readBytes; // Of the items that were read into one piece.
 
   /**
    * Begins one.
@@ -142,6 +143,7 @@ final class Selection {
    * @param bytesMax of these items by {@link ItemBytes}, or one that is longer
    */
   void read(Effort effort, List<KeyValue> part, long bytesMax) {
+    boolean isWhole = bytesMax == Long.MAX_VALUE;
     long left = bytesMax;
     while (unread > 0 && !effort.isSpent()) {
       if (queue.isEmpty()) {
@@ -150,7 +152,7 @@ final class Selection {
         continue;
       }
       Version version = queue.first();
-      if (bytesMax != Long.MAX_VALUE) {
+      if (!isWhole) {
         left -= itemBytes.of(Items.itemWithoutValue(version), valueLength(version));
         if (left < 0 && !part.isEmpty()) {
           return;
@@ -165,6 +167,7 @@ final class Selection {
       queue.removeFirst();
       effort.spend(valueLength(version));
       unread--;
+      readBytes += isWhole ? ValueQueue.heapBytes(version) + valueLength(version) : 0;
     }
   }
 
@@ -191,7 +194,7 @@ final class Selection {
 
   /** What it holds now. */
   long heapBytes() {
-    return queue.heapBytes() + (ranking == null ? 0 : ranking.heapBytes());
+    return readBytes + queue.heapBytes() + (ranking == null ? 0 : ranking.heapBytes());
   }
 
   /** The most that sorting has held, which does not depend on the steps. */

@@ -520,7 +520,7 @@ class StoreModelTest {
       if (change.deletion()) {
         bytes += 56 + heapBytes(change.item().key());
       } else if (!change.item().equals(model.state().get(change.item().key()))) {
-        bytes += itemBytes(change.item());
+        bytes += itemBytes(change.item()) + change.item().key().length();
       }
     }
     return bytes;

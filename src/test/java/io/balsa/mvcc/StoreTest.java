@@ -588,18 +588,18 @@ class StoreTest {
 
   @Test
   void revisionFreeingNamesTheLowestCompactionThatIsEnough() {
-    put("a", "12345678"); // 104 bytes of heap by the estimate, freed from revision 3 on.
+    put("a", "12345678"); // 105 bytes of heap by the estimate, freed from revision 3 on.
     put("a", "12345678");
     put("b", "1");
     put("a", "1");
 
-    assertThat(store.historyBytes()).isEqualTo(208);
+    assertThat(store.historyBytes()).isEqualTo(210);
     assertThat(store.revisionFreeing(1)).isEqualTo(3);
-    assertThat(store.revisionFreeing(105)).isEqualTo(5);
+    assertThat(store.revisionFreeing(106)).isEqualTo(5);
     assertThat(store.revisionFreeing(1_000_000)).isEqualTo(5);
 
     Whole.apply(store, new Command.Compact(3));
-    assertThat(store.historyBytes()).isEqualTo(104);
+    assertThat(store.historyBytes()).isEqualTo(105);
   }
 
   @Test

@@ -5,7 +5,7 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.Change;
-import io.balsa.mvcc.watch.ChangeBytes;
+import io.balsa.mvcc.command.ChangeBytes;
 import java.util.List;
 import java.util.Map;
 

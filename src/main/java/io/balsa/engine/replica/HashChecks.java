@@ -135,10 +135,12 @@ final class HashChecks {
     if (state.machine.membership().members().size() < 2) {
       return false;
     }
+    // Reports may be lost: a check counts once it has a verdict.
     boolean isChecked =
         !rounds.isEmpty()
             && rounds.getLast().ownHash() == state.machine.stateHash()
-            && checkedTerm == state.view.term();
+            && checkedTerm == state.view.term()
+            && (agreedIndex == rounds.getLast().index() || hasDiverged() || isUndecided);
     return !hasAsked || (state.view.isLeader() && !isChecked);
   }
 

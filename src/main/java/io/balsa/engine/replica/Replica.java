@@ -203,10 +203,20 @@ public final class Replica {
       watches.moveTo(state.machine.store());
       out.leadership(leadership());
     }
+    followVerdict();
+  }
+
+  /**
+   * An earlier process of this member may have diverged: this one then serves nobody until it
+   * agrees.
+   */
+  private void followVerdict() {
+    if (state.checks.divergedSince() != 0) {
+      endRequests(requests.diverged());
+    }
     if (state.checks.hasDiverged() && !diverged) {
       diverged = true;
       out.toRaft(new RaftInput.Diverged());
-      endRequests(requests.diverged());
     }
   }
 
@@ -344,6 +354,7 @@ public final class Replica {
     }
     proposals.termApplied(restored.applied().term());
     applier.tookMembers();
+    followVerdict();
     LOG.info(
         "snapshot installed member={} index={} revision={}",
         Long.toHexString(self),

@@ -2,13 +2,13 @@ package io.balsa.engine.request;
 
 import io.balsa.mvcc.auth.AuthCommand;
 import io.balsa.mvcc.auth.AuthQuery;
+import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.ItemBytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Precondition;
-import io.balsa.mvcc.watch.ChangeBytes;
 import java.util.List;
 
 /** A request of a client. Any member accepts any request. */

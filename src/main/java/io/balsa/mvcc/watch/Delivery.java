@@ -1,6 +1,7 @@
 package io.balsa.mvcc.watch;
 
 import io.balsa.mvcc.command.Change;
+import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.Refusal;
 import java.util.List;
 

@@ -54,7 +54,7 @@ final class Dispatcher {
    *     when missing values are there
    * @return false if a group waits for values
    */
-  boolean dispatch(Effort effort, Predicate<WatchGroup> serve) {
+  boolean dispatch(PollEffort effort, Predicate<WatchGroup> serve) {
     while (hasWork() && effort.isLeft()) {
       if (!isWithin) {
         reader.next();
@@ -72,7 +72,7 @@ final class Dispatcher {
     return true;
   }
 
-  private void match(Effort effort) {
+  private void match(PollEffort effort) {
     for (; position < reader.size() && effort.isLeft(); position++) {
       Bytes key = reader.key(position);
       visits = 0;
@@ -92,7 +92,7 @@ final class Dispatcher {
   }
 
   /** Goes on behind a group that waits, so that the values of several are fetched together. */
-  private boolean serveTouched(Effort effort, Predicate<WatchGroup> serve) {
+  private boolean serveTouched(PollEffort effort, Predicate<WatchGroup> serve) {
     List<WatchGroup> waiting = new ArrayList<>(0);
     while (!touched.isEmpty() && effort.isLeft()) {
       WatchGroup group = touched.removeFirst();
@@ -114,7 +114,7 @@ final class Dispatcher {
    *
    * @throws io.balsa.mvcc.CorruptValueException if a value cannot be had
    */
-  List<Change> load(WatchGroup group, boolean previous, Effort effort) {
+  List<Change> load(WatchGroup group, boolean previous, PollEffort effort) {
     Span found = group.found;
     List<Change> changes = new ArrayList<>(found.changes());
     for (int at = found.rewind(reader); at < found.end(); at++) {

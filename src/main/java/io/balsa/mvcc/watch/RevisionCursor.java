@@ -68,7 +68,7 @@ final class RevisionCursor {
    *     the revision learns the reason before the first part; null for none
    * @throws CorruptValueException if the watch needs that value and it is still corrupt
    */
-  boolean measure(Effort effort, Corrupt suspect) {
+  boolean measure(PollEffort effort, Corrupt suspect) {
     isWaiting = false;
     if (isMeasured) {
       return true;
@@ -98,7 +98,7 @@ final class RevisionCursor {
         reader.withoutValues(at, watch.previous), reader.valueBytes(at), previousBytes);
   }
 
-  private boolean isWanted(int at, Effort effort) {
+  private boolean isWanted(int at, PollEffort effort) {
     Bytes key = reader.key(at);
     effort.lookedAt(key);
     return watch.keys.contains(key);
@@ -135,7 +135,7 @@ final class RevisionCursor {
   }
 
   /** Goes on finding the changes of the next delivery; whether that is done. */
-  boolean plan(Effort effort) {
+  boolean plan(PollEffort effort) {
     if (loaded != null) {
       return true;
     }
@@ -167,7 +167,7 @@ final class RevisionCursor {
    *
    * @throws CorruptValueException if a value cannot be had
    */
-  boolean load(Effort effort) {
+  boolean load(PollEffort effort) {
     for (; position < next.end(); position++) {
       if (!effort.isLeft()) {
         return false;
@@ -189,7 +189,7 @@ final class RevisionCursor {
   }
 
   /** Has the values fetched that a watch needs between two positions of a reader's revision. */
-  static void prefetch(Watch watch, ChangeReader reader, int from, int to, Effort effort) {
+  static void prefetch(Watch watch, ChangeReader reader, int from, int to, PollEffort effort) {
     for (int at = from; at < to && effort.isLeft(); at++) {
       effort.lookedAt(reader.key(at));
       if (watch.keys.contains(reader.key(at))) {

@@ -1,5 +1,6 @@
 package io.balsa.mvcc.watch;
 
+import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
 
 /** One watch: what it wants and how far it has got. */

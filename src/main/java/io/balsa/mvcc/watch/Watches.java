@@ -5,6 +5,7 @@ import io.balsa.mvcc.ChangeReader;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Change;
+import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.watch.Watch.State;
@@ -284,7 +285,7 @@ public final class Watches {
       pool.admit(this::lag);
       // Neither those behind nor those up to date may starve the others.
       catchUp(bytesMax / 2);
-      Effort effort = new Effort(POLL_STEPS, bytesMax);
+      PollEffort effort = new PollEffort(POLL_STEPS, bytesMax);
       waiting |= !dispatcher.dispatch(effort, group -> serve(group, effort));
     }
     if (deliveries.isEmpty()) {
@@ -447,7 +448,7 @@ public final class Watches {
   private void catchUp(long bytesMax) {
     // Fetched values are kept only briefly. So a watch stays in front until it has got on:
     // otherwise several could lose their values to each other for ever.
-    Effort fetched = new Effort(POLL_STEPS / 2, bytesMax / 2 + 1);
+    PollEffort fetched = new PollEffort(POLL_STEPS / 2, bytesMax / 2 + 1);
     for (Watch watch : shortOfValues.isEmpty() ? List.<Watch>of() : List.copyOf(shortOfValues)) {
       if (!fetched.isLeft()) {
         break;
@@ -462,7 +463,7 @@ public final class Watches {
         }
       }
     }
-    Effort effort = new Effort(POLL_STEPS / 2, bytesMax / 2 + 1);
+    PollEffort effort = new PollEffort(POLL_STEPS / 2, bytesMax / 2 + 1);
     while (!lagging.isEmpty() && effort.isLeft()) {
       Watch watch = lagging.iterator().next();
       lagging.remove(watch);
@@ -470,7 +471,7 @@ public final class Watches {
     }
   }
 
-  private void takeTurn(Watch watch, Effort poll) {
+  private void takeTurn(Watch watch, PollEffort poll) {
     poll.spend(1, 0);
     if (watch.next < store.compactRevision()) {
       endCompacted(watch);
@@ -484,7 +485,7 @@ public final class Watches {
     }
   }
 
-  private void readOn(Watch watch, Effort turn) {
+  private void readOn(Watch watch, PollEffort turn) {
     RevisionCursor cursor = watch.cursor;
     keep(watch, null);
     ChangeReader reader = cursor == null ? store.changesAfter(watch.next - 1) : cursor.reader();
@@ -522,7 +523,7 @@ public final class Watches {
   }
 
   /** Delivers what is left of a measured revision; false if the watch cannot go on now. */
-  private boolean deliverAll(Watch watch, RevisionCursor cursor, Effort turn) {
+  private boolean deliverAll(Watch watch, RevisionCursor cursor, PollEffort turn) {
     while (!cursor.isDone()) {
       if (!cursor.plan(turn)
           || !makeRoom(watch, cursor.revision(), cursor.plannedBytes())
@@ -536,7 +537,7 @@ public final class Watches {
   }
 
   /** Ends the turn of a watch within a revision. */
-  private void pause(Watch watch, RevisionCursor cursor, Effort turn) {
+  private void pause(Watch watch, RevisionCursor cursor, PollEffort turn) {
     watch.next = cursor.revision();
     if (watch.state == State.LAGGING || cursor.reader().size() > 1) {
       keep(watch, cursor);
@@ -557,13 +558,13 @@ public final class Watches {
   // ---- Watches that are up to date
 
   /** Gives the watches of a group the dispatched revision; false if some wait for values. */
-  private boolean serve(WatchGroup group, Effort effort) {
+  private boolean serve(WatchGroup group, PollEffort effort) {
     boolean plain = serve(group, false, effort);
     return serve(group, true, effort) && plain;
   }
 
   /** Serves those with, or those without previous items. They share one list of changes. */
-  private boolean serve(WatchGroup group, boolean previous, Effort effort) {
+  private boolean serve(WatchGroup group, boolean previous, PollEffort effort) {
     long revision = dispatcher.revision();
     Span found = group.found;
     long bytes = found.bytes(previous);

@@ -3,6 +3,7 @@ package io.balsa.engine.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
@@ -12,9 +13,13 @@ import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
+import io.balsa.mvcc.command.Compare;
+import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Refusal;
+import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.EntryType;
 import io.balsa.storage.values.ValueRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +45,7 @@ class AnswerQueueTest {
         StateMachine.genesis(SoloReplica.genesis(), SoloReplica.founders(), values);
     SoloReplica.Settings settings = new SoloReplica.Settings();
     settings.readsMax = KEYS;
+    settings.budget = new MemoryBudget(2L << 30);
     return new SoloReplica(settings.build(), state, values, SoloReplica.FIRST_NUMBER);
   }
 
@@ -97,6 +104,93 @@ class AnswerQueueTest {
   private void answer(ValueInput.Read read) {
     List<Bytes> found = Arrays.stream(read.places()).mapToObj(disk::get).toList();
     solo.give(new ReplicaInput.Values(new ValueIo.Found(read.ticket(), read.places(), found)));
+  }
+
+  private void commitAtOnce(List<? extends Op> writes) {
+    solo.commit(
+        writes.stream()
+            .map(
+                op ->
+                    new Entry(
+                        1,
+                        ++solo.index,
+                        EntryType.NORMAL,
+                        SoloReplica.sealed(2, solo.index, new Command.Write(op))))
+            .toArray(Entry[]::new));
+  }
+
+  /**
+   * Answers reads, but confirms no write, until the replica has nothing more to do; the most that
+   * values took.
+   */
+  private long runReads() {
+    long most = 0;
+    for (boolean goesOn = true; goesOn; ) {
+      List<ValueInput.Read> reads = solo.take(solo.values, ValueInput.Read.class);
+      reads.forEach(this::answer);
+      most = Math.max(most, solo.status().memory().valueBytes());
+      goesOn = !reads.isEmpty() || solo.replica.hasMoreWork();
+    }
+    return most;
+  }
+
+  @Test
+  void aBacklogOfEntriesReleasesTheValuesThatEachHasRead() {
+    commitAtOnce(
+        IntStream.range(0, KEYS)
+            .mapToObj(
+                key ->
+                    new Op.Txn(
+                        List.of(
+                            Compare.value(
+                                Bytes.utf8("k" + key), Compare.Operator.LESS, Bytes.EMPTY)),
+                        List.of(),
+                        List.of()))
+            .toList());
+
+    assertThat(runReads()).isLessThan(4 * MIB);
+    assertThat(solo.replica.appliedIndex()).isEqualTo(solo.index);
+  }
+
+  @Test
+  void entriesWaitWhileKeptValuesAreNotWritten() {
+    commitAtOnce(
+        IntStream.range(0, KEYS)
+            .mapToObj(key -> new Op.Put(Bytes.utf8("k" + key), Bytes.EMPTY, 0, false, true, false))
+            .toList());
+
+    assertThat(runReads()).isBetween(30L * MIB, 40L * MIB);
+    assertThat(solo.replica.appliedIndex()).isLessThan(solo.index - 100);
+  }
+
+  @Test
+  void aWriteWhoseAnswerIsTooLargeDoesNotLookRefused() {
+    long call = solo.ask(new Request.Write(new Op.DeleteRange(KeyRange.ALL, true)));
+    solo.commitProposed();
+    runReads();
+
+    solo.assertRefused(call, Refusal.ANSWER_LOST, true);
+    assertThat(((Reply.Refused) solo.replies.get(call)).detail())
+        .contains("applied at revision 152");
+    assertThat(solo.status().store().keys()).isZero();
+  }
+
+  @Test
+  void largeAnswersTakeTurnsForMemory() {
+    Request third = new Request.Read(Op.Range.of(KeyRange.ALL, 0, KEYS / 3, false), true);
+    List<Long> calls = List.of(solo.ask(third), solo.ask(third), solo.ask(third));
+    while (!solo.replies.keySet().containsAll(calls)) {
+      solo.take(solo.values, ValueInput.Read.class).forEach(this::answer);
+      assertThat(solo.status().memory().others())
+          .filteredOn(share -> share.name().equals("answers"))
+          .singleElement()
+          .matches(share -> share.usedBytes().orElseThrow() < 60 * MIB);
+    }
+
+    calls.forEach(
+        call ->
+            assertThat(((OpResult.Ranged) ((Reply.Done) solo.replies.get(call)).result()).items())
+                .hasSize(KEYS / 3));
   }
 
   @Test

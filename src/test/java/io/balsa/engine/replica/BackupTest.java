@@ -57,10 +57,10 @@ class BackupTest {
     Bytes released = released();
     int origin = released.at(0) & 0xff;
     byte[] later = released.toArray();
-    later[4 + origin + 4] = 4;
+    later[4 + origin + 4] = 5;
     assertThatThrownBy(() -> read(Bytes.wrap(later)))
         .isInstanceOf(OtherVersionException.class)
-        .hasMessageStartingWith("format version 4, this release reads 3: ");
+        .hasMessageStartingWith("format version 5, this release reads 4: ");
   }
 
   @Test

@@ -135,7 +135,11 @@ final class SoloReplica implements Outbox {
   }
 
   static ReplicaOptions options() {
-    return ReplicaOptions.of(CLUSTER, info(1));
+    ReplicaOptions options = ReplicaOptions.of(CLUSTER, info(1));
+    options.release =
+        ClusterVersion.FIRST; // It proposes no notices, which most tests would pass over.
+    options.budget = new MemoryBudget(16L << 30);
+    return options;
   }
 
   /** Options with other values than the service's defaults. */
@@ -144,9 +148,8 @@ final class SoloReplica implements Outbox {
     MemberInfo self = of.self;
     int pendingMax = of.pendingMax;
     long pendingBytesMax = of.pendingBytesMax;
-    // Before version 3 a member proposes no notices, which most tests would only have to pass over.
-    int release = ClusterVersion.FIRST;
-    MemoryBudget budget = new MemoryBudget(8L << 30);
+    int release = of.release;
+    MemoryBudget budget = of.budget;
     int readsMax = of.readsMax;
     int watchesMax = of.watchesMax;
     long quotaBytes = of.quotaBytes;
@@ -287,11 +290,31 @@ final class SoloReplica implements Outbox {
     commit(term, proposed());
   }
 
+  void commitAnyProposed() {
+    List<Entry> entries = proposed();
+    if (!entries.isEmpty()) {
+      commit(term, entries);
+    }
+  }
+
+  /** Commits a notice of another member. */
+  void commitNotice(long origin, Envelope.Notice notice) {
+    commit(
+        new Entry(
+            term,
+            ++index,
+            EntryType.NORMAL,
+            Envelope.seal(origin, index, Envelope.encode(notice))));
+  }
+
   /** Asks, and commits what comes of it. */
   Reply call(Request request) {
     long number = ask(request);
     if (!replies.containsKey(number)) {
       commitProposed();
+    }
+    while (!replies.containsKey(number) && replica.hasMoreWork()) {
+      give();
     }
     return replies.get(number);
   }

@@ -7,6 +7,7 @@ import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.Values;
 import io.balsa.mvcc.command.Change;
+import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;

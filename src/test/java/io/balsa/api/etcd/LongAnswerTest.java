@@ -4,12 +4,18 @@ import static io.balsa.api.etcd.EtcdEndpoint.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.JsonFormat;
 import io.balsa.api.etcd.proto.etcdserverpb.CompactionRequest;
+import io.balsa.api.etcd.proto.etcdserverpb.DeleteRangeRequest;
+import io.balsa.api.etcd.proto.etcdserverpb.DeleteRangeResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeStreamResponse;
+import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
+import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
+import io.balsa.api.etcd.proto.etcdserverpb.TxnResponse;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -24,8 +30,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Ranges that are too long to be answered at once. */
-class LongRangeTest {
+/** Answers that are too long to be sent in one piece. */
+class LongAnswerTest {
   private static final int KEYS = 3_000;
   private static final int VALUE_BYTES = 2_000;
 
@@ -95,7 +101,7 @@ class LongRangeTest {
   }
 
   @Test
-  void anotherOrderIsPutTogetherInMemory() throws Exception {
+  void anotherOrderIsKept() throws Exception {
     RangeResponse reversed = range(all().setSortOrder(RangeRequest.SortOrder.DESCEND));
 
     assertThat(reversed.getKvsCount()).isEqualTo(KEYS);
@@ -118,6 +124,68 @@ class LongRangeTest {
     assertThat(answer.getString("count")).isEqualTo("" + KEYS);
     assertThat(answer.getBoolean("more")).isTrue();
     assertThat(answer.getJsonObject("header").getString("revision")).isNotNull();
+  }
+
+  /** Puts three long values under the prefix, and then asks for every kind of item there is. */
+  private static TxnRequest everyKind(String prefix) throws Exception {
+    for (String key : List.of("a", "b", "c")) {
+      etcd.call(
+              KVGrpcClient.Put,
+              put(prefix + key).toBuilder().setValue(bytes(key.repeat(300_000))).build())
+          .ok();
+    }
+    RequestOp.Builder none =
+        RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(bytes("none")));
+    DeleteRangeRequest.Builder delete =
+        DeleteRangeRequest.newBuilder()
+            .setKey(bytes(prefix + "b"))
+            .setRangeEnd(bytes(prefix + "d"))
+            .setPrevKv(true);
+    TxnRequest.Builder nested =
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))
+            .addSuccess(none);
+    return TxnRequest.newBuilder()
+        .addSuccess(none)
+        .addSuccess(
+            RequestOp.newBuilder().setRequestPut(put(prefix + "a").toBuilder().setPrevKv(true)))
+        .addSuccess(RequestOp.newBuilder().setRequestTxn(nested))
+        .addSuccess(RequestOp.newBuilder().setRequestRange(all().setLimit(2_000)))
+        .addSuccess(none)
+        .build();
+  }
+
+  private static void assertEveryKind(TxnResponse answer) {
+    assertThat(answer.getSucceeded()).isTrue();
+    assertThat(answer.getResponsesCount()).isEqualTo(5);
+    assertThat(answer.getResponses(1).getResponsePut().getPrevKv().getValue())
+        .isEqualTo(bytes("a".repeat(300_000)));
+    DeleteRangeResponse deleted =
+        answer.getResponses(2).getResponseTxn().getResponses(0).getResponseDeleteRange();
+    assertThat(deleted.getDeleted()).isEqualTo(2);
+    assertThat(deleted.getPrevKvsList())
+        .extracting(KeyValue::getValue)
+        .containsExactly(bytes("b".repeat(300_000)), bytes("c".repeat(300_000)));
+    RangeResponse range = answer.getResponses(3).getResponseRange();
+    assertWhole(range.getKvsList(), 0, 2_000);
+    assertThat(range.getCount()).isEqualTo(KEYS);
+    assertThat(range.getHeader().getRevision()).isEqualTo(answer.getHeader().getRevision());
+  }
+
+  @Test
+  void aWriteAnswersInPartsOverGrpc() throws Exception {
+    assertEveryKind(
+        EtcdEndpoint.await(etcd.start(grpc, KVGrpcClient.Txn, everyKind("grpc/")).answer()).ok());
+  }
+
+  @Test
+  void aWriteAnswersInPartsAsJson() throws Exception {
+    JsonObject json =
+        etcd.json("/v3/kv/txn", JsonFormat.printer().print(everyKind("json/"))).body();
+
+    TxnResponse.Builder answer = TxnResponse.newBuilder();
+    JsonFormat.parser().merge(json.encode(), answer);
+    assertEveryKind(answer.build());
   }
 
   @Test

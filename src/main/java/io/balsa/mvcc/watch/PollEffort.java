@@ -3,10 +3,10 @@ package io.balsa.mvcc.watch;
 import io.balsa.data.Bytes;
 
 /** How much may still be done in a poll, or in one watch's turn. The last step may exceed it. */
-final class Effort {
+final class PollEffort {
   private static final int KEY_BYTES_PER_STEP = 256;
 
-  private final Effort whole; // Null unless this is a part of another.
+  private final PollEffort whole; // Null unless this is a part of another.
   private long steps;
   private long bytes;
 
@@ -14,19 +14,19 @@ final class Effort {
    * @param steps changes that may be looked at
    * @param bytes of changes that may be loaded or delivered
    */
-  Effort(long steps, long bytes) {
+  PollEffort(long steps, long bytes) {
     this(null, steps, bytes);
   }
 
-  private Effort(Effort whole, long steps, long bytes) {
+  private PollEffort(PollEffort whole, long steps, long bytes) {
     this.whole = whole;
     this.steps = steps;
     this.bytes = bytes;
   }
 
   /** A smaller effort, which also counts here. */
-  Effort part(long partSteps, long partBytes) {
-    return new Effort(this, partSteps, partBytes);
+  PollEffort part(long partSteps, long partBytes) {
+    return new PollEffort(this, partSteps, partBytes);
   }
 
   boolean isLeft() {

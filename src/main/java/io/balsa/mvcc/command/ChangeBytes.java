@@ -1,6 +1,4 @@
-package io.balsa.mvcc.watch;
-
-import io.balsa.mvcc.command.Change;
+package io.balsa.mvcc.command;
 
 /**
  * How many bytes a change takes in the message that a caller writes. With it a caller can announce

@@ -1,0 +1,172 @@
+package io.balsa.engine.replica;
+
+import static io.balsa.engine.replica.SoloReplica.get;
+import static io.balsa.engine.replica.SoloReplica.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.Refusal;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The cluster version, the comparison of hashes and restored histories, as member 1 of three sees
+ * them.
+ */
+class ClusterAgreementTest {
+  private final StateMachine state =
+      StateMachine.genesis(SoloReplica.genesis(), SoloReplica.founders());
+  private SoloReplica solo;
+
+  private void start(long leader) {
+    SoloReplica.Settings settings = new SoloReplica.Settings();
+    settings.release = ClusterVersion.LATEST;
+    solo = new SoloReplica(settings.build(), state, state.lastNumber(1) + 1);
+    solo.leader(leader, 1);
+  }
+
+  private void pass(int ticks) {
+    for (int i = 0; i < ticks; i++) {
+      solo.ticks(1);
+      solo.commitAnyProposed();
+    }
+  }
+
+  private Reply.Agreement agreement() {
+    return solo.status().agreement();
+  }
+
+  /** A check to which the other two report these hashes; returns its index. */
+  private long check(long second, long third) {
+    solo.commitNotice(2, new Envelope.HashCheck());
+    long index = solo.index;
+    solo.commitNotice(2, new Envelope.HashReport(index, second));
+    solo.commitNotice(3, new Envelope.HashReport(index, third));
+    return index;
+  }
+
+  private void startAtLatest(long leader) {
+    start(leader);
+    solo.commitNotice(2, new Envelope.Upgrade(ClusterVersion.LATEST));
+    solo.call(write("k", "v"));
+  }
+
+  @Test
+  void theVersionRisesWhenAllHaveReportedInOneTerm() {
+    start(1);
+    solo.commitNotice(2, new Envelope.Release(3));
+    pass(50);
+    assertThat(agreement().clusterVersion()).isEqualTo(2);
+
+    solo.leader(1, 2); // Member 2 may run its old release again.
+    solo.commitNotice(3, new Envelope.Release(3));
+    pass(50);
+    assertThat(agreement().clusterVersion()).isEqualTo(2);
+
+    solo.commitNotice(2, new Envelope.Release(3));
+    pass(2);
+    assertThat(agreement().clusterVersion()).isEqualTo(3);
+  }
+
+  @Test
+  void theLeaderChecksUntilThereIsAVerdictAndThenGoesQuiet() {
+    startAtLatest(1);
+    pass(30);
+    long unanswered = solo.index;
+    pass(30);
+    assertThat(solo.index).isGreaterThan(unanswered);
+
+    check(state.stateHash(), state.stateHash());
+    pass(1);
+    long index = solo.index;
+    pass(100);
+    assertThat(solo.index).isEqualTo(index);
+
+    solo.call(write("k", "w"));
+    pass(5);
+    assertThat(solo.index).as("the write, a check, a report").isEqualTo(index + 3);
+  }
+
+  @Test
+  void aMemberThatDiffersFromTheMajorityServesNoMore() {
+    startAtLatest(2);
+    long agreed = check(state.stateHash(), 99);
+    assertThat(agreement()).extracting(Reply.Agreement::agreedIndex).isEqualTo(agreed);
+    solo.ask(new Request.WatchOpen(1, KeyRange.ALL, 0, false, 1_000));
+
+    long index = check(99, 99);
+
+    assertThat(agreement().diverged()).containsExactly(new Reply.Diverged(1, index));
+    assertThat(solo.status().ready()).isNotEmpty();
+    solo.assertRefused(solo.ask(get("k", true)), Refusal.DIVERGED, false);
+    solo.assertRefused(solo.ask(write("k", "w")), Refusal.DIVERGED, false);
+    assertThat(solo.takeEvents(WatchEvent.Ended.class))
+        .singleElement()
+        .matches(end -> end.reason().contains("since index " + index));
+    assertThat(solo.take(solo.raft, RaftInput.Diverged.class)).hasSize(1);
+  }
+
+  @Test
+  void afterARestartItServesOnlyWhenItAgreesAgain() {
+    startAtLatest(2);
+    check(99, 99);
+    pass(2);
+
+    start(2);
+    solo.assertRefused(solo.ask(get("k", true)), Refusal.DIVERGED, false);
+
+    check(state.stateHash(), state.stateHash());
+    pass(2);
+    assertThat(solo.value("k")).isEqualTo("v");
+  }
+
+  @Test
+  void withoutAMajorityNobodyIsBlamed() {
+    startAtLatest(2);
+
+    check(98, 99);
+
+    assertThat(agreement().undecided()).isTrue();
+    assertThat(solo.value("k")).isEqualTo("v");
+  }
+
+  @Test
+  void aRestoredClusterGivesOutNoRevisionBeforeItHasItsOwnHistory() {
+    state.cluster().markRestored();
+    start(2);
+    long early = solo.ask(write("k", "v"));
+    pass(3);
+    assertThat(solo.replies).doesNotContainKey(early);
+
+    solo.commitNotice(2, new Envelope.NewHistory(4_711, 50_000_000));
+    solo.commitNotice(3, new Envelope.NewHistory(4_712, 60_000_000)); // Of a deposed leader.
+    pass(1);
+
+    assertThat(((Reply.Done) solo.replies.get(early)).revision()).isEqualTo(50_000_001);
+    assertThat(solo.status().clusterId()).isEqualTo(4_711);
+  }
+
+  @Test
+  void watchesOfEarlierAndLaterRestoresEnd() {
+    state.cluster().markRestored();
+    start(1);
+    solo.commitNotice(2, new Envelope.NewHistory(4_711, 50_000_000));
+
+    solo.ask(new Request.WatchOpen(1, KeyRange.ALL, 40_000_003, false, 1_000));
+    solo.ask(new Request.WatchOpen(2, KeyRange.ALL, 60_000_003, false, 1_000));
+    solo.give(new ReplicaInput.ReadReady(solo.readContext(), solo.index));
+
+    assertThat(solo.takeEvents(WatchEvent.Compacted.class))
+        .extracting(WatchEvent::watch)
+        .containsExactly(1L);
+    assertThat(solo.takeEvents(WatchEvent.Ended.class))
+        .extracting(WatchEvent.Ended::refusal)
+        .containsExactly(Refusal.FUTURE_REVISION);
+  }
+}
