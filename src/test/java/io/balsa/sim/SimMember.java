@@ -92,6 +92,7 @@ final class SimMember implements Outbox {
   final long id;
   final SimulatedFileSystem files;
   final SimClock clock;
+  final Resources resources;
   private final Simulation world;
   private final Timeline timeline;
   private final List<MemberInfo> founders;
@@ -133,6 +134,7 @@ final class SimMember implements Outbox {
     this.self = self;
     this.id = self.id();
     this.founders = founders;
+    this.resources = world.resources(!founders.isEmpty());
     this.random = new Random(seed);
     this.salts = new Random(~seed);
     this.files = new SimulatedFileSystem(new Random(random.nextLong()));
@@ -231,10 +233,8 @@ final class SimMember implements Outbox {
             clock::nanos);
     Recovery recovery =
         (Recovery.isBlank(store) && !founders.isEmpty()
-                ? Recovery.found(store, founders, world.options.values())
-                : Recovery.of(
-                    store,
-                    world.options.values())) // Whatever was written is read back from the disk.
+                ? Recovery.found(store, founders, resources.values())
+                : Recovery.of(store, resources.values()))
             .withLeaseTimes(store, clock.name(), clock.nanos());
     if (segments.stream().anyMatch(recovery.values().segments()::containsKey)) {
       world.coverage.count(Rare.STARTED_FROM_PLACES);
@@ -285,6 +285,8 @@ final class SimMember implements Outbox {
             1 << 26,
             ELECTION_TICKS * TICK_NANOS / Timeline.MILLIS,
             ReplicaOptions.AutoCompaction.NONE)
+        .withBudget(resources.budget())
+        .withApplyEffort(resources.applyEffort())
         .withApplyEntriesMax(world.options.applyEntries())
         .withLeaseCheckpointMillis(world.options.leaseCheckpointMillis());
   }
@@ -536,6 +538,10 @@ final class SimMember implements Outbox {
             world.flaw.replica(this, (ReplicaInput) queue.remove(), replica);
           }
           replica.flush();
+          Budgets.check(world, this);
+          if (EngineInsight.state(replica).store().isChanging()) {
+            world.coverage.count(Rare.TURN_ENDED_WITHIN_ENTRY);
+          }
           if (inputs > 0) { // Else it does not know what time it is.
             world.deadlines.check(this, timeline.now());
           }

@@ -43,6 +43,8 @@ final class Simulation {
   final SimNetwork network;
   final List<Operator> operators = new ArrayList<>();
   private final Random random;
+  private final Random variety; // Of its own: runs that look for a flaw draw nothing from it.
+  private final FillClient fill;
   private final List<Fault> plan;
   private final Map<Long, SimMember> members = new TreeMap<>();
   private final List<SimClient> clients = new ArrayList<>();
@@ -57,6 +59,7 @@ final class Simulation {
    */
   Simulation(long seed, Flaw flaw, List<Fault> plan) {
     this.random = new Random(mix(seed));
+    this.variety = new Random(mix(~seed));
     this.flaw = flaw;
     this.options = SimOptions.draw(random, flaw != Flaw.NONE);
     List<Fault> drawn =
@@ -82,6 +85,10 @@ final class Simulation {
     }
     clients.add(new LeaseClient(this, "lease", random.nextLong()));
     clients.add(new CopyClient(this, "copy", random.nextLong()));
+    this.fill = new FillClient(this, variety.nextLong());
+    if (flaw == Flaw.NONE && variety.nextBoolean()) {
+      clients.add(fill);
+    }
     KeyRange all = KeyRange.ALL;
     KeyRange one = KeyRange.of(Bytes.utf8("k/0"));
     watchers.add(new WatchClient(this, "watch all", random.nextLong(), all, false));
@@ -175,6 +182,9 @@ final class Simulation {
     if (leader() == null) {
       reasons.add("no leader");
     }
+    if (!fill.hasLeftNothing()) {
+      reasons.add("the keys that fill the index are not deleted");
+    }
     if (busyOperators() > 0) {
       reasons.add("an operator is busy");
     }
@@ -228,6 +238,13 @@ final class Simulation {
   }
 
   // ---- Members
+
+  /** What the next member gets. */
+  Resources resources(boolean isFounder) {
+    return flaw == Flaw.NONE
+        ? Resources.draw(variety, options, isFounder)
+        : Resources.plain(options);
+  }
 
   Collection<SimMember> members() {
     return members.values();

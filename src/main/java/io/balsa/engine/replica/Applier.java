@@ -101,7 +101,7 @@ final class Applier {
   void step() {
     int entries = 0;
     long bytes = 0;
-    Effort effort = Effort.step();
+    Effort effort = state.options.applyEffort.get();
     while (!batches.isEmpty()) {
       Message.StorageApply batch = batches.element().apply();
       while (done < batch.entries().size()) {

@@ -4,6 +4,8 @@ import io.balsa.data.Checks;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
+import io.balsa.mvcc.Effort;
+import java.util.function.Supplier;
 
 /** What a replica is started with: the defaults of the service, unless set otherwise. */
 public final class ReplicaOptions {
@@ -29,6 +31,7 @@ public final class ReplicaOptions {
   long snapshotEntries = 100_000;
   long snapshotLogBytes = 64L << 20;
   int applyEntriesMax = 512; // In one step.
+  Supplier<Effort> applyEffort = Effort::step; // The same.
 
   long leaseTtlSecondsMin = 2; // Shorter leases could end during an election.
   // The leader records remaining times this often, for members that missed renewals.
@@ -106,6 +109,12 @@ public final class ReplicaOptions {
   public ReplicaOptions withApplyEntriesMax(int entries) {
     Checks.argument(entries > 0, "applyEntriesMax must be positive: %d", entries);
     applyEntriesMax = entries;
+    return this;
+  }
+
+  /** Sets the effort of one step in applying entries. */
+  public ReplicaOptions withApplyEffort(Supplier<Effort> effort) {
+    applyEffort = effort;
     return this;
   }
 

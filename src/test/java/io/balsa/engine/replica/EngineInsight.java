@@ -6,6 +6,7 @@ import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.consensus.RaftLoop;
+import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.Store;
@@ -35,7 +36,34 @@ public final class EngineInsight {
   private static final Field UNANSWERED = field(Replica.class, "unanswered");
   private static final Field WAITING = field(AnswerQueue.class, "waiting");
 
+  private static final Field PARKED = field(AnswerQueue.class, "parked");
+  private static final Field VALUES = field(Replica.class, "values");
+  private static final Field PROPOSALS = field(Replica.class, "proposals");
+
   private EngineInsight() {}
+
+  /** What a replica takes of each share of its budget, and whether it is short of memory. */
+  public record Memory(
+      long indexBytes,
+      long valueBytes,
+      long answerBytes,
+      long watchBytes,
+      long proposalBytes,
+      boolean isAnswerParked,
+      boolean wantsCompaction) {}
+
+  /** The memory that a replica takes now. */
+  public static Memory memory(Replica replica) {
+    ReplicaState state = (ReplicaState) get(STATE, replica);
+    return new Memory(
+        state.machine.store().indexBytes(),
+        ((StoredValues) get(VALUES, replica)).memoryBytes(),
+        state.answerMemory.usedBytes(),
+        ((WatchDesk) get(WATCHES, replica)).usedBytes(),
+        ((Proposals) get(PROPOSALS, replica)).bytes(),
+        !((Deque<?>) get(PARKED, get(UNANSWERED, replica))).isEmpty(),
+        state.index.compactTo() > state.machine.store().compactRevision());
+  }
 
   /** What became of an entry: no result where it was skipped, or is not a command. */
   public record Applied(long origin, long number, Command command, Result result) {}
