@@ -35,7 +35,8 @@ final class CopyClient extends SimClient {
     if (!connect()) {
       begin();
     } else if (random.nextInt(3) == 0) {
-      ask(new Request.BackupOpen(), TIMEOUT_MILLIS, reply -> copy(reply, Bytes.EMPTY));
+      SimMember asked = member();
+      ask(new Request.BackupOpen(), TIMEOUT_MILLIS, reply -> copy(asked, reply, Bytes.EMPTY));
     } else {
       long revision = random.nextBoolean() ? 0 : world.knownRevision();
       long asked = member().id; // It may be down when its answer arrives.
@@ -56,7 +57,7 @@ final class CopyClient extends SimClient {
     begin();
   }
 
-  private void copy(Reply reply, Bytes before) {
+  private void copy(SimMember asked, Reply reply, Bytes before) {
     if (!(reply instanceof Reply.BackupPart part)) {
       begin();
       return;
@@ -64,11 +65,11 @@ final class CopyClient extends SimClient {
     Bytes file = before.append(part.data());
     if (part.last()) {
       world.coverage.count(Rare.BACKUP_COMPARED);
-      world.oracle.checkCopy(EngineInsight.state(read(file)));
+      world.oracle.checkCopy(asked, EngineInsight.state(read(file)));
       begin();
     } else {
       Request next = new Request.BackupNext(part.backup());
-      ask(next, TIMEOUT_MILLIS, following -> copy(following, file));
+      ask(next, TIMEOUT_MILLIS, following -> copy(asked, following, file));
     }
   }
 

@@ -424,14 +424,7 @@ record Fault(Kind kind, long time, long seed) {
    * Changes a few bits on one disk, if all the others are well: no more can be asked of a store.
    */
   private static void rot(Simulation world, SimMember member, Random random) {
-    boolean othersAreWell =
-        world.busyOperators() == 0
-            && world.members().stream()
-                .allMatch(
-                    other ->
-                        other.state() == SimMember.State.REMOVED
-                            || (!other.rotten && other.isRunning()));
-    if (othersAreWell) {
+    if (world.areAllSound()) {
       member.rot(random);
     }
   }

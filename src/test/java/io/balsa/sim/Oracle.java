@@ -225,7 +225,7 @@ final class Oracle {
     Violation.unless(
         index <= lastIndex(), "member %x has applied %d: never committed", member.id, index);
     Violation.unless(
-        found.store().stateHash() == hashes[place],
+        found.store().stateHash() == hashes[place] || world.divergence.isPlantedIn(member),
         "member %x has another state at index %d",
         member.id,
         index);
@@ -238,8 +238,15 @@ final class Oracle {
         configurations.get(place));
   }
 
-  /** A copy of a state that was read in parts: it must be the one at its index. */
-  void checkCopy(EngineInsight.State copy) {
+  /** Whether a member has the hash that belongs to its index. */
+  boolean hasTrueHash(SimMember member) {
+    EngineInsight.State found = EngineInsight.state(member.replica());
+    int place = (int) (found.appliedIndex() - firstIndex + 1);
+    return place < 0 || found.store().stateHash() == hashes[place];
+  }
+
+  /** A copy of a member's state that was read in parts: it must be the one at its index. */
+  void checkCopy(SimMember of, EngineInsight.State copy) {
     int place = (int) (copy.appliedIndex() - firstIndex + 1);
     if (place < 0) {
       return; // Of a member that has yet to join.
@@ -248,7 +255,7 @@ final class Oracle {
     Result.Written all =
         (Result.Written) Whole.read(copy.store(), Op.Range.of(KeyRange.ALL, revision, 0, false));
     Violation.unless(
-        copy.store().stateHash() == hashes[place]
+        (copy.store().stateHash() == hashes[place] || world.divergence.isPlantedIn(of))
             && ((OpResult.Ranged) all.result()).items().equals(itemsAt(KeyRange.ALL, revision)),
         "a backup of index %d holds another state",
         copy.appliedIndex());

@@ -8,7 +8,7 @@ import io.balsa.mvcc.command.Op;
 
 /** Asks one member for a write and a read, when everything is well. */
 final class Probe extends SimClient {
-  private final SimMember asked;
+  final SimMember asked;
   private final Bytes key;
   private boolean served;
 

@@ -360,6 +360,17 @@ final class SimMember implements Outbox {
     }
   }
 
+  /** Whether it runs, and no fault holds it up. */
+  boolean isWell() {
+    return isRunning()
+        && timeline.now() >= pausedUntil
+        && !isDiskStalled()
+        && syncNanos == SYNC_NANOS
+        && files.freeBytes() > Integer.MAX_VALUE
+        && view != null
+        && !view.diskFull();
+  }
+
   boolean isDiskStalled() {
     return timeline.now() < diskStalledUntil;
   }
@@ -539,6 +550,7 @@ final class SimMember implements Outbox {
           }
           replica.flush();
           Budgets.check(world, this);
+          world.divergence.check(this);
           if (EngineInsight.state(replica).store().isChanging()) {
             world.coverage.count(Rare.TURN_ENDED_WITHIN_ENTRY);
           }
@@ -763,6 +775,7 @@ final class SimMember implements Outbox {
 
   @Override
   public void toClient(String address, Answers answers) {
+    world.divergence.answered(this, answers);
     world.answered(this, address, world.flaw.answered(answers));
   }
 

@@ -82,6 +82,11 @@ final class SimNetwork {
     cut.remove(new Link(from, to));
   }
 
+  /** Whether all frames arrive, in order and soon. */
+  boolean isWell() {
+    return cut.isEmpty() && loss == 0 && reordering == 0 && delayNanos == 0;
+  }
+
   boolean isCut(long from, long to) {
     return cut.contains(new Link(from, to));
   }
@@ -267,7 +272,7 @@ final class SimNetwork {
 
   private void sendSnapshot(SimMember from, Message.InstallSnapshot install) {
     SimMember to = world.member(install.to());
-    if (to == null || !knows(from, install.to())) {
+    if (to == null || !knows(from, install.to()) || world.divergence.isUnnoticedIn(from)) {
       from.toRaft(new RaftInput.SnapshotSent(install.to(), false));
       return;
     }

@@ -40,6 +40,7 @@ final class Simulation {
   final SimOptions options;
   final Flaw flaw;
   final Oracle oracle;
+  final Divergence divergence;
   final SimNetwork network;
   final List<Operator> operators = new ArrayList<>();
   private final Random random;
@@ -88,6 +89,10 @@ final class Simulation {
     this.fill = new FillClient(this, variety.nextLong());
     if (flaw == Flaw.NONE && variety.nextBoolean()) {
       clients.add(fill);
+    }
+    this.divergence = new Divergence(this, variety.nextLong());
+    if (flaw == Flaw.NONE && variety.nextInt(4) == 0) {
+      divergence.plan();
     }
     KeyRange all = KeyRange.ALL;
     KeyRange one = KeyRange.of(Bytes.utf8("k/0"));
@@ -144,7 +149,11 @@ final class Simulation {
     }
     timeline.runUntil(timeline.now() + PROBE_NANOS);
     for (Probe probe : probes) {
-      Violation.unless(probe.isServed(), "%s gets no answer: %s", probe.name(), this);
+      Violation.unless(
+          probe.isServed() || divergence.rulesOut(probe.asked),
+          "%s gets no answer: %s",
+          probe.name(),
+          this);
     }
   }
 
@@ -196,6 +205,9 @@ final class Simulation {
         reasons.add("member %x is behind".formatted(id));
       }
     }
+    if (reasons.isEmpty() && !divergence.isSettled()) {
+      reasons.add("not all members say what is so of the planted divergence");
+    }
     for (WatchClient watcher : watchers) {
       if (watcher.position() < oracle.revision()) {
         reasons.add(watcher.name() + " is behind");
@@ -216,7 +228,8 @@ final class Simulation {
     for (long id : oracle.configuration().voters()) {
       SimMember member = members.get(id);
       Violation.unless(
-          EngineInsight.state(member.replica()).store().stateHash() == oracle.stateHash(),
+          divergence.rulesOut(member)
+              || EngineInsight.state(member.replica()).store().stateHash() == oracle.stateHash(),
           "member %x has another state in the end",
           member.id);
     }
@@ -256,6 +269,17 @@ final class Simulation {
 
   List<SimMember> running() {
     return members.values().stream().filter(SimMember::isRunning).toList();
+  }
+
+  /** Whether all members run, none has rotted or diverged, and no operator is at work. */
+  boolean areAllSound() {
+    return busyOperators() == 0
+        && !divergence.isPlanted()
+        && members.values().stream()
+            .allMatch(
+                member ->
+                    member.state() == SimMember.State.REMOVED
+                        || (!member.rotten && member.isRunning()));
   }
 
   /** The leader of the newest term; null for none. */

@@ -11,8 +11,11 @@
  * syncs and reads fail, and failed syncs drop their pages; disks are slow, stall, fill up and rot;
  * clocks run at other rates, wall clocks jump; leaders hand over, members come and go, damaged ones
  * are replaced. Meanwhile clients read, also the past, write, compare and set, delete, write once,
- * compact, watch, hold leases, and take hashes and backups. No value stays in memory once it is
- * written to the disk. Then the faults stop, and all must be well again in bounded time.
+ * compact, watch, hold leases, and take hashes and backups. Members differ in their memory budget,
+ * their cache of values (from none to ample) and the effort of a step in applying entries ({@link
+ * io.balsa.sim.Resources}). In half of the runs a client fills the index, and in a quarter the hash
+ * of one member's state is changed behind its back. Then the faults stop, and all must be well
+ * again in bounded time.
  *
  * <h2>What is judged</h2>
  *
@@ -47,6 +50,12 @@
  * <td>{@link io.balsa.sim.Deadlines}</td><td>{@code cluster.RestartedLeaseTest}</td></tr>
  * <tr><td>a member stops by itself, or takes its disk for damaged, only if its disk was at
  * fault</td><td>{@link io.balsa.sim.SimMember}</td><td>{@code engine.RotTest}</td></tr>
+ * <tr><td>index, values, answers, watches and proposals keep within their shares of the budget, but
+ * for one step or request</td><td>{@link io.balsa.sim.Budgets}</td><td></td></tr>
+ * <tr><td>a member that diverges stops serving, and every voter names it, within 10 s in which all
+ * voters work; it does not serve again with that state once it has read so in its log; no other
+ * member is named</td><td>{@link io.balsa.sim.Divergence}</td>
+ * <td>{@code engine.DivergedLeaderTest}</td></tr>
  * <tr><td>when faults stop: one leader, equal members that answer, watches that have all</td>
  * <td>{@link io.balsa.sim.Simulation}, {@link io.balsa.sim.Probe}</td>
  * <td>{@code cluster.ChaosTest}</td></tr>
@@ -96,6 +105,8 @@
  * and the few faults that suffice for it. {@code src/test/slow/run flaws} looks for all flaws, also
  * those that lie deep. Read {@link io.balsa.sim.Simulation} first.
  *
- * <p>Not simulated: the verticles, sockets and the client APIs round the engine.
+ * <p>Not simulated: the verticles, sockets and the client APIs round the engine; a member that
+ * joins with too little memory for the keys; a snapshot sent by a member that has diverged and does
+ * not know it yet.
  */
 package io.balsa.sim;

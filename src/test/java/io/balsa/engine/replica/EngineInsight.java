@@ -7,6 +7,7 @@ import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.Store;
@@ -24,7 +25,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 
-/** Lets the judges of the simulator look into the engine; it changes nothing. */
+/**
+ * Lets the judges of the simulator look into the engine; only {@link State#plantDivergence} changes
+ * it.
+ */
 public final class EngineInsight {
   private static final Field NODE = field(RaftLoop.class, "node");
   private static final Field STATE = field(Replica.class, "state");
@@ -36,6 +40,7 @@ public final class EngineInsight {
   private static final Field UNANSWERED = field(Replica.class, "unanswered");
   private static final Field WAITING = field(AnswerQueue.class, "waiting");
 
+  private static final Field STATUS = field(Replica.class, "status");
   private static final Field PARKED = field(AnswerQueue.class, "parked");
   private static final Field VALUES = field(Replica.class, "values");
   private static final Field PROPOSALS = field(Replica.class, "proposals");
@@ -65,7 +70,10 @@ public final class EngineInsight {
         state.index.compactTo() > state.machine.store().compactRevision());
   }
 
-  /** What became of an entry: no result where it was skipped, or is not a command. */
+  /**
+   * What became of an entry: no result where it was skipped, or is not a command; no number for a
+   * notice.
+   */
   public record Applied(long origin, long number, Command command, Result result) {}
 
   /** The core of a raft loop. */
@@ -87,6 +95,22 @@ public final class EngineInsight {
   public static long remainingSeconds(Replica replica, long lease) {
     long nowNanos = ((ReplicaState) get(STATE, replica)).nowNanos;
     return ((LeaderDuties) get(DUTIES, replica)).leases().remainingSeconds(lease, nowNanos);
+  }
+
+  /** The status that a replica would answer with. */
+  public static Reply.MemberStatus status(Replica replica) {
+    return ((StatusReport) get(STATUS, replica))
+        .of((Proposals) get(PROPOSALS, replica), (WatchDesk) get(WATCHES, replica), false, false);
+  }
+
+  /** Since which index a replica takes itself for diverged, by itself or by its log; 0 if not. */
+  public static long divergedSince(Replica replica) {
+    return ((ReplicaState) get(STATE, replica)).checks.divergedSince();
+  }
+
+  /** Whether this process has found by itself that it has diverged. */
+  public static boolean hasFoundDivergence(Replica replica) {
+    return ((ReplicaState) get(STATE, replica)).checks.hasDiverged();
   }
 
   /** Whether the next entry needs a value that is not at hand. */
@@ -156,9 +180,26 @@ public final class EngineInsight {
       return machine.applied().index();
     }
 
+    /** Changes the state's hash; false, and nothing changed, while an entry is being applied. */
+    public boolean plantDivergence() {
+      if (store().isApplying()) {
+        return false;
+      }
+      Object hash = get(field(Store.class, "hash"), store());
+      try {
+        field(hash.getClass(), "value").setLong(hash, ~store().stateHash());
+      } catch (IllegalAccessException e) {
+        throw new AssertionError(e);
+      }
+      return true;
+    }
+
     /** Applies the next entry. */
     public Applied apply(Entry entry) {
       StateMachine.Outcome outcome = machine.apply(entry, new Effort(Long.MAX_VALUE));
+      if (outcome instanceof StateMachine.Outcome.Noticed) {
+        return new Applied(outcome.origin(), 0, null, null);
+      }
       return outcome instanceof StateMachine.Outcome.Applied applied
           ? new Applied(
               applied.origin(),
