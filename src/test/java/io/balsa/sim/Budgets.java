@@ -22,7 +22,10 @@ final class Budgets {
     within(member, "values", used.valueBytes(), valueBytes, STEP_BYTES);
     // The client port has the rest of these three shares.
     within(member, "answers", used.answerBytes(), budget.answerBytes() / 2, 2 * request);
-    within(member, "watches", used.watchBytes(), budget.watchBytes() / 2, 2 * request);
+    // A watch that takes no parts gets a revision whole: a write with the values before it, or the
+    // deletion of all keys.
+    long revision = Math.max(2 * request, Math.min(budget.indexBytes(), FillClient.ALL_BYTES_MAX));
+    within(member, "watches", used.watchBytes(), budget.watchBytes() / 2, revision);
     within(member, "proposals", used.proposalBytes(), budget.requestBytes() / 4, request);
     if (used.isAnswerParked()) {
       world.coverage.count(Rare.ANSWER_WAITED_FOR_MEMORY);

@@ -22,6 +22,9 @@ final class FillClient extends SimClient {
   /** By which one of its writes can enlarge the index: each key, and its deletion. */
   static final long INDEX_BYTES_MAX = 2 * GROUP_KEYS * (KEY_BYTES + 48);
 
+  /** The same of all its keys. */
+  static final long ALL_BYTES_MAX = GROUPS * INDEX_BYTES_MAX;
+
   private static final KeyRange ALL = KeyRange.prefix(Bytes.utf8("f/"));
   private static final long TIMEOUT_MILLIS = 2_000;
 
