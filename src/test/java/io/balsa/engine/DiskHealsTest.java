@@ -10,6 +10,7 @@ import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Refusal;
+import io.balsa.raft.message.EntryId;
 import io.balsa.storage.file.SimulatedFileSystem.Call;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.wal.WalOptions;
@@ -136,6 +137,23 @@ class DiskHealsTest {
     assertThat(valueBytes(member)).isZero();
     assertThat(member.replica.appliedIndex()).isEqualTo(applied);
     assertQuiet(member);
+  }
+
+  @Test
+  void transfersThatAreGivenUpAgainAndAgainDoNotKeepDeadValues() throws StorageException {
+    begin(Long.MAX_VALUE);
+    EngineMember member = cluster.leader();
+    putAll(300);
+    delete(key -> true);
+
+    for (int i = 0; i < 20; i++) {
+      List<EntryId> snapshots = member.store.snapshots();
+      member.toDisk(
+          new DiskInput.ReadSnapshot("transport", i, snapshots.get(snapshots.size() - 1), 0, 1));
+      ticks(20);
+    }
+
+    assertThat(valueBytes(member)).isZero();
   }
 
   @Test

@@ -126,9 +126,11 @@ final class SnapshotExports {
     }
   }
 
-  /** Whether one is being read: then no values may be deleted. */
-  boolean isReading() {
-    return !open.isEmpty();
+  /**
+   * Those that are being read. They may name values that no snapshot on the disk names any more.
+   */
+  List<SnapshotExport> reading() {
+    return List.copyOf(open);
   }
 
   /** To be called about once a second: closes snapshots that are not read any more. */

@@ -16,11 +16,12 @@ import io.balsa.storage.values.ValueRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -45,7 +46,9 @@ public final class ValueKeeper {
   private final Deque<ValueInput.Repair> repairs = new ArrayDeque<>();
   private final Deque<ValueInput.Read> reads = new ArrayDeque<>();
   private final Deque<ValueInput.Write> writes = new ArrayDeque<>();
-  private final Set<Long> dead = new TreeSet<>();
+  // Each with the exports that were open when it died. Later ones do not name it, and may follow
+  // each other for ever.
+  private final Map<Long, List<SnapshotExport>> dead = new TreeMap<>();
   private long unforcedBytes;
   private boolean full;
 
@@ -87,7 +90,8 @@ public final class ValueKeeper {
     } else if (input instanceof ValueInput.Repair repair) {
       repairs.add(repair);
     } else if (input instanceof ValueInput.Delete delete) {
-      dead.addAll(delete.segments());
+      List<SnapshotExport> readers = reading();
+      delete.segments().forEach(segment -> dead.put(segment, readers));
     }
     doWhatWaits();
     if (input instanceof ValueInput.Force force) {
@@ -197,12 +201,10 @@ public final class ValueKeeper {
   }
 
   private void delete() {
-    if (exports != null && exports.isReading()) {
-      return; // It may need values of older snapshots.
-    }
-    for (Iterator<Long> each = dead.iterator(); each.hasNext(); ) {
+    for (Iterator<Long> each = dead.keySet().iterator(); each.hasNext(); ) {
       long segment = each.next();
-      if (writes.stream().noneMatch(write -> write.segment() == segment)) {
+      if (Collections.disjoint(dead.get(segment), reading())
+          && writes.stream().noneMatch(write -> write.segment() == segment)) {
         try {
           files.delete(segment);
         } catch (StorageException e) { // Takes room, and does no other harm.
@@ -240,5 +242,9 @@ public final class ValueKeeper {
     } catch (DiskFullException e) {
       answers.accept(new ValueIo.Failed(ticket, e.getMessage()));
     }
+  }
+
+  private List<SnapshotExport> reading() {
+    return exports == null ? List.of() : exports.reading();
   }
 }

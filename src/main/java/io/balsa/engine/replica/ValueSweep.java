@@ -39,7 +39,8 @@ import java.util.TreeMap;
  *       revision at which it reads or was begun.
  * </ul>
  *
- * <p>While other members read older snapshots, the value keeper puts the deletion off.
+ * <p>While other members read snapshots that were opened before, the value keeper puts the deletion
+ * off.
  */
 final class ValueSweep {
   private static final int STEP_VERSIONS = 2_000;
