@@ -23,7 +23,7 @@ import java.util.List;
  */
 public record Backup(Origin origin, StateMachine state) {
   /**
-   * How far above the revision of a backup a cluster goes on that is founded out of it. More than
+   * How far above the revision of a backup a cluster goes on that is founded out of it, at least: its first leader goes further, see {@link ClusterDuties}. More than
    * were given out since the backup was taken: else a client that resumes a watch, or holds a
    * revision for a condition, could meet another change under the same number. The number that etcd
    * recommends for its {@code --bump-revision}.

@@ -200,8 +200,7 @@ public final class Replica {
     cluster.applied(origin, state.machine.applied().term(), notice);
     state.checks.applied(origin, notice);
     if (notice instanceof Envelope.NewHistory) {
-      watches.moveTo(state.machine.store());
-      out.leadership(leadership());
+      requests.endReaders(new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again")); watches.moveTo(state.machine.store()); out.leadership(leadership());
     }
     followVerdict();
   }
