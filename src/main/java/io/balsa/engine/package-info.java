@@ -16,12 +16,12 @@
  * run on event loops. Time comes in as a number.
  *
  * <p><b>Values</b> are in files ({@link io.balsa.storage.values}), recent ones also in memory. The
- * replica looks in memory only. If a value is missing there, the step ends, the replica asks the value keeper for all
- * missing values, and the work goes on when they have come. So a cold file delays the work that needs it, but no
- * event loop. An entry needs values only to compare or keep them, or for the short answer that a session remembers.
- * Memory-mapped files are not used, because a page fault would stop the whole JVM. A snapshot on
- * the disk names the places of values; other members and backups get it with the values filled in,
- * in the format of release 0.1.0.
+ * replica looks in memory only. If a value is missing there, the step ends, the replica asks the
+ * value keeper for all missing values, and the work goes on when they have come. So a cold file
+ * delays the work that needs it, but no event loop. An entry needs values only to compare or keep
+ * them, or for the short answer that a session remembers. Memory-mapped files are not used, because
+ * a page fault would stop the whole JVM. A snapshot on the disk names the places of values; other
+ * members and backups get it with the values filled in, in the format of release 0.1.0.
  *
  * <p>Start with {@link io.balsa.engine.Outbox}, {@link io.balsa.engine.RaftInput} and {@link
  * io.balsa.engine.ReplicaInput}.

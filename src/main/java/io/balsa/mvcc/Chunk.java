@@ -41,6 +41,10 @@ final class Chunk {
   Chunk next;
   // What a compaction from below these revisions to the last of them frees.
   final Tally freed = new Tally();
+  // What the last revision has overwritten, and its deletions: it alone may be too long to be read
+  // in one step.
+  Tally lastOverwritten = new Tally();
+  Tally lastDeletions = new Tally();
 
   // By revision: where its first change is in the first page, and how many there are. Of the last
   // revision there may be more, for it alone goes on behind that page.
@@ -82,6 +86,12 @@ final class Chunk {
     starts[slot(revision)] = (char) end;
     lastRevision = revision;
     lastSize = 0;
+    lastOverwritten = new Tally();
+    lastDeletions = new Tally();
+  }
+
+  boolean isLast(long revision) {
+    return revision == lastRevision;
   }
 
   /** The heap that it takes. */

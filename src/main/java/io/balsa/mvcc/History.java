@@ -27,7 +27,6 @@ final class History {
   private final Shortcuts shortcuts = new Shortcuts();
   private long nextChange; // Above the position of every change of the revision that has begun.
   private final Tally held = new Tally();
-  private Tally deletions = new Tally(); // Of the last revision.
 
   /** A history without changes, of a store that is at its compact revision. */
   History(long compactRevision, long revision) {
@@ -49,7 +48,7 @@ final class History {
 
   /** The deletions of the last revision, which no compaction frees before there is another. */
   Tally lastDeletions() {
-    return deletions;
+    return last.lastDeletions;
   }
 
   /** Whether a revision has begun that is not complete. */
@@ -71,6 +70,7 @@ final class History {
     long revision = lastRevision + 1;
     if (!inRevision) {
       inRevision = true;
+      Tally deletions = last.lastDeletions;
       if (!last.hasRoomFor(revision, key)) {
         last.goOnIn(new Chunk(revision));
         sealedBytes += last.heapBytes();
@@ -79,7 +79,6 @@ final class History {
       }
       last.begin(revision);
       last.freed.add(deletions);
-      deletions = new Tally();
     }
     return last.makeRoom(revision, key);
   }
@@ -95,6 +94,7 @@ final class History {
     Tally overwritten = new Tally();
     addOverwritten(overwritten, replaced);
     last.freed.add(overwritten);
+    last.lastOverwritten.add(overwritten);
     held.add(overwritten);
     enter(made, replaced);
     nextChange = made.change + 1;
@@ -126,7 +126,7 @@ final class History {
     last.add(made, replaced);
     Tally deletion = new Tally();
     addDeletion(deletion, made);
-    deletions.add(deletion);
+    last.lastDeletions.add(deletion);
     held.add(deletion);
   }
 
@@ -258,6 +258,10 @@ final class History {
   }
 
   private static void addDeletions(Tally tally, Chunk chunk, long at) {
+    if (chunk.isLast(at)) {
+      tally.add(chunk.lastDeletions);
+      return;
+    }
     long position = 0;
     for (int i = 0; i < chunk.size(at); i++) {
       Chunk.Write write = chunk.read(at, position);
@@ -267,6 +271,10 @@ final class History {
   }
 
   private static void addOverwritten(Tally tally, Chunk chunk, long at) {
+    if (chunk.isLast(at)) {
+      tally.add(chunk.lastOverwritten);
+      return;
+    }
     long position = 0;
     for (int i = 0; i < chunk.size(at); i++) {
       Chunk.Write write = chunk.read(at, position);

@@ -9,6 +9,7 @@
  * who hears of changes in {@code watch}, when leases end in {@code lease}, who may do what in
  * {@code auth}. Inside, {@code KeyTree} finds the newest version of a key and {@code History} the
  * changes of a revision with what they replaced, both packed: there is no object for each key.
- * {@code Execution} applies a write in steps, and {@link io.balsa.mvcc.Answer} reads items in steps. {@code Sessions} remembers the answers to writes that must not be applied twice.
+ * {@code Execution} applies a write in steps, and {@link io.balsa.mvcc.Answer} reads items in
+ * steps. {@code Sessions} remembers the answers to writes that must not be applied twice.
  */
 package io.balsa.mvcc;

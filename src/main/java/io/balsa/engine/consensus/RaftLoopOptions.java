@@ -28,7 +28,6 @@ public record RaftLoopOptions(
     LogMemory memory,
     boolean preVote) {
   private static final int INFLIGHT_MESSAGES_MAX = 512;
-  static final long UNCOMMITTED_BYTES_MAX = 128L << 20;
 
   public RaftLoopOptions {
     Checks.argument(electionTicks >= 3, "electionTicks must be 3 or more: %d", electionTicks);

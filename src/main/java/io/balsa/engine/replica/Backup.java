@@ -23,10 +23,11 @@ import java.util.List;
  */
 public record Backup(Origin origin, StateMachine state) {
   /**
-   * How far above the revision of a backup a cluster goes on that is founded out of it, at least: its first leader goes further, see {@link ClusterDuties}. More than
-   * were given out since the backup was taken: else a client that resumes a watch, or holds a
-   * revision for a condition, could meet another change under the same number. The number that etcd
-   * recommends for its {@code --bump-revision}.
+   * How far above the revision of a backup a cluster goes on that is founded out of it, at least:
+   * its first leader goes further, see {@link ClusterDuties}. More than were given out since the
+   * backup was taken: else a client that resumes a watch, or holds a revision for a condition,
+   * could meet another change under the same number. The number that etcd recommends for its {@code
+   * --bump-revision}.
    */
   public static final long REVISIONS_LEFT_OUT = 1_000_000_000;
 

@@ -200,7 +200,10 @@ public final class Replica {
     cluster.applied(origin, state.machine.applied().term(), notice);
     state.checks.applied(origin, notice);
     if (notice instanceof Envelope.NewHistory) {
-      requests.endReaders(new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again")); watches.moveTo(state.machine.store()); out.leadership(leadership());
+      requests.endReaders(
+          new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again"));
+      watches.moveTo(state.machine.store());
+      out.leadership(leadership());
     }
     followVerdict();
   }

@@ -454,10 +454,13 @@ final class RequestHandler {
           transfer.caller(),
           new Reply.Refused(refused.refusal(), transfer.isAsked(), refused.detail()));
     }
-    watches.endAll(refused.detail()); endReaders(refused); }
+    watches.endAll(refused.detail());
+    endReaders(refused);
+  }
 
-/** Ends all that is in the middle of reading the store. */
-void endReaders(Reply.Refused refused) { hashes.endAll(refused);
+  /** Ends all that is in the middle of reading the store. */
+  void endReaders(Reply.Refused refused) {
+    hashes.endAll(refused);
     unanswered.endAll(refused);
     backups.closeAll();
   }
