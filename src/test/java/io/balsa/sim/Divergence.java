@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.engine.RaftInput;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Reply;
@@ -67,11 +68,17 @@ final class Divergence {
   }
 
   /**
-   * Whether it has the divergence and does not know yet. Its snapshots are kept from others then:
-   * two members with the same divergence can be a majority.
+   * Whether a snapshot that this member wants to send is lost. One with the divergence is, while
+   * the member does not know of it: two members with the same divergence can be a majority. Another
+   * member then takes the lead, since the verdict may need the one that waits for the snapshot.
    */
-  boolean isUnnoticedIn(SimMember member) {
-    return hasIt(member) && !EngineInsight.hasFoundDivergence(member.replica());
+  boolean losesSnapshotOf(SimMember member) {
+    if (!hasIt(member) || EngineInsight.hasFoundDivergence(member.replica())) {
+      return false;
+    }
+    workingSince = world.timeline.now();
+    member.toRaft(new RaftInput.TransferLeader(0));
+    return true;
   }
 
   /** Whether it must not serve. A start or a snapshot may have brought back the true state. */

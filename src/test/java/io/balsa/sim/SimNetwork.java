@@ -272,7 +272,7 @@ final class SimNetwork {
 
   private void sendSnapshot(SimMember from, Message.InstallSnapshot install) {
     SimMember to = world.member(install.to());
-    if (to == null || !knows(from, install.to()) || world.divergence.isUnnoticedIn(from)) {
+    if (to == null || !knows(from, install.to()) || world.divergence.losesSnapshotOf(from)) {
       from.toRaft(new RaftInput.SnapshotSent(install.to(), false));
       return;
     }
