@@ -13,7 +13,12 @@ class GrpcParityTest {
 
   @Test
   void aRandomProgramIsAnsweredAsByEtcd() throws Exception {
-    run(SEED, Integer.getInteger("parity.calls", 1_500));
+    run(SEED, Integer.getInteger("parity.calls", 1_500), true);
+  }
+
+  @Test
+  void aRandomProgramIsAnsweredAsByEtcdWithoutACache() throws Exception {
+    run(SEED, Integer.getInteger("parity.calls", 1_500), false);
   }
 
   /** In about 10 minutes: {@code mvn test -DexcludedGroups= -Dtest=GrpcParityTest}. */
@@ -23,7 +28,7 @@ class GrpcParityTest {
     int broken = 0;
     for (long seed = SEED; seed < SEED + 20; seed++) {
       try {
-        run(seed, Integer.getInteger("parity.calls", 20_000));
+        run(seed, Integer.getInteger("parity.calls", 20_000), seed % 2 == 0);
       } catch (AssertionError e) {
         // etcd 3.5.30 ends itself when a transaction that writes reads what a compaction has just
         // taken away ("range failed to find revision pair").
@@ -37,10 +42,10 @@ class GrpcParityTest {
     assertThat(broken).as("programs that etcd did not survive").isLessThan(5);
   }
 
-  private static void run(long seed, int calls) throws Exception {
+  private static void run(long seed, int calls, boolean hasCache) throws Exception {
     long start = System.nanoTime();
-    try (Twins twins = Twins.start("etcd")) {
-      System.out.printf("%s: seed %d, %d calls%n", NAME, seed, calls);
+    try (Twins twins = hasCache ? Twins.start("etcd") : Twins.startWithoutCache("etcd")) {
+      System.out.printf("%s: seed %d, %d calls, cache %b%n", NAME, seed, calls, hasCache);
       GrpcPort etcd = new GrpcPort(twins, twins.etcdPort());
       GrpcPort balsa = new GrpcPort(twins, twins.balsaPort());
       RandomProgram program = new RandomProgram(seed, true);

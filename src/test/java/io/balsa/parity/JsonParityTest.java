@@ -3,7 +3,6 @@ package io.balsa.parity;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,19 +11,6 @@ import org.junit.jupiter.api.Test;
 class JsonParityTest {
   private static final String NAME = "JsonParityTest";
   private static final long SEED = Long.getLong("seed", new Random().nextInt(1_000_000));
-
-  private static final Map<String, String> PATHS =
-      Map.of(
-          "Range", "/v3/kv/range",
-          "Put", "/v3/kv/put",
-          "DeleteRange", "/v3/kv/deleterange",
-          "Txn", "/v3/kv/txn",
-          "Compact", "/v3/kv/compaction",
-          "LeaseGrant", "/v3/lease/grant",
-          "LeaseRevoke", "/v3/lease/revoke",
-          "LeaseTimeToLive", "/v3/lease/timetolive",
-          "LeaseKeepAlive", "/v3/lease/keepalive",
-          "LeaseLeases", "/v3/lease/leases");
 
   /** What came back, without what two clusters differ in. */
   private record Response(int status, String type, Object body) {
@@ -41,7 +27,12 @@ class JsonParityTest {
 
   @Test
   void aRandomProgramIsAnsweredAsByEtcd() throws Exception {
-    run(SEED, Integer.getInteger("parity.calls", 600));
+    run(SEED, Integer.getInteger("parity.calls", 600), true);
+  }
+
+  @Test
+  void aRandomProgramIsAnsweredAsByEtcdWithoutACache() throws Exception {
+    run(SEED, Integer.getInteger("parity.calls", 600), false);
   }
 
   /** In about 10 minutes: {@code mvn test -DexcludedGroups= -Dtest=JsonParityTest}. */
@@ -49,14 +40,14 @@ class JsonParityTest {
   @Tag("slow")
   void twentyLongProgramsAreAnsweredAsByEtcd() throws Exception {
     for (long seed = SEED; seed < SEED + 20; seed++) {
-      run(seed, Integer.getInteger("parity.calls", 3_000));
+      run(seed, Integer.getInteger("parity.calls", 3_000), seed % 2 == 0);
     }
   }
 
-  private static void run(long seed, int calls) throws Exception {
+  private static void run(long seed, int calls, boolean hasCache) throws Exception {
     long start = System.nanoTime();
-    try (Twins twins = Twins.start("etcd")) {
-      System.out.printf("%s: seed %d, %d calls%n", NAME, seed, calls);
+    try (Twins twins = hasCache ? Twins.start("etcd") : Twins.startWithoutCache("etcd")) {
+      System.out.printf("%s: seed %d, %d calls, cache %b%n", NAME, seed, calls, hasCache);
       JsonPort etcd = new JsonPort(twins, twins.etcdPort());
       JsonPort balsa = new JsonPort(twins, twins.balsaPort());
       RandomProgram program = new RandomProgram(seed, false);
@@ -72,8 +63,9 @@ class JsonParityTest {
         ProgramStep step = program.next();
         if (step instanceof Call<?, ?> call) {
           watches.before(call);
-          String path = PATHS.get(call.method().methodName());
-          String json = JsonPort.print(call.request());
+          JsonProgram.Post post = JsonProgram.Post.of(call);
+          String path = post.path();
+          String json = post.json();
           Response response =
               dialogue.add(
                   path + " " + json,

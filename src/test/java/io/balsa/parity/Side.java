@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** One of the {@link Twins}: a cluster with one member, which a second one can join. */
 abstract class Side implements AutoCloseable {
@@ -98,17 +99,20 @@ abstract class Side implements AutoCloseable {
   /** Its members live in one Vert.x. */
   static final class InProcess extends Side {
     private final Vertx vertx;
+    private final Supplier<BalsaOptions> baseOptions;
     private final List<Future<Balsa>> members = new ArrayList<>();
 
-    InProcess(Vertx vertx, Path directory) {
+    InProcess(Vertx vertx, Path directory, Supplier<BalsaOptions> baseOptions) {
       super(directory);
       this.vertx = vertx;
+      this.baseOptions = baseOptions;
     }
 
     @Override
     void start(int member, String cluster, String state) {
       BalsaOptions options =
-          new BalsaOptions()
+          baseOptions
+              .get()
               .setName(name(member))
               .setDataDir(directory().resolve(name(member)).toString())
               .setListenClientUrls(List.of("http://127.0.0.1:" + clientPort(member)))

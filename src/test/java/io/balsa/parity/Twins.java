@@ -1,7 +1,11 @@
 package io.balsa.parity;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.BalsaOptions;
+import io.balsa.engine.MemoryBudget;
+import io.balsa.engine.disk.ValueOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -17,6 +21,7 @@ import java.util.stream.Stream;
 /** A real etcd and a Balsa, both with one member, both empty. */
 public final class Twins implements AutoCloseable {
   private static final Path MEMORY = Path.of("/dev/shm"); // Where there is one, syncs are for free.
+  private static final MemoryBudget SMALL_BUDGET = new MemoryBudget(18 << 20, 1 << 20);
 
   private final Vertx vertx = Vertx.vertx();
   private final Context context = vertx.getOrCreateContext();
@@ -24,25 +29,40 @@ public final class Twins implements AutoCloseable {
   private final Side etcd;
   private final Side balsa;
 
-  private Twins() throws IOException {
+  private Twins(Supplier<BalsaOptions> options) throws IOException {
     directory =
         Files.isDirectory(MEMORY)
             ? Files.createTempDirectory(MEMORY, "balsa-parity")
             : Files.createTempDirectory("balsa-parity");
     etcd = new Side.Etcd(Files.createDirectory(directory.resolve("etcd")));
-    balsa = new Side.InProcess(vertx, Files.createDirectory(directory.resolve("balsa")));
+    balsa = new Side.InProcess(vertx, Files.createDirectory(directory.resolve("balsa")), options);
   }
 
   /**
    * Starts both, and waits until they are ready; skips the test where these programs are missing.
    */
   public static Twins start(String... programs) throws Exception {
+    return start(BalsaOptions::new, programs);
+  }
+
+  /** As {@link #start}, with a memory budget so small that Balsa has no cache of values. */
+  static Twins startWithoutCache(String... programs) throws Exception {
+    assertThat(ValueOptions.ofBudget(SMALL_BUDGET).recentBytesMax()).isZero();
+    return start(
+        () ->
+            new BalsaOptions()
+                .setMemoryBudgetBytes(SMALL_BUDGET.bytes())
+                .setMaxRequestBytes(SMALL_BUDGET.largestRequestBytes()),
+        programs);
+  }
+
+  private static Twins start(Supplier<BalsaOptions> options, String... programs) throws Exception {
     if (!EtcdProcess.areInstalled(programs)) {
       String reason = "skipped: not installed: " + String.join(", ", programs);
       System.out.println(reason);
       assumeTrue(false, reason);
     }
-    Twins twins = new Twins();
+    Twins twins = new Twins(options);
     try {
       twins.startBoth();
       return twins;
