@@ -29,7 +29,8 @@ final class BalsaJar {
 
   private BalsaJar() {}
 
-  private static Path jar() {
+  /** That of this build. */
+  static Path jar() {
     String jar = System.getProperty("balsa.jar", "target/balsa.jar");
     Path path = Path.of(jar).toAbsolutePath();
     if (!Files.isRegularFile(path)) {
@@ -52,10 +53,21 @@ final class BalsaJar {
   /** As the other, for a process somewhere else. */
   static Process start(
       Place place, Path directory, Path log, List<String> jvmOptions, List<String> arguments) {
+    return start(jar(), place, directory, log, jvmOptions, arguments);
+  }
+
+  /** As the other, from the jar of any release. */
+  static Process start(
+      Path jar,
+      Place place,
+      Path directory,
+      Path log,
+      List<String> jvmOptions,
+      List<String> arguments) {
     try {
       Files.createDirectories(directory);
       List<String> command = new ArrayList<>(place.entrance());
-      command.addAll(command(directory, jvmOptions, arguments));
+      command.addAll(command(jar, directory, jvmOptions, arguments));
       Process process =
           new ProcessBuilder(command)
               .directory(directory.toFile())
@@ -108,10 +120,15 @@ final class BalsaJar {
 
   /** The words of a command that runs the jar. */
   static List<String> command(Path directory, List<String> jvmOptions, List<String> arguments) {
+    return command(jar(), directory, jvmOptions, arguments);
+  }
+
+  private static List<String> command(
+      Path jar, Path directory, List<String> jvmOptions, List<String> arguments) {
     List<String> command = java(directory);
-    command.add("-XX:SharedArchiveFile=" + jar().resolveSibling("balsa.jsa")); // Of the build.
+    command.add("-XX:SharedArchiveFile=" + jar.resolveSibling("balsa.jsa")); // Of the build.
     command.addAll(jvmOptions);
-    command.addAll(List.of("-jar", jar().toString()));
+    command.addAll(List.of("-jar", jar.toString()));
     command.addAll(arguments);
     return command;
   }

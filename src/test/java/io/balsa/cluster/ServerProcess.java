@@ -107,7 +107,12 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Starts it; returns before it is ready. */
   void start() {
-    launch(place, arguments());
+    start(BalsaJar.jar());
+  }
+
+  /** Starts it from the jar of any release. */
+  void start(Path jar) {
+    launch(jar, place, arguments());
   }
 
   /**
@@ -117,7 +122,10 @@ public final class ServerProcess implements AutoCloseable {
    * @param flags changes each word of its command line
    */
   void start(List<String> entrance, UnaryOperator<String> flags) {
-    launch(new Place(place.host(), entrance), arguments().stream().map(flags).toList());
+    launch(
+        BalsaJar.jar(),
+        new Place(place.host(), entrance),
+        arguments().stream().map(flags).toList());
   }
 
   private List<String> arguments() {
@@ -133,10 +141,10 @@ public final class ServerProcess implements AutoCloseable {
     return arguments;
   }
 
-  private void launch(Place where, List<String> arguments) {
+  private void launch(Path jar, Place where, List<String> arguments) {
     List<String> jvm = new ArrayList<>(jvmOptions);
     jvm.add(CpuWaits.PRINT_PAUSES);
-    process = BalsaJar.start(where, directory, log(), jvm, arguments);
+    process = BalsaJar.start(jar, where, directory, log(), jvm, arguments);
     cpuWaits.watch(process);
   }
 
