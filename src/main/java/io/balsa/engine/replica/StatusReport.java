@@ -103,7 +103,7 @@ final class StatusReport {
         List.of(
             new Reply.Share(
                 "values", budget.cacheBytes() + budget.transitBytes(), values.memoryBytes()),
-            new Reply.Share("log", budget.logBytes(), OptionalLong.empty()),
+            new Reply.Share("log", budget.logBytes(), state.view.logMemoryBytes()),
             new Reply.Share("requests", budget.requestBytes(), proposals.bytes()),
             new Reply.Share("answers", budget.answerBytes(), state.answerMemory.usedBytes()),
             new Reply.Share("watches", budget.watchBytes(), watches.usedBytes())),
