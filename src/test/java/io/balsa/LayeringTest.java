@@ -159,6 +159,7 @@ class LayeringTest {
                   "engine.backup.Progress",
                   "engine.replica.ReplicaOptions",
                   "engine.disk.ValueInspector",
+                  "raft.message.EntryId",
                   "doctor",
                   "load",
                   "logging",

@@ -415,6 +415,7 @@ class StrangersTest {
     assertThat(answers.remove("Enroll")).contains("cluster id mismatch");
     assertThat(answers.remove("Status")).contains("cluster%20id%20mismatch");
     assertThat(answers.remove("Enter")).contains("Method not found"); // Nobody is discovered here.
+    assertThat(answers.remove("Values")).contains("not%20a%20member%20of%20this%20cluster");
     assertThat(answers.remove("Messages")).contains("peer frame: no kind");
     assertThat(answers.remove("Snapshots")).contains("peer frame: no kind");
     assertThat(answers).as("what a stranger gets of new methods").isEmpty();

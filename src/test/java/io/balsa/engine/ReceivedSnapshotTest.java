@@ -124,7 +124,11 @@ class ReceivedSnapshotTest {
 
   @Test
   void oneThatAnEarlierReleaseStoredInlineIsConvertedOnce() throws Exception {
-    install();
+    cluster.heal();
+    // No further: a snapshot of its own would name the values that an earlier release has not
+    // written.
+    cluster.until(
+        "the installation", () -> member.replica.appliedIndex() >= snapshot.last().index());
     Snapshot installed = newest(member);
     member.store.writeSnapshot(
         9, installed, 0, SnapshotCopy.content(member.store, installed), true);

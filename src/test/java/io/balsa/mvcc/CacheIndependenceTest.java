@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * in memory and works in one step.
  */
 class CacheIndependenceTest {
-  private static final WorkLimits TIGHT = new WorkLimits(0, 300); // Some writes exceed them.
+  private static final WorkLimits TIGHT = new WorkLimits(0, 70); // Some writes exceed them.
   private static final Op ALL = Op.Range.of(KeyRange.ALL, 0, 0, false);
 
   private final UncachedValues values = new UncachedValues();

@@ -38,6 +38,15 @@ public final class Whole {
     return finish(new Answer(store, op, new Answer.Limits(bytesMax, bytesMax, null)));
   }
 
+  /** Reads values that have to be fetched first. */
+  public static Result read(Store store, Op op, Runnable fetch) {
+    Answer answer = new Answer(store, op, Answer.Limits.NONE);
+    while (!answer.step(Effort.step())) {
+      fetch.run();
+    }
+    return answer.result();
+  }
+
   private static Result finish(Answer answer) {
     for (int step = 0; step < STEPS_MAX; step++) {
       if (answer.step(Effort.step())) {

@@ -66,7 +66,7 @@ final class KvService {
         .onSuccess(
             reply -> {
               if (reply instanceof Reply.AnswerOpened opened) {
-                LongAnswer.send(call, opened, format);
+                LongAnswer.send(call, opened, request instanceof Request.Write, format);
               } else if (!call.isClosed()) {
                 call.run(() -> reply(call, request, Errors.expect(Reply.Done.class, reply)));
               }

@@ -18,6 +18,7 @@ final class LongAnswer {
 
   private final UnaryCall call;
   private final long answer;
+  private final long appliedRevision; // 0 of a read.
   private final InFlightLimits limits;
   private final long partBytes; // Held for each part: an item may be longer than others.
 
@@ -25,7 +26,8 @@ final class LongAnswer {
   private boolean isOpen = true; // At the replica.
   private boolean isBegun; // The client was sent something.
 
-  private LongAnswer(UnaryCall call, Reply.AnswerOpened opened) {
+  private LongAnswer(UnaryCall call, Reply.AnswerOpened opened, boolean isWrite) {
+    this.appliedRevision = isWrite ? opened.result().revision() : 0;
     this.call = call;
     this.answer = opened.answer();
     this.limits = call.loop().limits();
@@ -36,18 +38,20 @@ final class LongAnswer {
   }
 
   /** Takes the answer even if the call has ended: it must be closed then. */
-  static void send(UnaryCall call, Reply.AnswerOpened opened, AnswerFormat.Factory format) {
-    LongAnswer answer = new LongAnswer(call, opened);
+  static void send(
+      UnaryCall call, Reply.AnswerOpened opened, boolean isWrite, AnswerFormat.Factory format) {
+    LongAnswer answer = new LongAnswer(call, opened, isWrite);
     if (call.isClosed()) {
       answer.close();
       return;
     }
     call.whenOver(answer::close);
-    call.run(
-        () -> {
-          answer.format = format.of(call.header(), opened.result());
-          answer.next();
-        });
+    try {
+      answer.format = format.of(call.header(), opened.result());
+      answer.next();
+    } catch (RuntimeException e) {
+      answer.end(Errors.of(e, "a long answer"));
+    }
   }
 
   private void next() {
@@ -109,7 +113,10 @@ final class LongAnswer {
     if (isBegun) {
       call.breakOff();
     } else {
-      call.fail(refusal);
+      call.fail(
+          appliedRevision == 0
+              ? refusal
+              : Errors.of(Reply.Refused.answerLost(appliedRevision, refusal.getMessage())));
     }
   }
 

@@ -4,7 +4,6 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.WriteKind;
 import io.balsa.mvcc.Answer;
 import io.balsa.mvcc.Effort;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 
 /** The reply to a read of keys, or to a write that answers with items. */
@@ -67,12 +66,6 @@ final class KeyAnswer implements AnswerWork {
     answer.close();
     return write == null
         ? refused
-        : new Reply.Refused(
-            Refusal.ANSWER_LOST,
-            true,
-            "the write was applied at revision "
-                + answer.begunRevision()
-                + ", but its answer cannot be given: "
-                + refused.detail());
+        : Reply.Refused.answerLost(answer.begunRevision(), refused.detail());
   }
 }

@@ -9,7 +9,6 @@ import io.balsa.mvcc.Store;
 import io.balsa.storage.values.ValueRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 
 /** Collects the status of this member. */
 final class StatusReport {

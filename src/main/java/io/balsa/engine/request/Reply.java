@@ -143,6 +143,17 @@ public sealed interface Reply {
       this(refusal, refusal.etcdText());
     }
 
+    /** Of a write that was applied, and must not look refused. */
+    public static Refused answerLost(long revision, String reason) {
+      return new Refused(
+          Refusal.ANSWER_LOST,
+          true,
+          "the write was applied at revision "
+              + revision
+              + ", but its answer cannot be given: "
+              + reason);
+    }
+
     /** Refused by the state machine. */
     public Refused(Result.Refused refused) {
       this(refused.refusal(), refused.detail());

@@ -121,7 +121,7 @@ class HttpApiTest {
   void showsItsStatus() {
     assertThat(client.send("GET", "/v1/status").text())
         .isEqualTo(
-            "{\"clusterId\":\"c1\",\"self\":{\"id\":\"a1\",\"name\":\"n1\"},"
+            "{\"clusterId\":\"c1\",\"peerClusterId\":\"c1\",\"self\":{\"id\":\"a1\",\"name\":\"n1\"},"
                 + "\"leader\":{\"id\":\"a1\",\"name\":\"n1\"},\"term\":3,\"commitIndex\":41,"
                 + "\"appliedIndex\":40,\"revision\":1,\"compactRevision\":0,"
                 + "\"stateHash\":\""

@@ -7,9 +7,8 @@ import io.balsa.data.Bytes;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.disk.ValueOptions;
-import io.balsa.mvcc.Answer;
-import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.AuthCommand;
 import io.balsa.mvcc.auth.Credentials;
@@ -83,11 +82,7 @@ class RestorerTest {
 
   private static Bytes read(Recovery recovery, String key) {
     Op range = Op.Range.of(KeyRange.of(Bytes.utf8(key)), 0, 0, false);
-    Answer answer = new Answer(recovery.state().store(), range, Answer.Limits.NONE);
-    while (!answer.step(Effort.step())) {
-      recovery.values().fetch();
-    }
-    Result result = answer.result();
+    Result result = Whole.read(recovery.state().store(), range, recovery.values()::fetch);
     return ((OpResult.Ranged) ((Result.Written) result).result()).items().get(0).value();
   }
 

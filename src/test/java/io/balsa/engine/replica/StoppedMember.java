@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -111,13 +110,7 @@ public final class StoppedMember {
       Recovery recovery = Recovery.of(store, ValueOptions.of(0));
       StateMachine state = recovery.state();
       Op all = Op.Range.of(KeyRange.ALL, 0, 0, false);
-      Result result =
-          Optional.ofNullable(Whole.read(state.store(), all))
-              .orElseGet(
-                  () -> {
-                    recovery.values().fetch();
-                    return Whole.read(state.store(), all);
-                  });
+      Result result = Whole.read(state.store(), all, recovery.values()::fetch);
       Map<String, String> values = new TreeMap<>();
       ((OpResult.Ranged) ((Result.Written) result).result())
           .items()
