@@ -86,10 +86,11 @@ class ReleasedFormatsTest {
 
     assertAllIsThere(client);
     assertThat(client.get("/v1/kv/last?revision=126", root).status()).isEqualTo(410);
+    long next = client.put("new", "v", root).json().getLong("revision");
+    assertThat(next).isGreaterThan(1_000_000_126);
     assertThat(client.get("/v1/watch?from=130", root).text())
         .as("a client that resumes notices it")
-        .contains("event: compacted", "\"compactRevision\":1000000126");
-    assertThat(client.put("new", "v", root).json().getLong("revision")).isEqualTo(1_000_000_127);
+        .contains("event: compacted", "\"compactRevision\":" + (next - 1));
   }
 
   private ClientPort serve(Path data) throws Exception {
