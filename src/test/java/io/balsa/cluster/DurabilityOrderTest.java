@@ -75,7 +75,7 @@ class DurabilityOrderTest {
   @Test
   void voteWaitsForItsSync() {
     // A sync under way would hold the answer to the pre-vote already, and nobody would campaign.
-    cluster.awaitAgreement();
+    cluster.awaitCheckedWrite();
     List<ServerProcess> followers = cluster.followers();
     ServerProcess leader = cluster.leader();
     long term = leader.status().orElseThrow().term();

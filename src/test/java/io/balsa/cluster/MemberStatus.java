@@ -15,6 +15,7 @@ record MemberStatus(
     long appliedIndex,
     long revision,
     String stateHash,
+    long agreedIndex,
     long fsyncs,
     long entries) {
   static MemberStatus of(JsonObject json) {
@@ -28,6 +29,7 @@ record MemberStatus(
         json.getLong("appliedIndex"),
         json.getLong("revision"),
         String.valueOf(json.getValue("stateHash")),
+        json.getJsonObject("hashes", new JsonObject()).getLong("agreedIndex", 0L),
         wal.getLong("fsyncs"),
         wal.getLong("entries"));
   }

@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -142,7 +143,39 @@ public final class TestCluster implements AutoCloseable {
         });
   }
 
-  /** Waits until no member of this fresh cluster has anything left to write by itself. */
+  /**
+   * Writes a key, and waits until all members have reported their hashes of it: then the log rests.
+   */
+  void awaitCheckedWrite() {
+    long written =
+        Await.value(
+            "a write whose index is known",
+            LIMIT,
+            () -> {
+              ServerProcess leader = leader();
+              long before = leader.status().orElseThrow().appliedIndex();
+              boolean isApplied = leader.endpoint().put("checked", "1").isApplied();
+              return leader
+                  .status()
+                  .map(MemberStatus::appliedIndex)
+                  .filter(after -> isApplied && after == before + 1);
+            });
+    // The check is an entry behind the write, and each report one behind the check.
+    Await.until(
+        "all members have applied the reports of a later check",
+        LIMIT,
+        () -> {
+          Collection<MemberStatus> all = statuses().values();
+          return all.size() == members().size()
+              && all.stream()
+                  .allMatch(
+                      status ->
+                          status.agreedIndex() > written
+                              && status.appliedIndex() >= status.agreedIndex() + all.size());
+        });
+  }
+
+  /** Waits until every member of this fresh cluster has published its addresses, and all agree. */
   void awaitQuiet() {
     Await.until(
         "every member has told where its clients find it",
