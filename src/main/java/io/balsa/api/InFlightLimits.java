@@ -127,13 +127,18 @@ public final class InFlightLimits {
                   + ", wanted "
                   + bytes));
     }
+    if (memory.slow.used() + bytes > memory.slow.max()) {
+      throw full("slow clients", memory.slow, bytes);
+    }
     hold(bytes);
     slowBytes += bytes;
+    memory.slow.add(bytes);
   }
 
   /** Bytes from {@link #holdSlow} no longer depend on the client. They stay held. */
   public void settleSlow(long bytes) {
     slowBytes -= bytes;
+    memory.slow.add(-bytes);
   }
 
   /** Bytes from {@link #holdSlow} are free again. */

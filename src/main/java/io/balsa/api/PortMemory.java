@@ -44,6 +44,7 @@ public final class PortMemory {
 
   final int loops;
   final Share calls; // With their bodies.
+  final Share slow; // Of the calls' bytes, those whose time in memory depends on the client.
   final Share refusals; // Calls whose refusals wait.
   final Share streams; // Of HTTP/2, also those that outlive their calls; without long calls.
   final Share answers;
@@ -58,6 +59,7 @@ public final class PortMemory {
     this.loops = loops;
     this.refusals = new Share(requestBytes / 8);
     this.calls = new Share(Math.max(requestBytes - refusals.max, largestBodyBytes));
+    this.slow = new Share(Math.max(calls.max / 2, largestBodyBytes));
     this.streams = new Share(requestBytes);
     this.answers = new Share(answerBytes);
     this.watches = new Share(watchBytes - watchBytes / 8);

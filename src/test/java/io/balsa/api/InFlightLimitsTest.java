@@ -1,7 +1,9 @@
 package io.balsa.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.protocol.ProblemException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,5 +58,18 @@ class InFlightLimitsTest {
     wait("last", 100);
     limits.releaseAnswer(100);
     assertThat(admitted).containsExactly("first", "last");
+  }
+
+  @Test
+  void slowClientsOfAllEventLoopsTogetherLeaveRoomForOthers() {
+    PortMemory shared = new PortMemory(80_000, 0, 0, 2, 0); // 70,000 for calls.
+    InFlightLimits one = new InFlightLimits(10, 70_000, 1, shared);
+    InFlightLimits other = new InFlightLimits(10, 70_000, 1, shared);
+    one.holdSlow(35_000);
+
+    assertThatThrownBy(() -> other.holdSlow(35_000)).isInstanceOf(ProblemException.class);
+    other.enterRequest(0);
+    one.releaseSlow(35_000);
+    other.holdSlow(35_000);
   }
 }
