@@ -42,40 +42,4 @@ public record RaftView(
     trouble = List.copyOf(trouble);
     progress = List.copyOf(progress);
   }
-
-  /** With no entries in memory. */
-  public RaftView(
-      long term,
-      long leader,
-      boolean isLeader,
-      long commitIndex,
-      long commitAtStart,
-      boolean isVoter,
-      boolean transferring,
-      List<Reply.Progress> progress,
-      Reply.Wal wal,
-      DiskUse diskUse,
-      long lastSnapshot,
-      long logBytesSinceSnapshot,
-      boolean snapshotNeeded,
-      boolean diskFull,
-      List<String> trouble) {
-    this(
-        term,
-        leader,
-        isLeader,
-        commitIndex,
-        commitAtStart,
-        isVoter,
-        transferring,
-        progress,
-        wal,
-        diskUse,
-        lastSnapshot,
-        logBytesSinceSnapshot,
-        snapshotNeeded,
-        diskFull,
-        trouble,
-        0);
-  }
 }

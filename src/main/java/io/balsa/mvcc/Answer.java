@@ -27,7 +27,7 @@ public final class Answer implements AutoCloseable {
    * What an answer may take in the heap.
    *
    * @param wholeBytes its items with their values, if it is to be given in one piece
-   * @param sortBytes the items of ranges that are not in the order of keys
+   * @param sortBytes the items of ranges that are sorted by something other than their keys
    * @param inParts measures the items of a longer answer; null refuses it
    */
   public record Limits(long wholeBytes, long sortBytes, ItemBytes inParts) {

@@ -291,7 +291,12 @@ final class KeyTree {
    * @return whether the visitor has seen them all
    */
   boolean visit(Bytes low, Bytes high, Visitor visitor) {
-    return visit(root, low, high, visitor);
+    return visit(root, low, high, false, visitor);
+  }
+
+  /** As {@link #visit}, from the highest key down. */
+  boolean visitBackwards(Bytes low, Bytes high, Visitor visitor) {
+    return visit(root, low, high, true, visitor);
   }
 
   /** The exclusive upper end of a range that is not a single key; null for none. */
@@ -343,14 +348,16 @@ final class KeyTree {
     return true;
   }
 
-  private static boolean visit(Node node, Bytes low, Bytes high, Visitor visitor) {
+  private static boolean visit(
+      Node node, Bytes low, Bytes high, boolean backwards, Visitor visitor) {
     if (low == null && high == null && visitor.skips(node.live, node.newestRevision)) {
       return true;
     }
     if (node instanceof Leaf leaf) {
-      int end = high == null ? leaf.size : leaf.from(high);
-      for (int i = low == null ? 0 : leaf.from(low); i < end; i++) {
-        if (!visitor.visit(leaf.version(i))) {
+      int first = low == null ? 0 : leaf.from(low);
+      int last = (high == null ? leaf.size : leaf.from(high)) - 1;
+      for (int n = 0; n <= last - first; n++) {
+        if (!visitor.visit(leaf.version(backwards ? last - n : first + n))) {
           return false;
         }
       }
@@ -359,8 +366,14 @@ final class KeyTree {
     Branch branch = (Branch) node;
     int first = low == null ? 0 : branch.childFor(low);
     int last = high == null ? branch.size - 1 : branch.childFor(high);
-    for (int i = first; i <= last; i++) {
-      if (!visit(branch.children[i], i == first ? low : null, i == last ? high : null, visitor)) {
+    for (int n = 0; n <= last - first; n++) {
+      int i = backwards ? last - n : first + n;
+      if (!visit(
+          branch.children[i],
+          i == first ? low : null,
+          i == last ? high : null,
+          backwards,
+          visitor)) {
         return false;
       }
     }

@@ -13,23 +13,39 @@ final class KeyWalk {
   private final KeyRange keys;
   private final View view;
 
-  private Bytes keyAt; // The lowest key that was not looked at; null behind the last.
+  private final boolean backwards;
+
+  // The keys that were not looked at: from low on, and below high unless that is null.
+  private Bytes low;
+  private Bytes high;
+  private boolean isAtEnd;
   private long count;
 
   KeyWalk(Store store, KeyRange keys, View view) {
+    this(store, keys, view, false);
+  }
+
+  KeyWalk(Store store, KeyRange keys, View view, boolean backwards) {
     this.store = store;
     this.keys = keys;
     this.view = view;
-    this.keyAt = keys.key();
+    this.backwards = backwards;
+    this.low = keys.key();
+    this.high = KeyTree.highest(keys);
   }
 
   boolean isAtEnd() {
-    return keyAt == null;
+    return isAtEnd;
   }
 
-  /** Goes back to a key that it has passed; the count is of no use then. */
-  void rewind(Bytes key) {
-    keyAt = key;
+  /** Makes this key the next. If it was passed already, the count is of no use any more. */
+  void goOnAt(Bytes key) {
+    isAtEnd = false;
+    if (backwards) {
+      high = key.append(0);
+    } else {
+      low = key;
+    }
   }
 
   /** How many live keys it has passed. */
@@ -51,11 +67,10 @@ final class KeyWalk {
     if (isAtEnd() || effort.isSpent()) {
       return;
     }
-    Bytes from = keyAt;
-    keyAt = null;
+    isAtEnd = true;
     if (keys.isSingle()) {
-      effort.spend(from.length());
-      take(store.tree().locate(from), effort, visitor);
+      effort.spend(low.length());
+      take(store.tree().locate(low), effort, visitor);
       return;
     }
     KeyTree.Visitor step =
@@ -65,7 +80,7 @@ final class KeyWalk {
           @Override
           public boolean visit(Version newest) {
             if (!goesOn || effort.isSpent()) {
-              keyAt = newest.key;
+              goOnAt(newest.key);
               return false;
             }
             effort.spend(newest.key.length());
@@ -80,7 +95,11 @@ final class KeyWalk {
             return skips;
           }
         };
-    store.tree().visit(from, KeyTree.highest(keys), step);
+    if (backwards) {
+      store.tree().visitBackwards(low, high, step);
+    } else {
+      store.tree().visit(low, high, step);
+    }
   }
 
   private boolean take(Version newest, Effort effort, KeyTree.Visitor visitor) {

@@ -10,47 +10,60 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 
 /**
- * Sorts the items of a range in steps, and keeps only as many as its limit lets through. Items that
- * are equal in the target stay in ascending order of their keys, whatever the direction.
+ * Sorts the items of a range by another target than their keys, in steps, and keeps only as many as
+ * its limit lets through. Items that are equal in the target stay in ascending order of their keys,
+ * whatever the direction.
  */
 final class Ranking {
   /**
    * A candidate.
    *
+   * @param number its target, unless that is the value; a copy, because comparisons that follow
+   *     references miss the CPU's caches
    * @param value null unless the range is sorted by values
+   * @param arrival how many candidates came before, all with lower keys
    */
-  private record Ranked(Version version, Bytes value) {
+  private record Ranked(Version version, long number, Bytes value, long arrival) {
     long heapBytes() {
       return ValueQueue.heapBytes(version) + (value == null ? 0 : value.length());
     }
   }
 
+  private final SortTarget target;
   private final boolean isByValue;
   private final long limit;
   private final ValueQueue unranked;
   private final PriorityQueue<Ranked> best; // The last in the order comes out first.
+  private long arrivals;
   private long bytes;
   private long peakBytes;
 
   Ranking(Items items, Range range, long limit) {
-    this.isByValue = range.target() == SortTarget.VALUE;
+    this.target = range.target();
+    this.isByValue = target == SortTarget.VALUE;
     this.limit = limit;
     this.unranked = new ValueQueue(items);
-    this.best = new PriorityQueue<>(order(range).reversed());
+    this.best = new PriorityQueue<>(lastFirst(range.order() == SortOrder.DESCEND));
   }
 
-  private static Comparator<Ranked> order(Range range) {
-    Comparator<Ranked> byKey = Comparator.comparing(each -> each.version.key);
-    Comparator<Ranked> ascending =
-        switch (range.target()) {
-          case KEY -> byKey;
-          case VERSION -> Comparator.comparingLong(each -> each.version.version);
-          case CREATE_REVISION -> Comparator.comparingLong(each -> each.version.createRevision);
-          case MOD_REVISION -> Comparator.comparingLong(each -> each.version.modRevision);
-          case VALUE -> Comparator.comparing(Ranked::value);
-        };
-    return (range.order() == SortOrder.DESCEND ? ascending.reversed() : ascending)
-        .thenComparing(byKey);
+  private Comparator<Ranked> lastFirst(boolean descends) {
+    return (one, other) -> {
+      int ascending =
+          isByValue ? one.value.compareTo(other.value) : Long.compare(one.number, other.number);
+      if (ascending == 0) {
+        return Long.compare(other.arrival, one.arrival);
+      }
+      return descends ? ascending : -ascending;
+    };
+  }
+
+  private long number(Version version) {
+    return switch (target) {
+      case KEY, VALUE -> 0;
+      case VERSION -> version.version;
+      case CREATE_REVISION -> version.createRevision;
+      case MOD_REVISION -> version.modRevision;
+    };
   }
 
   /** Adds a candidate; returns whether more should be added before {@link #rank}. */
@@ -65,7 +78,8 @@ final class Ranking {
       if (isByValue && value.isEmpty()) {
         return false;
       }
-      Ranked ranked = new Ranked(unranked.first(), value.orElse(null));
+      Version version = unranked.first();
+      Ranked ranked = new Ranked(version, number(version), value.orElse(null), arrivals++);
       unranked.removeFirst();
       effort.spend(ranked.heapBytes());
       best.add(ranked);

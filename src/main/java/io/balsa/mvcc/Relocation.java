@@ -13,10 +13,7 @@ import java.util.Optional;
  * finds it. That holds for all values that were there when the walk began. Whoever began to read
  * earlier may still find some: a snapshot, a hash, a watch that is behind.
  *
- * <p>The walk reads memory in order. It takes the newest version of each key, then the version that
- * each change has replaced, from the compact revision to the one at which the keys were done. Last
- * come the changes of the compact revision itself: a put that its own transaction deleted again is
- * found only there. One thread only, that of the store.
+ * <p>One thread only, that of the store.
  */
 public final class Relocation {
   /** Where values lie, as the caller knows it. */
@@ -39,27 +36,14 @@ public final class Relocation {
 
   private final Store store;
   private final Places places;
-  private final long compactRevision;
-  private Bytes keyAt = Bytes.EMPTY; // The lowest key that is not yet done; null behind the last.
-  private long lastRevision; // At which the keys were done.
-  // The next change: its revision, how many of that are done, and its position.
-  private long revision;
-  private int changes;
-  private long position;
+  private final VersionWalk walk;
   private boolean waiting;
-
-  // Of the step under way.
-  private final List<Found> alive = new ArrayList<>();
-  private int versionsLeft;
-  private long bytesLeft;
 
   /** Begins a walk. */
   public Relocation(Store store, Places places) {
     this.store = store;
     this.places = places;
-    compactRevision = store.compactRevision();
-    revision = compactRevision + 1;
-    store.sweep().hold(compactRevision); // Until the end of the walk, which needs the history.
+    walk = new VersionWalk(store);
   }
 
   /**
@@ -70,26 +54,17 @@ public final class Relocation {
    * @return whether there is more to do
    */
   public boolean step(int versionsMax, long bytesMax) {
-    Bytes keyBefore = keyAt;
-    long revisionBefore = revision;
-    long positionBefore = position;
-    int changesBefore = changes;
-    versionsLeft = versionsMax;
-    bytesLeft = bytesMax;
+    VersionWalk.Mark before = walk.mark();
+    Step step = new Step(versionsMax, bytesMax);
     waiting = false;
-    boolean isDone = takeKeys() && takeHistory() && takeChanges(compactRevision);
-
+    boolean isDone = walk.step(step);
     if (waiting) {
-      keyAt = keyBefore;
-      revision = revisionBefore;
-      position = positionBefore;
-      changes = changesBefore;
+      walk.rewind(before);
     } else {
-      alive.forEach(this::settle);
+      step.alive.forEach(this::settle);
     }
-    alive.clear();
     if (isDone && !waiting) {
-      store.sweep().release(compactRevision);
+      walk.close();
     }
     return waiting || !isDone;
   }
@@ -105,7 +80,7 @@ public final class Relocation {
     if (found.value() != null) {
       place = store.items().add(found.value());
       if (found.isChange()) {
-        store.history().chunk(compactRevision).setPlace(version, place);
+        store.history().chunk(walk.compactRevision()).setPlace(version, place);
       } else {
         store.setPlace(version, found.newer(), place);
       }
@@ -113,57 +88,29 @@ public final class Relocation {
     places.found(place, version.length);
   }
 
-  private boolean isOver() {
-    return versionsLeft <= 0 || bytesLeft <= 0;
-  }
+  private final class Step implements VersionWalk.Visitor {
+    private final List<Found> alive = new ArrayList<>();
+    private int versionsLeft;
+    private long bytesLeft;
 
-  private boolean takeKeys() {
-    if (keyAt != null && store.tree().visit(keyAt, null, this::visit)) {
-      keyAt = null;
-      lastRevision = store.revision();
+    Step(int versionsMax, long bytesMax) {
+      versionsLeft = versionsMax;
+      bytesLeft = bytesMax;
     }
-    return keyAt == null;
-  }
 
-  private boolean visit(Version newest) {
-    if (isOver()) {
-      keyAt = newest.key;
-      return false;
+    @Override
+    public boolean isOver() {
+      return versionsLeft <= 0 || bytesLeft <= 0;
     }
-    take(newest, null, false);
-    return true;
-  }
 
-  private boolean takeHistory() {
-    while (revision <= lastRevision && takeChanges(revision)) {
-      revision++;
-      changes = 0;
-      position = 0;
-    }
-    return revision > lastRevision;
-  }
-
-  /** Takes what is left of a revision; whether that was all of it. */
-  private boolean takeChanges(long at) {
-    Chunk chunk = store.history().chunk(at);
-    for (; changes < chunk.size(at) && !isOver(); changes++) {
-      Chunk.Write write = chunk.read(at, position);
-      position = write.next();
-      if (at == compactRevision) {
-        take(write.made(), null, true);
-      } else {
-        take(write.replaced(), write.made(), false);
+    @Override
+    public void take(Version version, Version newer, boolean isChange) {
+      versionsLeft--;
+      if (version != null && version.length > 0) {
+        boolean leaves = places.mustLeave(version.place);
+        bytesLeft -= leaves ? version.length : 0;
+        alive.add(new Found(version, newer, leaves ? valueToMove(version) : null, isChange));
       }
-    }
-    return changes == chunk.size(at);
-  }
-
-  private void take(Version version, Version newer, boolean isChange) {
-    versionsLeft--;
-    if (version != null && version.length > 0) {
-      boolean leaves = places.mustLeave(version.place);
-      bytesLeft -= leaves ? version.length : 0;
-      alive.add(new Found(version, newer, leaves ? valueToMove(version) : null, isChange));
     }
   }
 

@@ -6,6 +6,7 @@ import io.balsa.mvcc.command.ItemBytes;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Op.Range;
 import io.balsa.mvcc.command.Op.SortOrder;
+import io.balsa.mvcc.command.Op.SortTarget;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.command.View;
@@ -24,7 +25,7 @@ final class Selection {
   private final long limit;
   // As in etcd: without a direction or a filter, the first keys are taken before they are sorted.
   private final long candidatesMax;
-  private final Ranking ranking; // Null in the order of keys.
+  private final Ranking ranking; // Null in the order of keys, up or down.
 
   private KeyWalk walk;
   private ValueQueue queue; // The next items to be read.
@@ -52,12 +53,16 @@ final class Selection {
     this.itemBytes = itemBytes;
     this.limit =
         range.limit() <= 0 ? Long.MAX_VALUE - 1 : Math.min(range.limit(), Long.MAX_VALUE - 1);
-    boolean isCutFirst =
-        range.isInKeyOrder() || (range.order() == SortOrder.NONE && !range.isFiltered());
+    boolean isByKey = range.target() == SortTarget.KEY;
+    boolean isCutFirst = isByKey || (range.order() == SortOrder.NONE && !range.isFiltered());
     this.candidatesMax = range.countOnly() ? 0 : isCutFirst ? limit + 1 : Long.MAX_VALUE;
-    this.ranking = range.isInKeyOrder() ? null : new Ranking(store.items(), range, limit);
-    this.walk = new KeyWalk(store, range.keys(), view);
+    this.ranking = isByKey ? null : new Ranking(store.items(), range, limit);
+    this.walk = newWalk();
     this.queue = new ValueQueue(store.items());
+  }
+
+  private KeyWalk newWalk() {
+    return new KeyWalk(store, range.keys(), view, ranking == null && !range.isInKeyOrder());
   }
 
   /**
@@ -79,7 +84,7 @@ final class Selection {
     }
     count = walk.count();
     unread = items;
-    walk = isKept ? null : new KeyWalk(store, range.keys(), view);
+    walk = isKept ? null : newWalk();
     return true;
   }
 
@@ -133,7 +138,7 @@ final class Selection {
     if (ranking == null && isKept) {
       isKept = false;
       queue = new ValueQueue(store.items());
-      walk = count < 0 ? walk : new KeyWalk(store, range.keys(), view);
+      walk = count < 0 ? walk : newWalk();
     }
   }
 
@@ -174,7 +179,7 @@ final class Selection {
   /** Holds nothing until the next part is asked for, unless it is sorted. */
   void pause() {
     if (!isKept && !queue.isEmpty()) {
-      walk.rewind(queue.first().key);
+      walk.goOnAt(queue.first().key);
       queue = new ValueQueue(store.items());
     }
   }

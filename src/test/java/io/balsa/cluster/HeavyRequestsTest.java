@@ -124,7 +124,7 @@ class HeavyRequestsTest {
   private void read(Way way) {
     answered(way, "range", "KV/Range", ALL, BYTES);
     RangeRequest.Builder sorted = ALL.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND);
-    answeredOrTooLarge(way, "range, descending", "KV/Range", sorted.build(), BYTES);
+    answered(way, "range, descending", "KV/Range", sorted.build(), BYTES);
     sorted.setSortTarget(RangeRequest.SortTarget.MOD);
     answeredOrTooLarge(way, "range by revision", "KV/Range", sorted.build(), BYTES);
     sorted.setSortTarget(RangeRequest.SortTarget.VALUE);

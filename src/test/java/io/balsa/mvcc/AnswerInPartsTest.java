@@ -12,6 +12,7 @@ import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Ops;
 import io.balsa.mvcc.command.Result;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -100,6 +101,32 @@ class AnswerInPartsTest {
       apply(commands.command(store.revision()));
       store.compactStep(1_000);
     }
+  }
+
+  @Test
+  void aRangeInDescendingOrderOfKeysNeedsNoMemoryForSorting() {
+    for (int i = 0; i < 20_000; i++) {
+      apply(new Command.Write(Op.Put.of(Bytes.utf8("k" + random.nextInt(30_000)), Bytes.EMPTY, 0)));
+    }
+    KeyRange keys =
+        new KeyRange(
+            Bytes.utf8("k1" + random.nextInt(1_000)), Bytes.utf8("k9" + random.nextInt(1_000)));
+    Result ascending = Whole.read(store, Op.Range.of(keys, 0, 0, false));
+    List<KeyValue> expected =
+        new ArrayList<>(((OpResult.Ranged) ((Result.Written) ascending).result()).items());
+    Collections.reverse(expected);
+    Op descending =
+        new Op.Range(keys, 0, 0, Op.SortOrder.DESCEND, Op.SortTarget.KEY, false, false, 0, 0, 0, 0);
+
+    Answer answer = new Answer(store, descending, new Answer.Limits(-1, 0, BYTES));
+    while (!answer.step(effort())) {
+      change();
+    }
+
+    assertThat(answer.result()).as("seed %d", seed).isInstanceOf(Result.InParts.class);
+    assertThat(read(answer, ((Result.InParts) answer.result()).sections().get(0)))
+        .as("seed %d", seed)
+        .isEqualTo(expected);
   }
 
   @Test

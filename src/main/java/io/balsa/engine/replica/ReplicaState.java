@@ -56,7 +56,8 @@ final class ReplicaState {
             0,
             false,
             false,
-            List.of());
+            List.of(),
+            0);
   }
 
   boolean knowsLeader() {

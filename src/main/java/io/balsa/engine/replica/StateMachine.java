@@ -319,8 +319,6 @@ final class StateMachine {
 
   private Bytes header(SortedMap<Long, Long> segments) {
     ByteWriter writer = new ByteWriter(1024);
-    writer.u8(ContentFrames.FORMAT_VERSION_OF_PLACES).varint(segments.size());
-    segments.forEach((segment, length) -> writer.varint(segment).varint(length));
     // The oldest format that holds the state, so that members of earlier releases read it.
     int version =
         auth.stateHash() == 0
@@ -335,7 +333,7 @@ final class StateMachine {
     if (cluster.isVersioned()) {
       cluster.encode(writer);
     }
-    return writer.toBytes();
+    return ContentFrames.withSegments(writer.toBytes(), segments);
   }
 
   /** The content of a snapshot as a row of frames: the length in four bytes, then the slice. */

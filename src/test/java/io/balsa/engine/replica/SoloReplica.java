@@ -243,7 +243,8 @@ final class SoloReplica implements Outbox {
         logBytesSinceSnapshot,
         snapshotNeeded,
         diskFull,
-        trouble);
+        trouble,
+        0);
   }
 
   /** A member is known as the leader of a new term, or nobody is. */
