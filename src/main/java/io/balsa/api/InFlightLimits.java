@@ -8,8 +8,8 @@ import java.util.Deque;
 /**
  * Limits on what one API, or one event loop of it, has in flight: requests, bytes of bodies, and
  * watches. What exceeds a limit is refused with a {@link ProblemException}, so that clients notice
- * an overload early and memory stays bounded. Only answers of etcd's API wait for room: its clients
- * could never read a range that is refused for its length.
+ * an overload early and memory stays bounded. Only answers wait for room: a client could never read
+ * a range that is refused for its length.
  */
 public final class InFlightLimits {
   private static final long LONG_CALL_BYTES = 3 << 10; // An idle one, with its stream.
@@ -112,9 +112,9 @@ public final class InFlightLimits {
   }
 
   /**
-   * Counts bytes whose time in memory depends on the client: a body that is still arriving, an
-   * answer that the client has yet to read. They may use half of the limit, so that slow clients
-   * leave room for fast ones.
+   * Counts bytes whose time in memory depends on the client: a body that is still arriving, a part
+   * of a backup that the client has yet to read. They may use half of the limit, so that slow
+   * clients leave room for fast ones.
    */
   public void holdSlow(long bytes) {
     long slowBytesMax = heldBytesMax / 2;
@@ -175,6 +175,11 @@ public final class InFlightLimits {
   public void whenRoomForAnswer(long bytes, Runnable step) {
     waiting.add(new WaitingAnswer(bytes, step));
     admitAnswers();
+  }
+
+  /** An answer that is held has turned out longer by so many bytes. */
+  public void growAnswer(long bytes) {
+    countAnswer(bytes);
   }
 
   /** Bytes of an answer are free again. */

@@ -105,21 +105,11 @@ public final class ReplicaClient {
   }
 
   /**
-   * Opens a watch whose events come to {@code handler} in order; one of the ending kinds is the
-   * last.
+   * Opens a watch of one key, whose events come to {@code handler} in order; one of the ending
+   * kinds is the last.
    *
    * @param creditBytes how much may come before {@link Watch#credit} is called
    */
-  public Watch watch(
-      KeyRange keys,
-      long startRevision,
-      boolean previous,
-      long creditBytes,
-      Handler<WatchEvent> handler) {
-    return watch(keys, startRevision, previous, creditBytes, usual, handler);
-  }
-
-  /** The same for somebody. */
   public Watch watch(
       KeyRange keys,
       long startRevision,
@@ -133,7 +123,7 @@ public final class ReplicaClient {
   /**
    * The same for a handler that takes a large revision as {@link WatchEvent.Part}s.
    *
-   * @param parts measures such a revision; null if every revision must come whole
+   * @param parts measures such a revision; null for a watch of one key
    */
   public Watch watch(
       KeyRange keys,
@@ -161,6 +151,11 @@ public final class ReplicaClient {
    */
   public Future<Buffer> statusOf(String member) {
     return vertx.eventBus().<Buffer>request(peerStatus, member, Addresses.LOCAL).map(Message::body);
+  }
+
+  /** The user of the requests that name none. */
+  Credentials usual() {
+    return usual;
   }
 
   /** What came with the newest replies; null before the first. */

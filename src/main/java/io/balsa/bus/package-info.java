@@ -3,6 +3,7 @@
  * them, a codec that passes immutable values as they are, and the client side of the replica.
  *
  * <p>All traffic here is local to the JVM, also when the event bus is clustered. Start with {@link
- * io.balsa.bus.Addresses}, then {@link io.balsa.bus.ReplicaClient}.
+ * io.balsa.bus.Addresses}, then {@link io.balsa.bus.ReplicaClient}. The event-bus API and the
+ * embedded client use it through a {@link io.balsa.bus.Collector}.
  */
 package io.balsa.bus;

@@ -5,7 +5,6 @@ import io.balsa.mvcc.command.KeyValue;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Items, which are keys with their values, and changes of them, as JSON. */
 public final class ItemJson {
@@ -42,7 +41,7 @@ public final class ItemJson {
     write(json, item, false);
   }
 
-  private static void write(JsonWriter json, KeyValue item, boolean keysOnly) {
+  static void write(JsonWriter json, KeyValue item, boolean keysOnly) {
     json.bytes(KEY, item.key());
     if (keysOnly) {
       json.unread(VALUE);
@@ -55,20 +54,6 @@ public final class ItemJson {
     if (item.lease() != 0) {
       json.id(LEASE, item.lease());
     }
-  }
-
-  /** Writes the field {@code items}, in parts. */
-  static void write(List<KeyValue> items, boolean keysOnly, List<Consumer<JsonWriter>> parts) {
-    parts.add(json -> json.array("items"));
-    for (KeyValue item : items) {
-      parts.add(
-          json -> {
-            json.object();
-            write(json, item, keysOnly);
-            json.endObject();
-          });
-    }
-    parts.add(JsonWriter::endArray);
   }
 
   /** Reads an item. */

@@ -151,6 +151,19 @@ public final class JsonText implements JsonWriter {
     return true;
   }
 
+  /** How many bytes a key or value takes as text or base64, without quotes. */
+  public static long length(Bytes value) {
+    if (!isText(value)) {
+      return (value.length() + 2L) / 3 * 4;
+    }
+    long length = 0;
+    for (int i = 0; i < value.length(); i++) {
+      int b = value.at(i);
+      length += b == '"' || b == '\\' || b == '\n' || b == '\r' || b == '\t' ? 2 : b < ' ' ? 6 : 1;
+    }
+    return length;
+  }
+
   private void quotedBase64(Bytes value) {
     reserve(value.length() / 3 * 4 + 6);
     bytes[size++] = '"';

@@ -3,10 +3,8 @@ package io.balsa.protocol;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.KeyRange;
-import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import java.util.List;
 
 /**
  * One page of the keys with a prefix. All pages of a range show the store at the revision of the
@@ -43,14 +41,13 @@ public record RangePage(Bytes prefix, PageToken after, long revision) {
     return Op.Range.of(keys, revision, limit, keysOnly);
   }
 
-  /** Its revision, the count of the whole range, and where the next page begins if there is one. */
-  public PageToken end(Reply.Done read) {
-    OpResult.Ranged page = (OpResult.Ranged) read.result();
-    List<KeyValue> items = page.items();
-    return new PageToken(
-        revision > 0 ? revision : read.revision(),
-        after == null ? page.count() : after.count(),
-        prefix,
-        items.isEmpty() ? Bytes.EMPTY : items.get(items.size() - 1).key());
+  /** The revision that all pages show. */
+  long revision(Reply.Done read) {
+    return revision > 0 ? revision : read.revision();
+  }
+
+  /** The count of the whole range. */
+  long count(OpResult.Ranged page) {
+    return after == null ? page.count() : after.count();
   }
 }

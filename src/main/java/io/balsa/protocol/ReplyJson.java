@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Writes the answer to each {@link RequestKind}. A document comes in parts that are short each. */
+/** Writes the answer to each {@link RequestKind}. A document is a list of pieces. */
 final class ReplyJson {
   private ReplyJson() {}
 
@@ -46,19 +46,21 @@ final class ReplyJson {
 
   static List<Consumer<JsonWriter>> page(Reply.Done reply, RangePage page, boolean keysOnly) {
     OpResult.Ranged ranged = (OpResult.Ranged) reply.result();
-    PageToken end = page.end(reply);
-    List<Consumer<JsonWriter>> parts = new ArrayList<>(ranged.items().size() + 4);
+    long revision = page.revision(reply);
+    long count = page.count(ranged);
+    List<Consumer<JsonWriter>> parts = new ArrayList<>();
     parts.add(
         json -> {
           json.object();
-          json.number("revision", end.revision());
-          json.number("count", end.count());
+          json.number("revision", revision);
+          json.number("count", count);
         });
-    ItemJson.write(ranged.items(), keysOnly, parts);
+    ItemArray items = ItemArray.add(ranged.items(), keysOnly, parts);
     parts.add(
         json -> {
           if (ranged.more()) {
-            json.text("next", end.encode());
+            json.text(
+                "next", new PageToken(revision, count, page.prefix(), items.lastKey()).encode());
           }
           json.endObject();
         });

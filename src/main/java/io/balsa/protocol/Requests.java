@@ -47,7 +47,7 @@ public final class Requests {
   /**
    * A request that was read.
    *
-   * @param answer writes the reply as one document, in parts that are short each
+   * @param answer writes the reply as one document, in pieces
    */
   public record Asked(Request request, Function<Reply, List<Consumer<JsonWriter>>> answer) {
     /** Writes the reply at once. */

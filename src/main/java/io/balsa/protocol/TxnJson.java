@@ -184,7 +184,7 @@ public final class TxnJson {
       parts.add(json -> open(json, DELETE).number("deleted", deleted.deleted()));
     } else if (result instanceof OpResult.Ranged ranged) {
       parts.add(json -> open(json, GET).number("count", ranged.count()));
-      ItemJson.write(ranged.items(), false, parts);
+      ItemArray.add(ranged.items(), false, parts);
     } else {
       parts.add(json -> open(json, TXN));
       write((OpResult.Txn) result, parts);

@@ -304,7 +304,7 @@ class EventBusKvTest {
   }
 
   @Test
-  void aPageLongerThanTheLimitIsRefusedAndARequestInFlightOutlivesTheApi() throws Exception {
+  void aPageMayBeLongerThanAllBodiesAndARequestInFlightOutlivesTheApi() throws Exception {
     Vertx other = Vertx.vertx();
     try {
       Member limited =
@@ -320,9 +320,7 @@ class EventBusKvTest {
       String large = "x".repeat(40_000);
       await(bus.request("balsa.kv", "put", json("key", "a", "value", large)));
       await(bus.request("balsa.kv", "put", json("key", "b", "value", large)));
-      assertThat(failure(bus.request("balsa.kv", "range", json())).detail())
-          .startsWith("page: 80")
-          .contains("expected at most 60000");
+      assertThat(await(bus.request("balsa.kv", "range", json())).getJsonArray("items")).hasSize(2);
 
       Future<JsonObject> last = bus.request("balsa.kv", "put", json("key", "c", "value", "v"));
       await(other.undeploy(api));

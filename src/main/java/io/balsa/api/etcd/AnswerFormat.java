@@ -1,6 +1,7 @@
 package io.balsa.api.etcd;
 
 import com.google.protobuf.Message;
+import io.balsa.api.LongAnswer;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.data.Bytes;
 import io.balsa.data.ProtoWriter;
@@ -15,8 +16,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** Writes the parts of one {@link LongAnswer}, in their order. */
-interface AnswerFormat {
+/** The formats of a {@link LongAnswer} in etcd's API. */
+interface AnswerFormat extends LongAnswer.Format {
   /** No real item looks like this: it stands for the items of a section. */
   KeyValue MARK = new KeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, 0, -1, 0);
 
@@ -25,9 +26,6 @@ interface AnswerFormat {
     /** Throws a {@link StatusException} if the answer is too long for the protocol. */
     AnswerFormat of(Answers.Header header, Result.InParts answer);
   }
-
-  /** Writes the next items, which are of one section. */
-  Buffer part(List<KeyValue> items, boolean last);
 
   /** One message over gRPC, whose length stands before its first part. */
   static AnswerFormat message(Answers.Header header, Result.InParts answer) {

@@ -1,6 +1,7 @@
 package io.balsa.api.etcd;
 
 import io.balsa.api.EventLoopState;
+import io.balsa.api.LongAnswer;
 import io.balsa.api.etcd.proto.etcdserverpb.CompactionRequest;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Reply;
@@ -16,11 +17,10 @@ import java.util.Map;
 final class KvService {
   private static final String NAME = "/etcdserverpb.KV/";
 
-  // What an answer may take in memory to come in one piece. That of a write cannot be refused.
   private static final Request.InParts SHORT_READ =
-      new Request.InParts(1 << 20, KvResponse::itemBytes);
+      new Request.InParts(LongAnswer.WHOLE_READ_BYTES, KvResponse::itemBytes);
   private static final Request.InParts SHORT_WRITE =
-      new Request.InParts(UnaryCall.LONG_ANSWER_BYTES, KvResponse::itemBytes);
+      new Request.InParts(LongAnswer.BYTES_MIN, KvResponse::itemBytes);
   private static final Request.InParts ALWAYS = new Request.InParts(-1, KvResponse::itemBytes);
 
   private final EventLoopState loop;
@@ -66,20 +66,32 @@ final class KvService {
         .onSuccess(
             reply -> {
               if (reply instanceof Reply.AnswerOpened opened) {
-                LongAnswer.send(call, opened, request instanceof Request.Write, format);
+                replyInParts(call, opened, request instanceof Request.Write, format);
               } else if (!call.isClosed()) {
                 call.run(() -> reply(call, request, Errors.expect(Reply.Done.class, reply)));
               }
             });
   }
 
+  private static void replyInParts(
+      UnaryCall call, Reply.AnswerOpened opened, boolean isWrite, AnswerFormat.Factory format) {
+    LongAnswer answer = LongAnswer.of(call, opened, isWrite);
+    try {
+      answer.send(format.of(call.header(), opened.result()));
+    } catch (RuntimeException e) {
+      StatusException why = Errors.of(e, "a long answer");
+      long revision = opened.result().revision();
+      call.fail(isWrite ? Errors.of(Reply.Refused.answerLost(revision, why.getMessage())) : why);
+    }
+  }
+
   private static void reply(UnaryCall call, Request request, Reply.Done done) {
     ProtoWriter answer = KvResponse.of(call.header(), done.revision(), done.result());
-    if (answer.size() >= UnaryCall.LONG_ANSWER_BYTES
+    if (answer.size() >= LongAnswer.BYTES_MIN
         && !call.loop().limits().hasRoomForAnswer(answer.size())
         && request instanceof Request.Read read
         && read.inParts() != ALWAYS) {
-      ask(call, new Request.Read(read.op(), read.serializable(), ALWAYS), call.answerFormat());
+      ask(call, read.with(ALWAYS), call.answerFormat());
     } else {
       call.reply(answer);
     }

@@ -3,6 +3,7 @@ package io.balsa.api.etcd;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.balsa.api.EventLoopState;
+import io.balsa.api.LongAnswer;
 import io.balsa.api.OverloadRefusals;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Reply;
@@ -19,8 +20,7 @@ import io.vertx.core.http.HttpVersion;
  * A call with one request message, over gRPC ({@link GrpcCall}) or as JSON ({@link JsonCall}). It
  * ends with one answer, or with the last of several parts, or with an error.
  */
-abstract class UnaryCall extends EtcdCall {
-  static final int LONG_ANSWER_BYTES = 16 << 10;
+abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
 
   private final UnaryMethod method;
   private Runnable atEnd = () -> {};
@@ -82,7 +82,7 @@ abstract class UnaryCall extends EtcdCall {
    */
   final void endOrRefuse(Buffer answer, Runnable head) {
     int length = answer.length();
-    boolean isLong = length >= LONG_ANSWER_BYTES;
+    boolean isLong = length >= LongAnswer.BYTES_MIN;
     if (isLong && loop.limits().tryHoldAnswer(length)) {
       head.run();
       endWhenTaken(answer, () -> loop.limits().releaseAnswer(length));
@@ -108,8 +108,8 @@ abstract class UnaryCall extends EtcdCall {
     ask(new Request.AuthLook(new AuthQuery.Admin()), Reply.Auth.class, root -> then.run());
   }
 
-  /** Runs a step when the call has ended, also if its client disconnects. */
-  final void whenOver(Runnable step) {
+  @Override
+  public final void whenOver(Runnable step) {
     atEnd = step;
     response.closeHandler(none -> settle());
   }
@@ -138,23 +138,38 @@ abstract class UnaryCall extends EtcdCall {
     reply(withHeader(new ProtoWriter(KvResponse.HEADER_BYTES), revision));
   }
 
-  /** Sends bytes of the answer; completes when the socket has taken them. */
-  final Future<Void> sendPart(Buffer part) {
+  @Override
+  public final Future<Void> sendPart(Buffer part) {
     head();
     return send(part);
   }
 
-  /** Ends the call in the middle of its answer. */
-  final void breakOff() {
+  @Override
+  public final void breakOff() {
     if (settle()) {
       abort();
     }
   }
 
-  /** Ends the call after the parts of its answer. */
-  final void replyEnd() {
+  @Override
+  public final void replyEnd() {
     if (settle()) {
       endParts();
+    }
+  }
+
+  @Override
+  public final void refuse(Reply.Refused refused) {
+    fail(Errors.of(refused));
+  }
+
+  @Override
+  public final void failWith(RuntimeException thrown) {
+    StatusException status = Errors.of(thrown, request.path());
+    if (response.headWritten()) {
+      breakOff();
+    } else {
+      fail(status);
     }
   }
 

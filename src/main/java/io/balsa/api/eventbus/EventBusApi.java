@@ -2,12 +2,14 @@ package io.balsa.api.eventbus;
 
 import io.balsa.api.InFlightLimits;
 import io.balsa.bus.Addresses;
+import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.protocol.EventBusNames;
+import io.balsa.protocol.JsonText;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -24,6 +26,7 @@ public final class EventBusApi {
   private final Addresses addresses;
   private final List<MessageConsumer<?>> consumers = new ArrayList<>();
   private ReplicaClient replica;
+  private Collector collector;
   private KvRequests kv;
   private WatchRequests watches;
 
@@ -37,11 +40,18 @@ public final class EventBusApi {
   /** Completes when requests are taken, by the whole cluster's event bus if so wanted. */
   public Future<Void> start() {
     replica = new ReplicaClient(vertx, addresses);
+    collector =
+        new Collector(
+            vertx.getOrCreateContext(),
+            replica,
+            options.clustered()
+                ? Collector.Limit.encoded(JsonText::length)
+                : Collector.Limit.inProcess());
     InFlightLimits admission =
         new InFlightLimits(options.requestsMax(), options.heldBytesMax(), options.watchesMax());
-    kv = new KvRequests(options, replica, admission);
+    kv = new KvRequests(options, collector, admission);
     String control = EventBusNames.WATCH + "." + UUID.randomUUID();
-    watches = new WatchRequests(vertx, options, replica, admission, control);
+    watches = new WatchRequests(vertx, options, collector, admission, control);
     StatusEvents status = new StatusEvents(vertx, options.clustered());
     consumers.add(
         vertx
@@ -83,6 +93,7 @@ public final class EventBusApi {
     return Future.join(unregistered)
         .eventually(() -> drained)
         .onComplete(done -> vertx.cancelTimer(timer))
+        .onComplete(done -> collector.close())
         .eventually(replica::close)
         .mapEmpty();
   }

@@ -11,8 +11,7 @@ import io.balsa.mvcc.auth.Credentials;
  * @param requestBytesMax the longest value, and the most bytes of all values of a transaction
  * @param requestTimeoutMillis how long a request waits at most
  * @param requestsMax requests in flight, watches aside; more are refused at once
- * @param heldBytesMax bytes of bodies of requests in flight, and of one page that is answered; more
- *     are refused at once
+ * @param heldBytesMax bytes of bodies of requests in flight; more are refused at once
  * @param watchesMax watches that are open, or whose last events are not answered; more are refused
  * @param windowMessages events of one watch that may be unanswered: far fewer than the 1,000 that a
  *     paused consumer holds before it drops some

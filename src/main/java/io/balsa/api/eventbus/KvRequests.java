@@ -1,10 +1,9 @@
 package io.balsa.api.eventbus;
 
 import io.balsa.api.InFlightLimits;
-import io.balsa.bus.ReplicaClient;
+import io.balsa.bus.Collector;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.Once;
-import io.balsa.mvcc.command.OpResult;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.IdempotencyKey;
 import io.balsa.protocol.JsonTree;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
 /** Requests about keys and leases: each is read, asked of the replica, and answered once. */
 final class KvRequests {
   private final EventBusOptions options;
-  private final ReplicaClient replica;
+  private final Collector collector;
   private final InFlightLimits admission;
   private final Requests.Limits limits;
   // In flight, with the bytes that each holds, in the order in which they came.
@@ -32,9 +31,9 @@ final class KvRequests {
   private final Promise<Void> idle = Promise.promise();
   private boolean stopping;
 
-  KvRequests(EventBusOptions options, ReplicaClient replica, InFlightLimits admission) {
+  KvRequests(EventBusOptions options, Collector collector, InFlightLimits admission) {
     this.options = options;
-    this.replica = replica;
+    this.collector = collector;
     this.admission = admission;
     // The replica limits the operations of a transaction.
     this.limits = new Requests.Limits(options.requestBytesMax(), Integer.MAX_VALUE);
@@ -103,14 +102,16 @@ final class KvRequests {
     Fields fields = request.fields();
     Requests.Asked asked = Requests.read(kind, fields, once, limits);
     fields.end();
-    replica
-        .call(asked.request(), timeoutMillis, options.credentials(request.token()))
-        .onSuccess(
-            reply -> {
-              if (leave(request)) {
-                request.run(() -> answer(request, asked, reply));
-              }
-            });
+    collector.call(
+        asked.request(),
+        timeoutMillis,
+        options.credentials(request.token()),
+        Runnable::run,
+        reply -> {
+          if (leave(request)) {
+            request.run(() -> answer(request, asked, reply));
+          }
+        });
   }
 
   private static ProblemException unknown(String op) {
@@ -124,20 +125,6 @@ final class KvRequests {
     if (reply instanceof Reply.Refused refused) {
       throw new ProblemException(Problem.of(refused));
     }
-    if (reply instanceof Reply.Done done && done.result() instanceof OpResult.Ranged page) {
-      checkBytes(page);
-    }
     request.message().reply(JsonTree.encoded(json -> asked.write(reply, json)));
-  }
-
-  private void checkBytes(OpResult.Ranged page) {
-    long bytes =
-        page.items().stream().mapToLong(item -> item.key().length() + item.value().length()).sum();
-    if (bytes > options.heldBytesMax()) {
-      throw new ProblemException(
-          Problem.tooLarge(
-              "page: %d bytes, expected at most %d: set a smaller limit, or keysOnly"
-                  .formatted(bytes, options.heldBytesMax())));
-    }
   }
 }

@@ -1,6 +1,6 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.bus.ReplicaClient;
+import io.balsa.bus.CollectedWatch;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.ItemJson;
@@ -52,7 +52,7 @@ final class WatchDelivery {
   private final long from;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private final Deque<Sent> unanswered = new ArrayDeque<>(); // The first is not answered.
-  private ReplicaClient.Watch watch; // Null until the watch is asked for.
+  private CollectedWatch watch; // Null until the watch is asked for.
   private long next; // Where a watch would begin that has taken all that is answered.
   private int requests; // Whose end is not known yet; they outlive the watch.
   private long heardNanos; // When the consumer answered last, or had nothing to answer.
@@ -86,7 +86,7 @@ final class WatchDelivery {
   }
 
   /** Delivers the events of {@code opened}. */
-  void open(ReplicaClient.Watch opened, long nowNanos) {
+  void open(CollectedWatch opened, long nowNanos) {
     watch = opened;
     heardNanos = nowNanos;
     sentNanos = nowNanos;

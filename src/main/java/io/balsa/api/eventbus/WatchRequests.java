@@ -1,7 +1,8 @@
 package io.balsa.api.eventbus;
 
 import io.balsa.api.InFlightLimits;
-import io.balsa.bus.ReplicaClient;
+import io.balsa.bus.CollectedWatch;
+import io.balsa.bus.Collector;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
@@ -20,11 +21,10 @@ import java.util.UUID;
 
 /** Opens and closes watches, and looks after those that are open. */
 final class WatchRequests {
-  private static final long WINDOW_BYTES = 256 << 10;
 
   private final Vertx vertx;
   private final EventBusOptions options;
-  private final ReplicaClient replica;
+  private final Collector collector;
   // A watch has its place until it is over and its events are answered.
   private final InFlightLimits admission;
   private final String control;
@@ -35,12 +35,12 @@ final class WatchRequests {
   WatchRequests(
       Vertx vertx,
       EventBusOptions options,
-      ReplicaClient replica,
+      Collector collector,
       InFlightLimits admission,
       String control) {
     this.vertx = vertx;
     this.options = options;
-    this.replica = replica;
+    this.collector = collector;
     this.admission = admission;
     this.control = control;
   }
@@ -77,13 +77,13 @@ final class WatchRequests {
             vertx, options, id, address, from, () -> open.remove(id), admission::leaveWatch);
     open.put(id, delivery);
     boolean[] isInPlace = {false};
-    ReplicaClient.Watch watch =
-        replica.watch(
+    CollectedWatch watch =
+        collector.watch(
             keys,
             from,
             previous,
-            WINDOW_BYTES,
             by,
+            Runnable::run,
             event -> {
               if (!isInPlace[0]) { // The first event says so, or why not.
                 isInPlace[0] = true;

@@ -1,14 +1,26 @@
 package io.balsa.api.http;
 
 import io.balsa.api.ApiOptions;
+import io.balsa.api.LongAnswer;
 import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Once;
 import io.balsa.protocol.Fields;
+import io.balsa.protocol.JsonInParts;
+import io.balsa.protocol.JsonText;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
+import io.vertx.core.buffer.Buffer;
 
 /** Every {@link RequestKind} whose answer is a JSON document. */
 final class DocumentResource {
+  /** For a read that must wait for room. */
+  static final Request.InParts ALWAYS = new Request.InParts(-1, JsonInParts::itemBytes);
+
+  private static final Request.InParts SHORT_READ =
+      new Request.InParts(LongAnswer.WHOLE_READ_BYTES, JsonInParts::itemBytes);
+  private static final Request.InParts SHORT_WRITE =
+      new Request.InParts(LongAnswer.BYTES_MIN, JsonInParts::itemBytes);
   private static final int BODY_BYTES_MAX = 64 << 10;
   // Beside the values of a transaction: keys, names of fields, conditions.
   private static final int TXN_FRAME_BYTES_MAX = 512 << 10;
@@ -39,11 +51,11 @@ final class DocumentResource {
             Fields fields = Fields.of(body, options.request().maxTxnOps() * VALUES_PER_OP);
             Requests.Asked asked = read(kind, fields, exchange.once());
             fields.end();
-            call(exchange, asked, timeoutMillis);
+            call(exchange, kind, asked, timeoutMillis);
           });
     } else {
       Requests.Asked asked = read(kind, query, exchange.once());
-      call(exchange, asked, end(query));
+      call(exchange, kind, asked, end(query));
     }
   }
 
@@ -64,11 +76,44 @@ final class DocumentResource {
     return timeoutMillis;
   }
 
-  private static void call(Exchange exchange, Requests.Asked asked, long timeoutMillis) {
+  private static void call(
+      Exchange exchange, RequestKind kind, Requests.Asked asked, long timeoutMillis) {
+    if (asked.request() instanceof Request.Read read) {
+      callForItems(exchange, asked, read.with(SHORT_READ), timeoutMillis);
+    } else if (kind == RequestKind.TXN) {
+      callForItems(
+          exchange, asked, ((Request.Write) asked.request()).with(SHORT_WRITE), timeoutMillis);
+    } else {
+      exchange.call(
+          asked.request(),
+          timeoutMillis,
+          Reply.class,
+          reply -> JsonReply.send(exchange, asked.answer().apply(reply)));
+    }
+  }
+
+  /**
+   * Sends a short answer at once. A long one, or a read that must wait for room, comes in parts.
+   */
+  private static void callForItems(
+      Exchange exchange, Requests.Asked asked, Request request, long timeoutMillis) {
     exchange.call(
-        asked.request(),
+        request,
         timeoutMillis,
         Reply.class,
-        reply -> JsonReply.send(exchange, asked.answer().apply(reply)));
+        reply -> {
+          if (reply instanceof Reply.AnswerOpened opened) {
+            LongAnswer answer = LongAnswer.of(exchange, opened, request instanceof Request.Write);
+            JsonInParts json = new JsonInParts(asked, opened.result());
+            answer.send((items, last) -> json.part(items));
+            return;
+          }
+          Buffer body = JsonText.of(json -> asked.write(reply, json));
+          if (request instanceof Request.Read read && !exchange.hasRoomFor(body.length())) {
+            callForItems(exchange, asked, read.with(ALWAYS), timeoutMillis);
+          } else {
+            exchange.replyHeld(Exchange.JSON, body);
+          }
+        });
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.api.http;
 
 import io.balsa.api.EventLoopState;
 import io.balsa.api.InboundCall;
+import io.balsa.api.LongAnswer;
 import io.balsa.api.OverloadRefusals;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
@@ -33,17 +34,18 @@ import org.slf4j.LoggerFactory;
  * <p>A resource reads the query first, then the body, then calls the replica, then replies. All
  * steps may throw {@link ProblemException}.
  */
-final class Exchange extends InboundCall {
+final class Exchange extends InboundCall implements LongAnswer.Call {
   static final CharSequence JSON = HttpHeaders.createOptimized("application/json");
 
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
   private static final CharSequence RETRY_AFTER = HttpHeaders.createOptimized("Retry-After");
   private static final CharSequence RETRY_AFTER_SECONDS = HttpHeaders.createOptimized("1");
+  private static final int OK = 200;
   private static final int REQUEST_TIMEOUT = 408;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int INTERNAL_ERROR = 500;
   private static final int SHORT_BODY_BYTES = 4 << 10;
-  private static final int LONG_ANSWER_BYTES = 16 << 10;
+
   private static final int CLIENT_GONE = 499;
   private static final long HTTP2_NO_ERROR = 0; // RFC 9113 §8.1: answered before the body ended.
 
@@ -55,6 +57,7 @@ final class Exchange extends InboundCall {
   private Once once; // Null without an idempotency key.
   private boolean called; // The replica may have done what was asked.
   private Future<Void> answered; // Null until there is a whole answer.
+  private Runnable atEnd; // Null unless the answer comes in parts.
   private boolean refusedTooMuch; // The rest of a refused body is not read any more.
 
   /**
@@ -102,10 +105,18 @@ final class Exchange extends InboundCall {
   void run(Runnable step) {
     try {
       step.run();
-    } catch (ProblemException e) {
-      refuse(e.problem());
     } catch (RuntimeException e) {
-      LOG.error("request failed method={} route={}", method(), route.template(), withoutMessage(e));
+      failWith(e);
+    }
+  }
+
+  @Override
+  public void failWith(RuntimeException thrown) {
+    if (thrown instanceof ProblemException refusal) {
+      refuse(refusal.problem());
+    } else {
+      LOG.error(
+          "request failed method={} route={}", method(), route.template(), withoutMessage(thrown));
       refuse(called ? Problem.internalAfterCall() : Problem.internal());
     }
   }
@@ -191,7 +202,7 @@ final class Exchange extends InboundCall {
                 run(
                     () -> {
                       if (reply instanceof Reply.Refused refused) {
-                        refuse(Problem.of(refused));
+                        refuse(refused);
                       } else {
                         then.accept(kind.cast(reply));
                       }
@@ -215,26 +226,70 @@ final class Exchange extends InboundCall {
     endShort(method() == HttpMethod.HEAD ? null : body);
   }
 
-  /**
-   * Answers a read with a body as long as a value may be. The body counts as held until the socket
-   * has taken it, and is refused if there is no room. Not for writes, which are applied by then.
-   */
-  void replyHeld(int status, CharSequence contentType, Buffer body) {
+  /** Whether {@link #replyHeld} has room for so many bytes. If not, read the answer in parts. */
+  boolean hasRoomFor(int bytes) {
+    return !needsRoom(bytes) || loop.limits().hasRoomForAnswer(bytes);
+  }
+
+  private boolean needsRoom(int bytes) {
+    return bytes >= LongAnswer.BYTES_MIN && method() != HttpMethod.HEAD && isOpen();
+  }
+
+  /** Answers with a body that counts among the answers until the socket has taken it. */
+  void replyHeld(CharSequence contentType, Buffer body) {
     int length = body.length();
-    if (length < LONG_ANSWER_BYTES || method() == HttpMethod.HEAD || !isOpen()) {
-      reply(status, contentType, body);
-      return;
-    }
-    loop.limits().holdSlow(length);
-    if (settle(status)) {
-      head(status, contentType, body);
-      endWhenTaken(body, () -> loop.limits().releaseSlow(length));
+    if (needsRoom(length) && loop.limits().tryHoldAnswer(length)) {
+      settle(OK);
+      head(OK, contentType, body);
+      endWhenTaken(body, () -> loop.limits().releaseAnswer(length));
     } else {
-      loop.limits().releaseSlow(length);
+      reply(OK, contentType, body);
     }
   }
 
-  private void head(int status, CharSequence contentType, Buffer body) {
+  @Override
+  public void whenOver(Runnable step) {
+    atEnd = step;
+    if (canAnswer()) {
+      response.closeHandler(none -> settle(CLIENT_GONE));
+    } else {
+      settle(CLIENT_GONE);
+    }
+  }
+
+  /** Sends JSON in chunks, unless the resource has set the length and type of the whole. */
+  @Override
+  public Future<Void> sendPart(Buffer part) {
+    if (!response.headWritten() && !response.headers().contains(HttpHeaders.CONTENT_LENGTH)) {
+      response.putHeader(HttpHeaders.CONTENT_TYPE, JSON).setChunked(true);
+    }
+    if (method() != HttpMethod.HEAD) {
+      return send(part);
+    }
+    replyEnd();
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public void replyEnd() {
+    if (settle(OK)) {
+      response.end();
+    }
+  }
+
+  @Override
+  public void breakOff() {
+    if (settle(response.closed() ? CLIENT_GONE : INTERNAL_ERROR)) {
+      abort();
+    }
+  }
+
+  @Override
+  public void refuse(Reply.Refused refused) {
+    refuse(Problem.of(refused));
+  }
+
+  void head(int status, CharSequence contentType, Buffer body) {
     response
         .setStatusCode(status)
         .putHeader(HttpHeaders.CONTENT_TYPE, contentType)
@@ -291,6 +346,9 @@ final class Exchange extends InboundCall {
       return false;
     }
     metrics.record(route, method(), status, System.nanoTime() - startNanos);
+    if (atEnd != null) {
+      atEnd.run();
+    }
     return canAnswer();
   }
 

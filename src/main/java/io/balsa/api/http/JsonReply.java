@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A JSON answer that may be long: it is made in parts, no faster than the client takes them, so
- * that what a slow client costs does not grow with the answer.
+ * A JSON answer that may be long, such as a list of leases: it is made in parts, no faster than the
+ * client takes them, so that what a slow client costs does not grow with the answer.
  */
 final class JsonReply {
   private static final int PART_BYTES = 32 << 10;

@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import io.balsa.api.EventLoopState;
+import io.balsa.api.LongAnswer;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -51,7 +52,6 @@ final class KeyResource {
     Query query = exchange.query().withPath("key", key);
     Request.Read read = (Request.Read) documents.read(RequestKind.GET, query, null).request();
     long timeoutMillis = documents.end(query);
-    long revision = ((Op.Range) read.op()).revision();
     Precondition precondition = EntityTags.of(exchange.request().headers());
     exchange.call(
         read,
@@ -59,17 +59,40 @@ final class KeyResource {
         Reply.Done.class,
         done -> {
           List<KeyValue> items = ((OpResult.Ranged) done.result()).items();
-          if (exchange.isOpen()) {
-            exchange
-                .response()
-                .putHeader(
-                    BALSA_REVISION, Long.toString(revision > 0 ? revision : done.revision()));
+          if (!items.isEmpty() && !exchange.hasRoomFor(items.get(0).value().length())) {
+            getInTurn(exchange, read, timeoutMillis, precondition);
+            return;
           }
-          if (items.isEmpty()) {
-            throw new ProblemException(Problem.keyNotFound());
+          Buffer value = describe(exchange, shown(read, done.revision()), items, precondition);
+          if (value != null) {
+            exchange.replyHeld(OCTETS, value);
           }
-          send(exchange, items.get(0), precondition);
         });
+  }
+
+  /** Reads the key again, and its value only when there is room for it. */
+  private static void getInTurn(
+      Exchange exchange, Request.Read read, long timeoutMillis, Precondition precondition) {
+    exchange.call(
+        read.with(DocumentResource.ALWAYS),
+        timeoutMillis,
+        Reply.AnswerOpened.class,
+        opened ->
+            LongAnswer.of(exchange, opened, false)
+                .send(
+                    (items, last) -> {
+                      long revision = shown(read, opened.result().revision());
+                      Buffer value = describe(exchange, revision, items, precondition);
+                      if (value != null) {
+                        exchange.head(OK, OCTETS, value);
+                      }
+                      return value;
+                    }));
+  }
+
+  private static long shown(Request.Read read, long presentRevision) {
+    long asked = ((Op.Range) read.op()).revision();
+    return asked > 0 ? asked : presentRevision;
   }
 
   void put(Exchange exchange, Bytes key) {
@@ -110,12 +133,21 @@ final class KeyResource {
     documents.serve(exchange, RequestKind.DELETE, query);
   }
 
-  private static void send(Exchange exchange, KeyValue item, Precondition precondition) {
+  /** Sets the headers of the key; returns its value, or null if the request needs none. */
+  private static Buffer describe(
+      Exchange exchange, long revision, List<KeyValue> items, Precondition precondition) {
+    HttpServerResponse response = exchange.response();
+    if (exchange.isOpen()) {
+      response.putHeader(BALSA_REVISION, Long.toString(revision));
+    }
+    if (items.isEmpty()) {
+      throw new ProblemException(Problem.keyNotFound());
+    }
     if (!exchange.isOpen()) {
       exchange.reply(OK); // Only to count it.
-      return;
+      return null;
     }
-    HttpServerResponse response = exchange.response();
+    KeyValue item = items.get(0);
     response.putHeader(ETAG, EntityTags.tag(item.modRevision()));
     if (precondition.anyOf() != null && !precondition.anyOf().contains(item.modRevision())) {
       String detail = "the key exists, its mod revision is " + item.modRevision();
@@ -130,10 +162,10 @@ final class KeyResource {
     if (Boolean.FALSE.equals(precondition.exists())
         || precondition.noneOf().contains(item.modRevision())) {
       exchange.reply(NOT_MODIFIED);
-      return;
+      return null;
     }
     // A value is whatever its writer made it: no browser may take it for a page.
     response.putHeader(NO_SNIFF, NO_SNIFF_VALUE);
-    exchange.replyHeld(OK, OCTETS, Buffer.buffer(item.value().toArray()));
+    return Buffer.buffer(item.value().toArray());
   }
 }

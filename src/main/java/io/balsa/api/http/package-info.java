@@ -9,9 +9,9 @@
  * refuses those of foreign web pages and for foreign hosts.
  *
  * <p>Memory is bounded: bodies ({@code Exchange}), requests in flight ({@code InFlightLimits}),
- * long answers ({@code JsonReply}) and watches ({@code SseWatch}) cost a fixed amount each, however
- * slow or hostile the client is. A request must be complete in time ({@code SlowClientTimeouts}),
- * and slow clients may use half of the limits.
+ * long answers ({@code LongAnswer}, {@code JsonReply}) and watches ({@code SseWatch}) cost a fixed
+ * amount each, however slow or hostile the client is. A request must be complete in time ({@code
+ * SlowClientTimeouts}), and slow clients may use half of the limits.
  *
  * <p>The live page at {@code /} is files without data ({@code PageResource}). It asks this API as
  * the user who looks at it: {@code /v1/history} for the last ten minutes of this member, and {@code

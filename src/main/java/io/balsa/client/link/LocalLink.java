@@ -1,6 +1,8 @@
 package io.balsa.client.link;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.CollectedWatch;
+import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
@@ -28,10 +30,10 @@ import io.vertx.core.json.JsonObject;
  * of the event loop in one message. Documents stay objects, and bytes stay bytes.
  */
 public final class LocalLink implements Link {
-  private static final long WATCH_WINDOW_BYTES = 256 << 10;
 
   private final Context home; // The replica's client is confined to it.
   private final ReplicaClient replica;
+  private final Collector collector;
   private final long requestTimeoutMillis;
   private final Requests.Limits limits;
 
@@ -39,6 +41,7 @@ public final class LocalLink implements Link {
       Context home, ReplicaClient replica, long requestTimeoutMillis, Requests.Limits limits) {
     this.home = home;
     this.replica = replica;
+    this.collector = new Collector(home, replica, Collector.Limit.inProcess());
     this.requestTimeoutMillis = requestTimeoutMillis;
     this.limits = limits;
   }
@@ -75,9 +78,11 @@ public final class LocalLink implements Link {
             Fields fields = Fields.local(document);
             Requests.Asked asked = Requests.read(kind, fields, name(once), limits);
             fields.end();
-            replica
-                .call(asked.request(), requestTimeoutMillis)
-                .onSuccess(reply -> on(caller, () -> complete(promise, asked, reply)));
+            collector.call(
+                asked.request(),
+                requestTimeoutMillis,
+                action -> on(caller, action),
+                reply -> complete(promise, asked, reply));
           } catch (ProblemException e) {
             on(caller, () -> promise.fail(Fault.of(e.problem()).asException()));
           }
@@ -126,7 +131,11 @@ public final class LocalLink implements Link {
   @Override
   public Future<Void> close() {
     Promise<Void> closed = Promise.promise();
-    home.runOnContext(none -> replica.close().onComplete(closed));
+    home.runOnContext(
+        none -> {
+          collector.close();
+          replica.close().onComplete(closed);
+        });
     return closed.future();
   }
 
@@ -136,7 +145,7 @@ public final class LocalLink implements Link {
     private final long from;
     private final WatchSink sink;
     private final Promise<OpenWatch> opened;
-    private ReplicaClient.Watch watch; // At home.
+    private CollectedWatch watch; // At home.
     private boolean closed; // On the caller's context.
 
     Watch(Context caller, long from, WatchSink sink, Promise<OpenWatch> opened) {
@@ -147,9 +156,7 @@ public final class LocalLink implements Link {
     }
 
     void open(KeyRange keys, boolean previous) {
-      watch =
-          replica.watch(
-              keys, from, previous, WATCH_WINDOW_BYTES, event -> on(caller, () -> take(event)));
+      watch = collector.watch(keys, from, previous, action -> on(caller, action), this::take);
     }
 
     private void take(WatchEvent event) {

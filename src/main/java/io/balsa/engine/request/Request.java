@@ -38,6 +38,11 @@ public sealed interface Request {
     public Write(Op op) {
       this(op, null);
     }
+
+    /** The same, whose answer may come in parts. */
+    public Write with(InParts parts) {
+      return new Write(op, onlyIf, once, parts);
+    }
   }
 
   /**
@@ -51,6 +56,11 @@ public sealed interface Request {
     /** A read whose answer comes in one piece. */
     public Read(Op op, boolean serializable) {
       this(op, serializable, null);
+    }
+
+    /** The same, whose answer may come in parts. */
+    public Read with(InParts parts) {
+      return new Read(op, serializable, parts);
     }
   }
 
@@ -208,8 +218,8 @@ public sealed interface Request {
    * @param startRevision the first revision wanted; 0: after what is applied when it opens
    * @param previous whether each change carries the item before
    * @param creditBytes how much may be sent before more credit comes
-   * @param parts measures a large revision, which then comes in parts; null if every revision must
-   *     come whole
+   * @param parts measures a large revision, which then comes in parts; null takes every revision
+   *     whole, which is bounded only for a single key
    */
   record WatchOpen(
       long watch,

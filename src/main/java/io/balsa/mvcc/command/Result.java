@@ -1,6 +1,9 @@
 package io.balsa.mvcc.command;
 
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What a {@link Command} answers. */
 public sealed interface Result {
@@ -34,7 +37,22 @@ public sealed interface Result {
    * @param outline the result without items
    * @param sections one for each put, deletion and range of the result, in their order
    */
-  record InParts(long revision, OpResult outline, List<Section> sections) implements Result {}
+  record InParts(long revision, OpResult outline, List<Section> sections) implements Result {
+    /** The whole result, given the items of all parts in their order. */
+    public OpResult with(List<KeyValue> items) {
+      return fill(outline, sections.iterator(), items.iterator());
+    }
+
+    private static OpResult fill(
+        OpResult result, Iterator<Section> sections, Iterator<KeyValue> items) {
+      if (result instanceof OpResult.Txn txn) {
+        List<OpResult> results = new ArrayList<>();
+        txn.results().forEach(each -> results.add(fill(each, sections, items)));
+        return new OpResult.Txn(txn.succeeded(), results);
+      }
+      return result.withItems(Stream.generate(items::next).limit(sections.next().items()).toList());
+    }
+  }
 
   /**
    * The items of one put, deletion or range.

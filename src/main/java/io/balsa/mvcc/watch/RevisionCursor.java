@@ -114,18 +114,6 @@ final class RevisionCursor {
     return takenChanges > 0 && !isDone();
   }
 
-  /** After measuring: whether the watch needs the revision whole, and cannot have that. */
-  boolean isTooLarge() {
-    return watch.parts == null && all.changes() > 1 && bytes() > limits.wholeBytesMax();
-  }
-
-  String whyTooLarge() {
-    return ("revision %d is too large for one event: %d changes take %d bytes, the limit is %d;"
-            + " read the keys again and watch from a later revision, watch fewer keys or no"
-            + " previous values, watch over HTTP or gRPC, or raise the member's memory budget")
-        .formatted(revision, all.changes(), bytes(), limits.wholeBytesMax());
-  }
-
   private long bytes() {
     return all.bytes(watch.previous);
   }

@@ -108,8 +108,8 @@ public final class Watches {
    * @param previous whether each change carries the item before
    * @param creditBytes how much may be delivered before {@link #credit} gives more; the last
    *     delivery may exceed it
-   * @param parts measures a large revision, which then comes in parts; null if every revision must
-   *     come whole, or else end the watch
+   * @param parts measures a large revision, which then comes in parts; null takes every revision
+   *     whole, which is bounded only for a single key
    * @return false if the owner has a watch of that number: nothing is changed
    */
   public boolean open(
@@ -498,10 +498,6 @@ public final class Watches {
         }
         if (!cursor.measure(turn, corrupt)) {
           break;
-        }
-        if (cursor.isTooLarge()) {
-          fail(watch, Refusal.ANSWER_TOO_LARGE, cursor.whyTooLarge());
-          return;
         }
         if (!deliverAll(watch, cursor, turn)) {
           break;

@@ -7,7 +7,7 @@
  *
  * <p>Changes that are delivered and not acknowledged draw on one bounded pool for all watches. A
  * large revision is matched, measured and loaded in steps. It comes in parts to a watch that takes
- * parts; any other gets it whole up to a limit, and ends beyond that.
+ * parts; any other gets it whole, which suits only a watch of one key.
  *
  * <p>Pure and single-threaded, on the store's thread. The caller opens and closes watches, gives
  * credit as clients take what was sent, and calls {@link io.balsa.mvcc.watch.Watches#poll} after

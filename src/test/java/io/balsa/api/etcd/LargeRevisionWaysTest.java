@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.cluster.Ports;
 import io.vertx.core.Promise;
@@ -21,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -152,13 +155,27 @@ class LargeRevisionWaysTest {
   }
 
   @Test
-  void endsTheWatchOfAnEmbeddedClientWithTheReason() {
-    Promise<Throwable> failed = Promise.promise();
-    await(member.client().watch(WatchOptions.ofPrefix("a").setFrom(DELETE).setPrevious(true)))
-        .exceptionHandler(failed::complete)
-        .handler(event -> failed.tryFail("an event came"));
+  void comesAsOneEventToAnEmbeddedClientAndOverTheEventBus() {
+    BalsaClient overBus = BalsaClient.onEventBus(VERTX, 7_000);
+    for (BalsaClient client : List.of(member.client(), overBus)) {
+      List<WatchEvent> events = new CopyOnWriteArrayList<>();
+      Promise<Void> both = Promise.promise();
+      await(client.watch(WatchOptions.ofPrefix("a").setFrom(DELETE).setPrevious(true)))
+          .exceptionHandler(both::tryFail)
+          .handler(
+              event -> {
+                events.add(event);
+                if (event.revision() > DELETE) {
+                  both.complete();
+                }
+              });
+      await(both.future());
 
-    assertThat(await(failed.future()))
-        .hasMessageContaining("revision 202 is too large for one event: 200 changes take");
+      assertThat(events).extracting(WatchEvent::revision).containsExactly(DELETE, DELETE + 1);
+      assertThat(events.get(0).changes())
+          .hasSize(KEYS)
+          .allMatch(change -> change.previous().value().length() == 100_000);
+    }
+    await(overBus.close());
   }
 }

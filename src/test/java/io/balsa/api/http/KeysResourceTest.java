@@ -119,24 +119,6 @@ class KeysResourceTest {
   }
 
   @Test
-  void sendsALongListInPartsAndWhole() {
-    String value = "x".repeat(100_000);
-    for (int i = 0; i < 50; i++) {
-      put("k" + (100 + i), value + i);
-    }
-
-    RawClient.Answer answer = client.send("GET", "/v1/kv?prefix=k");
-    RawClient.Answer head = client.send("HEAD", "/v1/kv?prefix=k");
-
-    assertThat(answer.header("transfer-encoding")).isEqualTo("chunked");
-    assertThat(answer.json().getJsonArray("items")).hasSize(50);
-    assertThat(answer.json().getJsonArray("items").getJsonObject(49).getString("value"))
-        .isEqualTo(value + 49);
-    assertThat(head.status()).isEqualTo(200);
-    assertThat(client.send("GET", "/v1/kv?prefix=none").status()).isEqualTo(200);
-  }
-
-  @Test
   void deletesByPrefix() {
     put("a/1", "1");
     put("a/2", "2");

@@ -280,24 +280,6 @@ class OverloadTest {
   }
 
   @Test
-  void refusesLongAnswersBeyondWhatItHolds() {
-    server = ApiServer.start(options -> options.withFlightLimits(100, 3_200_000, 10, 1 << 16));
-    try (RawClient setter = server.client()) {
-      setter.send("PUT", "/v1/kv/long", new byte[1_500_000]);
-    }
-    // One that does not read; the socket takes some of what it was sent, not all.
-    for (int i = 0; i < 10; i++) {
-      client().write("GET", "/v1/kv/long", null);
-    }
-    RawClient reader = client();
-    await(() -> server.replica.requests.size() >= 11);
-
-    await(() -> List.of(200, 429).contains(reader.send("GET", "/v1/kv/long").status()));
-    clients.stream().filter(client -> client != reader).forEach(RawClient::close);
-    await(() -> reader.send("GET", "/v1/kv/long").status() == 200);
-  }
-
-  @Test
   void aWriteThatIsDoneIsNotRefusedForTheLengthOfItsAnswer() {
     server =
         ApiServer.start(

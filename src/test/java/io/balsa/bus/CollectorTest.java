@@ -1,0 +1,208 @@
+package io.balsa.bus;
+
+import static io.balsa.api.http.ApiServer.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.config.MemberConfig;
+import io.balsa.data.Bytes;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.ChangeBytes;
+import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.OpResult;
+import io.balsa.mvcc.command.Refusal;
+import io.balsa.protocol.JsonText;
+import io.balsa.verticle.Member;
+import io.balsa.verticle.TestConfigs;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Revision 32 of a real member deletes 3 MB of zeros, and 33 puts one of the keys again. */
+@Timeout(60)
+class CollectorTest {
+  private static final Vertx VERTX = Vertx.vertx();
+  private static final Context HOME = VERTX.getOrCreateContext();
+  private static final int KEYS = 30;
+  private static final long DELETE = 32;
+  private static final KeyRange ALL = KeyRange.prefix(Bytes.utf8("a"));
+  private static final Op RANGE = Op.Range.of(ALL, DELETE - 1, 0, false);
+  private static final Request READ = new Request.Read(RANGE, false);
+  private static final Collector.Limit ENOUGH = new Collector.Limit(4_000_000, Bytes::length);
+  private static final List<Collector.Limit> TOO_SMALL =
+      List.of(
+          new Collector.Limit(2_000_000, Bytes::length),
+          new Collector.Limit(4_000_000, JsonText::length));
+
+  private static Member member;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    member = await(Member.start(VERTX, TestConfigs.solo(directory, MemberConfig.EventBus.OFF)));
+    Collector writer = collector(ENOUGH);
+    for (int i = 0; i < KEYS; i++) {
+      call(writer, new Request.Write(put("a" + i, 100_000)));
+    }
+    call(writer, new Request.Write(new Op.DeleteRange(ALL, false)));
+    call(writer, new Request.Write(put("a0", 1)));
+  }
+
+  @AfterAll
+  static void stop() {
+    await(member.stop());
+    await(VERTX.close());
+  }
+
+  private static Op put(String key, int bytes) {
+    return Op.Put.of(Bytes.utf8(key), Bytes.wrap(new byte[bytes]), 0);
+  }
+
+  private static <T> T atHome(Supplier<T> step) {
+    return await(Future.future(done -> HOME.runOnContext(none -> done.complete(step.get()))));
+  }
+
+  private static Collector collector(Collector.Limit limit) {
+    return atHome(
+        () -> new Collector(HOME, ReplicaClient.trusted(VERTX, member.addresses()), limit));
+  }
+
+  private static Future<Reply> ask(Collector collector, Request request, long millis, Executor on) {
+    Promise<Reply> reply = Promise.promise();
+    HOME.runOnContext(none -> collector.call(request, millis, on, reply::complete));
+    return reply.future();
+  }
+
+  private static Reply call(Collector collector, Request request) {
+    return await(ask(collector, request, 20_000, Runnable::run));
+  }
+
+  /** Collects an answer; its turn lasts until the result is run. */
+  private static Runnable holdTurn() throws InterruptedException {
+    BlockingQueue<Runnable> handlers = new LinkedBlockingQueue<>();
+    ask(collector(ENOUGH), READ, 20_000, handlers::add);
+    return handlers.take();
+  }
+
+  private static BlockingQueue<WatchEvent> watch(Collector collector) {
+    BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
+    CollectedWatch[] watch = new CollectedWatch[1];
+    atHome(
+        () ->
+            watch[0] =
+                collector.watch(
+                    ALL,
+                    DELETE,
+                    true,
+                    Runnable::run,
+                    event -> {
+                      if (event instanceof WatchEvent.Changed changed) {
+                        HOME.runOnContext(none -> watch[0].credit(changed.bytes()));
+                      }
+                      if (!(event instanceof WatchEvent.Progress)) {
+                        events.add(event);
+                      }
+                    }));
+    return events;
+  }
+
+  @Test
+  void aLongAnswerWaitsUntilTheOneBeforeIsHandedOver() throws Exception {
+    Collector collector = collector(ENOUGH);
+    Runnable handOver = holdTurn();
+    Future<Reply> patient = ask(collector, READ, 20_000, Runnable::run);
+
+    Reply impatient = await(ask(collector, READ, 500, Runnable::run));
+    Reply small = call(collector, new Request.Read(Op.Range.of(ALL, 0, 0, false), false));
+    boolean hasWaited = !patient.isComplete();
+    handOver.run();
+
+    assertThat(((Reply.Refused) impatient).refusal()).isEqualTo(Refusal.TOO_MANY_REQUESTS);
+    assertThat(small).isInstanceOf(Reply.Done.class);
+    assertThat(hasWaited).isTrue();
+    assertThat(((OpResult.Ranged) ((Reply.Done) await(patient)).result()).items()).hasSize(KEYS);
+  }
+
+  @Test
+  void aClosedCollectorHoldsUpNobody() throws Exception {
+    Collector closed = collector(ENOUGH);
+    BlockingQueue<Runnable> neverRun = new LinkedBlockingQueue<>();
+    ask(closed, READ, 20_000, neverRun::add);
+    neverRun.take();
+
+    HOME.runOnContext(none -> closed.close());
+
+    assertThat(call(collector(ENOUGH), READ)).isInstanceOf(Reply.Done.class);
+  }
+
+  @Test
+  void beyondTheLimitAReadIsRefusedAndAWriteLosesItsAnswer() {
+    Op write = new Op.Txn(List.of(), List.of(put("other", 1), RANGE), List.of());
+    for (Collector.Limit limit : TOO_SMALL) {
+      Reply.Refused read = (Reply.Refused) call(collector(limit), READ);
+      Reply.Refused written = (Reply.Refused) call(collector(limit), new Request.Write(write));
+
+      assertThat(read.refusal()).isEqualTo(Refusal.ANSWER_TOO_LARGE);
+      assertThat(read.detail()).contains("more than " + limit.bytesMax() + " bytes");
+      assertThat(written.refusal()).isEqualTo(Refusal.ANSWER_LOST);
+    }
+  }
+
+  @Test
+  void beyondTheLimitAWatchEndsWithTheReason() throws Exception {
+    for (Collector.Limit limit : TOO_SMALL) {
+      WatchEvent.Ended ended = (WatchEvent.Ended) watch(collector(limit)).take();
+
+      assertThat(ended.refusal()).isEqualTo(Refusal.ANSWER_TOO_LARGE);
+      assertThat(ended.reason()).startsWith("revision 32 is too large for one event: 30 changes");
+    }
+  }
+
+  @Test
+  void aWatchThatIsCutOffWhileItWaitsForItsTurnGoesOnUnnoticed() throws Exception {
+    Collector collector = collector(ENOUGH);
+    Runnable handOver = holdTurn();
+    BlockingQueue<WatchEvent> events = watch(collector);
+    // Another watch that takes nothing shows when the replica has lost patience.
+    Promise<Void> cutOff = Promise.promise();
+    atHome(
+        () ->
+            collector
+                .replica()
+                .watch(
+                    ALL,
+                    DELETE,
+                    true,
+                    1,
+                    ChangeBytes.NONE,
+                    Credentials.TRUSTED,
+                    event -> {
+                      if (event.isLast()) {
+                        cutOff.complete();
+                      }
+                    }));
+    await(cutOff.future());
+    boolean hasWaited = events.isEmpty();
+    handOver.run();
+
+    assertThat(hasWaited).isTrue();
+    assertThat(((WatchEvent.Changed) events.take()).changes())
+        .hasSize(KEYS)
+        .allMatch(change -> change.previous().value().length() == 100_000);
+    assertThat(((WatchEvent.Changed) events.take()).revision()).isEqualTo(DELETE + 1);
+  }
+}
