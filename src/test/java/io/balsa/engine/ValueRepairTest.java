@@ -9,6 +9,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
+import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.EntryId;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.wal.WalOptions;
@@ -137,6 +138,47 @@ class ValueRepairTest {
 
     assertThat(damage()).isEmpty();
     assertThat(cluster.value(member, "key5", true)).isEqualTo(value(5));
+  }
+
+  private void corruptEverywhere(int number) throws IOException {
+    for (EngineMember each : cluster.members.values()) {
+      corrupt(each, number);
+    }
+  }
+
+  private static void assertValueCorrupt(Reply reply) {
+    assertThat(reply)
+        .isInstanceOfSatisfying(
+            Reply.Refused.class,
+            refused -> {
+              assertThat(refused.refusal()).isEqualTo(Refusal.VALUE_CORRUPT);
+              assertThat(refused.detail())
+                  .containsPattern("[0-9]+\\.values at byte [0-9]+")
+                  .contains("all other values can be read");
+            });
+  }
+
+  @Test
+  void aValueThatNobodyHasIntactFailsItsReadAndTheHash() throws Exception {
+    corruptEverywhere(5);
+
+    assertValueCorrupt(
+        cluster.call(member, new Request.Read(Op.Range.of(KeyRange.ALL, 0, 0, false), true)));
+    assertValueCorrupt(cluster.call(member, new Request.Hash(0)));
+    assertThat(cluster.value(member, "key6", true)).isEqualTo(value(6));
+  }
+
+  @Test
+  void everyBackupThatFailsAtItNamesTheValueAndIsClosed() throws Exception {
+    corruptEverywhere(5);
+
+    for (int attempt = 0; attempt < 6; attempt++) { // More than may be open at once.
+      Reply reply = cluster.call(member, new Request.BackupOpen());
+      while (reply instanceof Reply.BackupPart part && !part.last()) {
+        reply = cluster.call(member, new Request.BackupNext(part.backup()));
+      }
+      assertValueCorrupt(reply);
+    }
   }
 
   @Test

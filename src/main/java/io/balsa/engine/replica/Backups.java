@@ -81,6 +81,12 @@ final class Backups {
       public boolean isWaiting() {
         return true; // A step that gives no part has missed values.
       }
+
+      @Override
+      public Reply giveUp(Reply.Refused refused) {
+        close(address, backup); // Its client cannot go on, and may not even know its number.
+        return refused;
+      }
     };
   }
 
