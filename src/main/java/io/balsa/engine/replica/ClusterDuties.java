@@ -1,6 +1,7 @@
 package io.balsa.engine.replica;
 
 import io.balsa.engine.Envelope;
+import io.balsa.engine.request.Reply;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -69,7 +70,8 @@ final class ClusterDuties {
       if (common > cluster.version() && upgrade.isDue(state)) {
         proposals.accept(new Envelope.Upgrade(common));
       }
-      if (cluster.awaitsHistory() && history.isDue(state)) {
+      boolean knowsTime = !state.surroundings.equals(Reply.Surroundings.UNKNOWN);
+      if (cluster.awaitsHistory() && knowsTime && history.isDue(state)) {
         proposals.accept(new Envelope.NewHistory(random.nextLong() | 1, firstRevision()));
       }
     }

@@ -13,6 +13,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Refusal;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -150,6 +151,30 @@ class ClusterAgreementTest {
 
     assertThat(((Reply.Done) solo.replies.get(early)).revision()).isEqualTo(50_000_001);
     assertThat(solo.status().clusterId()).isEqualTo(4_711);
+  }
+
+  /** The first write of a cluster that is restored at this time. */
+  private static long firstRevision(long clockMillis) {
+    StateMachine restored = StateMachine.genesis(SoloReplica.genesis(), SoloReplica.founders());
+    restored.cluster().markRestored();
+    SoloReplica leader = new SoloReplica(SoloReplica.options(), restored, SoloReplica.FIRST_NUMBER);
+    leader.leader(1, 1);
+    leader.ticks(1); // A single member may lead before it has been told the time.
+    leader.commitAnyProposed();
+    leader.give(
+        new ReplicaInput.Looked(
+            new Reply.Surroundings(clockMillis, 0, 0, "", "", List.of(), List.of())));
+    leader.ticks(1);
+    leader.commitAnyProposed();
+    return ((Reply.Done) leader.call(write("k", "v"))).revision();
+  }
+
+  @Test
+  void aRestoreOneSecondAfterAnotherBeginsAMillionRevisionsAboveIt() {
+    long clockMillis = 1_800_000_000_000L;
+
+    assertThat(firstRevision(clockMillis + 1_000) - firstRevision(clockMillis))
+        .isEqualTo(1_000_000);
   }
 
   @Test

@@ -97,6 +97,7 @@ class RestorerTest {
       assertThat(recovery.values().segments()).isEqualTo(store.values().segments()).isNotEmpty();
       assertThat(recovery.state().store().keys()).isEqualTo(KEYS);
       assertThat(recovery.state().store().revision()).isEqualTo(1_000_000_302);
+      assertThat(recovery.state().cluster().awaitsHistory()).isTrue();
       assertThat(recovery.state().store().leaseKeys(9)).hasSize(KEYS);
       assertThat(recovery.state().auth().stateHash()).isNotZero();
       assertThat(read(recovery, "k0")).isEqualTo(value(KEYS));
