@@ -27,6 +27,9 @@ public sealed interface DiskInput {
   /** Tell the raft loop what the log writer did since start: {@link RaftInput.DiskReport}. */
   record Report() implements DiskInput {}
 
+  /** Values have taken space: measure what is left. The answer is {@link RaftInput.DiskSpace}. */
+  record Measure() implements DiskInput {}
+
   /**
    * Reads a part of a snapshot's content; the answer is {@link SnapshotIo.Part}. This member's
    * replica gets it as it stands in the file, others with all values in it.

@@ -52,4 +52,30 @@ public final class Growth {
     }
     return bytes;
   }
+
+  /**
+   * What the puts that keep their key's value would write to the disk now; 0 if there is none.
+   *
+   * @param leastBytes counts for each at least
+   */
+  public static long ofKeptValues(Op op, Store store, long leastBytes) {
+    if (op instanceof Op.Txn txn) {
+      return Math.max(
+          ofKeptValues(txn.then(), store, leastBytes),
+          ofKeptValues(txn.otherwise(), store, leastBytes));
+    }
+    if (!(op instanceof Op.Put put) || !put.ignoreValue()) {
+      return 0;
+    }
+    Version newest = store.tree().locate(put.key());
+    return Math.max(leastBytes, newest == null ? 0 : newest.length);
+  }
+
+  private static long ofKeptValues(List<Op> ops, Store store, long leastBytes) {
+    long bytes = 0;
+    for (Op op : ops) {
+      bytes += ofKeptValues(op, store, leastBytes);
+    }
+    return bytes;
+  }
 }

@@ -517,7 +517,7 @@ public final class MemberStore implements AutoCloseable {
     wal.leaveFree(kept.logFloorBytes());
   }
 
-  /** After how many bytes of log it is time to call {@link #room} again. */
+  /** After how many bytes of log or of values it is time to call {@link #room} again. */
   public long measureEveryBytes() {
     return reserve.log().segmentBytes() / 16;
   }

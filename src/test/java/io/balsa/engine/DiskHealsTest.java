@@ -16,10 +16,15 @@ import io.balsa.storage.file.StorageException;
 import io.balsa.storage.wal.WalOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Disk space comes back with no help but deletes and a compaction: on a full disk, and when idle.
@@ -93,6 +98,58 @@ class DiskHealsTest {
     assertHealsAfterDeleting(key -> key % 2 == 0);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aBacklogOfPutsThatKeepTheirValueDoesNotUseUpTheReserve(int members) throws StorageException {
+    long[] disks = new long[members];
+    Arrays.fill(disks, DISK_BYTES);
+    begin(disks);
+    putAll(10);
+
+    List<Long> calls = new ArrayList<>();
+    for (int i = 0; i < DISK_BYTES / VALUE_BYTES; i++) { // All within one tick.
+      calls.add(
+          cluster.ask(cluster.members.get(1L + i % members), new Request.Write(keep(0)), 7_000));
+    }
+    cluster.until(
+        "all answers", () -> calls.stream().allMatch(call -> cluster.reply(call) != null));
+
+    assertHealsAfterDeleting(key -> key == 1);
+    assertThat(
+            calls.stream()
+                .map(cluster::reply)
+                .filter(reply -> !(reply instanceof Reply.Done))
+                .distinct())
+        .isNotEmpty()
+        .allMatch(DiskHealsTest::isDiskFull);
+  }
+
+  @Test
+  void oneTransactionThatKeepsMoreThanTheDiskTakesIsRefused() throws StorageException {
+    begin(Long.MAX_VALUE);
+    for (int key = 0; key < 40; key++) {
+      Op put = Op.Put.of(Bytes.utf8("key" + key), Bytes.wrap(new byte[40_000]), 0);
+      assertThat(cluster.call(cluster.leader(), new Request.Write(put)))
+          .isInstanceOf(Reply.Done.class);
+    }
+    EngineMember member = cluster.leader();
+    member.files.capacity(member.files.usedBytes() + (1 << 20));
+    ticks(10);
+
+    assertThat(keepAtOnce(40)).matches(DiskHealsTest::isDiskFull);
+    assertThat(keepAtOnce(2)).isInstanceOf(Reply.Done.class);
+  }
+
+  private Reply keepAtOnce(int count) throws StorageException {
+    List<Op> puts = IntStream.range(0, count).mapToObj(DiskHealsTest::keep).toList();
+    return cluster.call(
+        cluster.leader(), new Request.Write(new Op.Txn(List.of(), puts, List.of())));
+  }
+
+  private static Op keep(int key) {
+    return new Op.Put(Bytes.utf8("key" + key), Bytes.EMPTY, 0, false, true, false);
+  }
+
   @Test
   void threeFullDisksHeal() throws StorageException {
     begin(DISK_BYTES, DISK_BYTES, DISK_BYTES);
@@ -120,6 +177,25 @@ class DiskHealsTest {
     assertThat(cluster.members.get(1L).replica.appliedIndex()).isLessThan(500);
 
     assertHealsAfterDeleting(key -> key >= 10);
+  }
+
+  /** It has stored their short entries before it knows their size, so no snapshot can skip them. */
+  @Test
+  void aFollowerWithoutRoomForABacklogOfKeptValuesGoesOnWithALargerDisk() throws StorageException {
+    begin(DISK_BYTES / 2, Long.MAX_VALUE, Long.MAX_VALUE);
+    putAll(10);
+    cluster.cutOff(1);
+    cluster.ticks(30);
+    for (int i = 0; i < 600; i++) {
+      assertThat(keepAtOnce(1)).isInstanceOf(Reply.Done.class);
+    }
+    cluster.heal();
+    ticks(30);
+    putAll(1);
+
+    cluster.members.get(1L).files.capacity(2 * DISK_BYTES);
+
+    assertHealsAfterDeleting(key -> key == 1);
   }
 
   // ---- An idle member

@@ -95,7 +95,7 @@ public final class DiskWriter implements AutoCloseable {
     } else if (input instanceof DiskInput.ExpectSnapshot expected) {
       store.expectSnapshot(expected.bytes());
       measure();
-    } else if (input instanceof DiskInput.Prepared) {
+    } else if (input instanceof DiskInput.Prepared || input instanceof DiskInput.Measure) {
       measure();
     }
   }

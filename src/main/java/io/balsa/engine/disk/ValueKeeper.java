@@ -1,6 +1,7 @@
 package io.balsa.engine.disk;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.ReplicaInput;
@@ -42,6 +43,8 @@ public final class ValueKeeper {
   private final SnapshotExports exports;
   private final Consumer<PeerInput> peers;
   private final Consumer<ValueIo> answers;
+  private final Consumer<DiskInput> disk;
+  private final long measureEveryBytes;
   // What has yet to be done, each in order.
   private final Deque<ValueInput.Repair> repairs = new ArrayDeque<>();
   private final Deque<ValueInput.Read> reads = new ArrayDeque<>();
@@ -50,6 +53,7 @@ public final class ValueKeeper {
   // each other for ever.
   private final Map<Long, List<SnapshotExport>> dead = new TreeMap<>();
   private long unforcedBytes;
+  private long unmeasuredBytes;
   private boolean full;
 
   /** Works on the files of an open store, which it does not close. */
@@ -58,19 +62,25 @@ public final class ValueKeeper {
         store.values(),
         new SnapshotExports(store, out),
         out::toPeers,
+        out::toDisk,
+        store.measureEveryBytes(),
         answer -> out.toReplica(new ReplicaInput.Values(answer)));
   }
 
   /** The same for a member that starts, which no other member asks for anything. */
   ValueKeeper(ValueFiles files, Consumer<ValueIo> answers) {
-    this(files, null, null, answers);
+    this(files, null, null, null, Long.MAX_VALUE, answers);
   }
 
   private ValueKeeper(
       ValueFiles files,
       SnapshotExports exports,
       Consumer<PeerInput> peers,
+      Consumer<DiskInput> disk,
+      long measureEveryBytes,
       Consumer<ValueIo> answers) {
+    this.disk = disk;
+    this.measureEveryBytes = measureEveryBytes;
     this.peers = peers;
     this.files = files;
     this.exports = exports;
@@ -222,6 +232,11 @@ public final class ValueKeeper {
       writes.remove();
       int bytes = write.records().length();
       answers.accept(new ValueIo.Written(write.segment(), write.offset() + bytes));
+      unmeasuredBytes += bytes;
+      if (unmeasuredBytes >= measureEveryBytes) { // Kept values are far longer than their entries.
+        disk.accept(new DiskInput.Measure());
+        unmeasuredBytes = 0;
+      }
       unforcedBytes += bytes;
       if (unforcedBytes >= ValueFiles.UNFORCED_BYTES_MAX) {
         files.force();

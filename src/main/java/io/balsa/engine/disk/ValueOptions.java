@@ -48,6 +48,14 @@ public record ValueOptions(
     return Math.max(0, transitBytes - bufferBytes) / 2;
   }
 
+  /**
+   * Of values that one member's proposals under way will write again, by {@code ignore_value}. Far
+   * less than a full disk's reserve.
+   */
+  public long keptBytesMax() {
+    return Math.max(1, segmentBytes / 16);
+  }
+
   /** Of values that were handed to the keeper and are not written yet. */
   public long unwrittenBytesMax() {
     return fetchedBytesMax();

@@ -3,6 +3,7 @@ package io.balsa.engine.replica;
 import io.balsa.data.Bytes;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.replica.Proposals.Cost;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WriteKind;
@@ -16,6 +17,7 @@ import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.OperationType;
 import io.balsa.raft.message.Message;
+import io.balsa.storage.DiskUse;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -27,12 +29,16 @@ import java.util.random.RandomGenerator;
 final class Admission {
   private static final long LEASE_BYTES = 320; // As the store counts it.
   private static final int MEMBERS_MAX = 64;
+  // Of puts that keep a value, however short: it may be long by the time they are applied.
+  private static final int KEEPING_PUTS_MAX = 32;
 
   private final ReplicaState state;
   private final Proposals proposals;
+  private final long keptBytesMax;
   private final RandomGenerator random;
 
-  Admission(ReplicaState state, Proposals proposals, RandomGenerator random) {
+  Admission(ReplicaState state, Proposals proposals, long keptBytesMax, RandomGenerator random) {
+    this.keptBytesMax = keptBytesMax;
     this.state = state;
     this.proposals = proposals;
     this.random = random;
@@ -51,13 +57,13 @@ final class Admission {
     if (request instanceof Request.Change change) {
       return change.command() instanceof Command.LeaseGrant grant
           ? grant(asked, grant)
-          : add(asked, change.command(), 0, null);
+          : add(asked, change.command(), Cost.NONE, null);
     }
     if (request instanceof Request.Auth auth) {
       return add(
           asked,
           Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())),
-          0,
+          Cost.NONE,
           null,
           null);
     }
@@ -119,7 +125,32 @@ final class Admission {
         return refusal;
       }
     }
-    return add(asked, command, indexBytes, WriteKind.of(write));
+    long keptBytes =
+        Growth.ofKeptValues(op, state.machine.store(), keptBytesMax / KEEPING_PUTS_MAX);
+    Reply refusal = keptBytes > keptBytesMax && !isRepeated(once) ? checkDisk(op) : null;
+    return refusal != null
+        ? refusal
+        : add(asked, command, new Cost(indexBytes, keptBytes), WriteKind.of(write));
+  }
+
+  /**
+   * Judges a write that keeps more than a full disk's reserve is meant for. Each member may fill
+   * its part of half the free space with them.
+   */
+  private Reply checkDisk(Op op) {
+    long bytes = Growth.ofKeptValues(op, state.machine.store(), 0);
+    long freeBytes = state.view.diskUse().freeBytes();
+    long members = Math.max(1, state.machine.membership().members().size());
+    if (bytes <= keptBytesMax
+        || state.view.diskUse().equals(DiskUse.UNKNOWN)
+        || proposals.keptBytes() + bytes <= freeBytes / 2 / members) {
+      return null;
+    }
+    return new Reply.Refused(
+        Refusal.DISK_FULL,
+        ("the write would store %d bytes of kept values again, too much for the %d bytes that this"
+                + " member's disk has free: keep fewer values at once, delete keys and compact, or enlarge the disk")
+            .formatted(bytes, freeBytes));
   }
 
   private static String fault(Once once, Op op) {
@@ -159,7 +190,7 @@ final class Admission {
       id = random.nextLong() >>> 1;
     }
     long ttlSeconds = Math.max(grant.ttlSeconds(), state.options.leaseTtlSecondsMin);
-    return add(asked, new Command.LeaseGrant(id, ttlSeconds), LEASE_BYTES, null);
+    return add(asked, new Command.LeaseGrant(id, ttlSeconds), new Cost(LEASE_BYTES, 0), null);
   }
 
   private Reply addMember(ClientRequest asked, Request.MemberAdd add) {
@@ -189,10 +220,10 @@ final class Admission {
 
   private Reply change(ClientRequest asked, OperationType type, MemberInfo about, boolean force) {
     Bytes payload = Envelope.encode(new Envelope.Change(about, force));
-    return add(asked, payload, 0, ConfChange.of(type, about.id()), null);
+    return add(asked, payload, Cost.NONE, ConfChange.of(type, about.id()), null);
   }
 
-  private Reply add(ClientRequest asked, Command command, long indexBytes, WriteKind kind) {
+  private Reply add(ClientRequest asked, Command command, Cost cost, WriteKind kind) {
     if (state.view.diskFull() && command.isGrowing()) {
       return new Reply.Refused(
           Refusal.DISK_FULL,
@@ -203,7 +234,7 @@ final class Admission {
       return refusal; // Under overload, nothing is encoded.
     }
     Bytes payload = Envelope.encode(new Envelope.KeyValueCommand(command, inLog(asked.by())));
-    return add(asked, payload, indexBytes, null, kind);
+    return add(asked, payload, cost, null, kind);
   }
 
   /** The user for the log; most clusters have none. */
@@ -212,14 +243,14 @@ final class Admission {
   }
 
   private Reply add(
-      ClientRequest asked, Bytes payload, long indexBytes, ConfChange change, WriteKind kind) {
+      ClientRequest asked, Bytes payload, Cost cost, ConfChange change, WriteKind kind) {
     Reply refusal = overload(asked.caller().client());
     if (refusal == null) {
       proposals.add(
           new Proposals.Pending(
               asked.caller(),
               payload,
-              indexBytes,
+              cost,
               change,
               kind,
               asked.trace(),

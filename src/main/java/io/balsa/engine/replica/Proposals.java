@@ -27,11 +27,21 @@ import java.util.random.RandomGenerator;
  * term can then no longer be committed.
  */
 final class Proposals {
+  /**
+   * What a proposal takes beside its place in the log.
+   *
+   * @param indexBytes by which it can enlarge the index
+   * @param keptBytes of values that it writes again
+   */
+  record Cost(long indexBytes, long keptBytes) {
+    static final Cost NONE = new Cost(0, 0);
+  }
+
   /** A proposal and its caller. */
   static final class Pending {
     private final Caller caller;
     private final Bytes payload;
-    private final long indexBytes;
+    private final Cost cost;
     private final ConfChange change;
     private final WriteKind kind;
     private final Trace trace;
@@ -48,13 +58,12 @@ final class Proposals {
      * @param payload as {@link Envelope#encode} gives it
      * @param change null for a normal entry
      * @param kind null for what is not a write of keys
-     * @param indexBytes by which it can enlarge the index
      * @param trace null if it is not traced
      */
     Pending(
         Caller caller,
         Bytes payload,
-        long indexBytes,
+        Cost cost,
         ConfChange change,
         WriteKind kind,
         Trace trace,
@@ -62,7 +71,7 @@ final class Proposals {
         long deadlineNanos) {
       this.caller = caller;
       this.payload = payload;
-      this.indexBytes = indexBytes;
+      this.cost = cost;
       this.change = change;
       this.kind = kind;
       this.trace = trace;
@@ -106,6 +115,10 @@ final class Proposals {
       return payload.length();
     }
 
+    long keptBytes() {
+      return cost.keptBytes();
+    }
+
     private Entry send(long self, long asNumber, long toTerm, long nowNanos) {
       number = asNumber;
       term = toTerm;
@@ -139,14 +152,16 @@ final class Proposals {
 
   private long bytes;
   private long indexBytes;
+  private long keptBytes;
   private long nextNumber;
 
-  /** Without a limit on the bytes that are sent. */
   /**
    * @param sentBytesMax while so much is sent and not applied, further proposals wait
+   * @param keptBytesMax the same of the values that they write again
    */
-  Proposals(long self, long firstNumber, long sentBytesMax, RandomGenerator random) {
-    this.sent = new SentProposals(sentBytesMax);
+  Proposals(
+      long self, long firstNumber, long sentBytesMax, long keptBytesMax, RandomGenerator random) {
+    this.sent = new SentProposals(sentBytesMax, keptBytesMax);
     this.self = self;
     this.random = random;
     this.nextNumber = firstNumber;
@@ -173,6 +188,11 @@ final class Proposals {
     return indexBytes;
   }
 
+  /** Of the values that all of them write again. */
+  long keptBytes() {
+    return keptBytes;
+  }
+
   /** How many there are of a client. */
   int sizeOf(Client client) {
     return waiting.openOf(client);
@@ -191,7 +211,8 @@ final class Proposals {
 
   void add(Pending pending) {
     bytes += pending.bytes();
-    indexBytes += pending.indexBytes;
+    indexBytes += pending.cost.indexBytes();
+    keptBytes += pending.keptBytes();
     waiting.add(pending.caller.client(), pending);
   }
 
@@ -361,7 +382,8 @@ final class Proposals {
 
   private Pending finished(Pending pending) {
     bytes -= pending.bytes();
-    indexBytes -= pending.indexBytes;
+    indexBytes -= pending.cost.indexBytes();
+    keptBytes -= pending.keptBytes();
     waiting.close(pending.caller.client());
     return pending;
   }

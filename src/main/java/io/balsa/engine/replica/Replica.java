@@ -93,7 +93,8 @@ public final class Replica {
     this.unanswered = new AnswerQueue(state, values, open);
     this.cluster = new ClusterDuties(state, random);
     long proposedBytes = LogMemory.of(options.budget.logBytes()).proposedBytes();
-    this.proposals = new Proposals(self, firstNumber, proposedBytes, random);
+    long keptBytes = values.options().keptBytesMax();
+    this.proposals = new Proposals(self, firstNumber, proposedBytes, keptBytes, random);
     this.reads = new Reads(random.nextLong());
     this.watches = new WatchDesk(state.machine.store(), options, answers);
     this.duties = new LeaderDuties(state, recovery.leases());
@@ -107,7 +108,7 @@ public final class Replica {
         new RequestHandler(
             state,
             reader,
-            new Admission(state, proposals, random),
+            new Admission(state, proposals, keptBytes, random),
             tokens,
             watches,
             this::status,

@@ -16,7 +16,10 @@ import java.util.function.Predicate;
  * applied in the least time that a proposal has taken: so many are always on their way between
  * members that are far from each other.
  *
- * <p>Their bytes always have a limit, because every member's log holds them in memory.
+ * <p>Their bytes always have a limit, because every member's log holds them in memory. So do the
+ * values that they keep: a put with {@code ignore_value} is short in the log and writes its whole
+ * value again, so a backlog of them could exceed the reserve of a disk before that is seen to be
+ * full.
  */
 final class SentProposals {
   private static final int SHARED_MAX = 128;
@@ -28,7 +31,9 @@ final class SentProposals {
 
   private final ArrayDeque<Proposals.Pending> queue = new ArrayDeque<>();
   private final long bytesMax; // One more is sent while they hold less.
+  private final long keptBytesMax; // The same.
   private long bytes;
+  private long keptBytes;
   private boolean isFull; // Until half is free: to fill each gap at once would make small batches.
   private boolean mayProbe;
 
@@ -38,13 +43,14 @@ final class SentProposals {
   private int applied; // Since the last tick.
   private long tickNanos;
 
-  SentProposals(long bytesMax) {
+  SentProposals(long bytesMax, long keptBytesMax) {
+    this.keptBytesMax = keptBytesMax;
     this.bytesMax = bytesMax;
   }
 
   /** Whether another proposal may be sent now. */
   boolean hasRoom() {
-    return mayProbe || (!isFull && bytes < bytesMax);
+    return mayProbe || (!isFull && bytes < bytesMax && keptBytes < keptBytesMax);
   }
 
   /** So many of one client fill all places, and those that become free next. */
@@ -59,6 +65,7 @@ final class SentProposals {
   void add(Proposals.Pending pending) {
     mayProbe = false;
     bytes += pending.bytes();
+    keptBytes += pending.keptBytes();
     queue.add(pending);
     isFull |= isShared() && (queue.size() >= sharedMax || bytes >= SHARED_BYTES_MAX);
   }
@@ -100,9 +107,14 @@ final class SentProposals {
 
   private Proposals.Pending remove() {
     Proposals.Pending removed = queue.remove();
-    bytes -= removed.bytes();
+    release(removed);
     findRoom();
     return removed;
+  }
+
+  private void release(Proposals.Pending removed) {
+    bytes -= removed.bytes();
+    keptBytes -= removed.keptBytes();
   }
 
   private void findRoom() {
@@ -123,7 +135,7 @@ final class SentProposals {
   List<Proposals.Pending> removeIf(Predicate<Proposals.Pending> condition) {
     List<Proposals.Pending> removed = new ArrayList<>();
     queue.removeIf(pending -> condition.test(pending) && removed.add(pending));
-    removed.forEach(pending -> bytes -= pending.bytes());
+    removed.forEach(this::release);
     findRoom();
     return removed;
   }

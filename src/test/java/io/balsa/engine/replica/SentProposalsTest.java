@@ -6,10 +6,12 @@ import io.balsa.data.Bytes;
 import org.junit.jupiter.api.Test;
 
 class SentProposalsTest {
-  private final SentProposals sent = new SentProposals(1_000);
+  private final SentProposals sent = new SentProposals(1_000, 1);
 
   private void send(int bytes) {
-    sent.add(new Proposals.Pending(null, Bytes.wrap(new byte[bytes]), 0, null, null, null, 0, 0));
+    sent.add(
+        new Proposals.Pending(
+            null, Bytes.wrap(new byte[bytes]), Proposals.Cost.NONE, null, null, null, 0, 0));
   }
 
   @Test
