@@ -4,6 +4,7 @@ import static io.balsa.storage.Batches.append;
 import static io.balsa.storage.Batches.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.StoredMember;
 import io.balsa.raft.message.HardState;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
@@ -175,5 +176,20 @@ class DoctorDirectoryTest {
     Files.move(directory.resolve("member"), directory.resolve("member.next"));
     assertThat(doctor(directory.toString()).out())
         .contains("was not finished; the recovered data is whole");
+  }
+
+  @Test
+  void namesTheByteOfACorruptValue(@TempDir Path member) throws Exception {
+    StoredMember.writeWithCorruptValue(member, 1);
+
+    assertThat(doctor(member.toString()).out())
+        .contains(
+            "checksum mismatch in 0000000000000001.values at byte 208",
+            "the other values are there");
+  }
+
+  @Test
+  void readsWhereTheLogEndsSoThatAnOldCopyIsFound() throws Exception {
+    assertThat(new DirectoryReader(directory).read().lastIndex()).hasValue(5);
   }
 }

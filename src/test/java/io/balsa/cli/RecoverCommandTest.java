@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.StoredMember;
 import io.balsa.engine.replica.StoppedMember;
 import io.balsa.engine.replica.StoppedMember.Found;
 import io.balsa.storage.DataDir;
@@ -113,5 +114,15 @@ class RecoverCommandTest {
           .contains("cannot take data directory " + running.root(), "held by this process");
     }
     assertThat(StoppedMember.read(data).identity().clusterId()).isEqualTo(0xc1);
+  }
+
+  @Test
+  void namesACorruptValueBeforeItAsks() throws StorageException, IOException {
+    StoredMember.writeWithCorruptValue(root, 3);
+
+    assertThat(recover("no\n", root).out())
+        .contains(
+            "checksum mismatch in 0000000000000001.values at byte 208",
+            "the other values are there");
   }
 }

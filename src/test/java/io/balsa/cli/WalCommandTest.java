@@ -104,7 +104,8 @@ class WalCommandTest {
             lines -> {
               assertThat(lines.get(0))
                   .startsWith(
-                      "damage: values: checksum mismatch in 0000000000000001.values at byte 208: ");
+                      "damage: values: checksum mismatch in 0000000000000001.values at byte 208: ")
+                  .endsWith("; the other values are there");
               assertThat(lines.get(1))
                   .startsWith("damage: values: 1 damaged in all")
                   .contains("repairs a corrupt value from another member");

@@ -20,9 +20,13 @@ public final class StoredMember {
 
   /** The disk of a member that has {@code keys} keys, with a value of 100 bytes each. */
   public static SimulatedFileSystem disk(int keys) throws StorageException {
+    return disk(keys, 1);
+  }
+
+  private static SimulatedFileSystem disk(int keys, int members) throws StorageException {
     EngineCluster cluster = new EngineCluster(1);
     cluster.snapshotEntries = keys + 1; // The first is that of the new leader.
-    cluster.founders(1);
+    cluster.founders(members);
     for (int i = 0; i < keys; i++) {
       cluster.call(cluster.leader(), write("key" + i, "%0100d".formatted(i)));
     }
@@ -32,7 +36,20 @@ public final class StoredMember {
 
   /** The same as real files in an empty directory. */
   public static void writeTo(Path directory) throws IOException, StorageException {
-    SimulatedFileSystem disk = disk(50);
+    writeTo(directory, 1);
+  }
+
+  /** The same of a cluster of this size, with a flipped bit in the value at byte 208. */
+  public static void writeWithCorruptValue(Path directory, int members)
+      throws IOException, StorageException {
+    writeTo(directory, members);
+    byte[] bytes = Files.readAllBytes(directory.resolve(SEGMENT));
+    bytes[250] ^= 1; // In the third record of 104 bytes.
+    Files.write(directory.resolve(SEGMENT), bytes);
+  }
+
+  private static void writeTo(Path directory, int members) throws IOException, StorageException {
+    SimulatedFileSystem disk = disk(50, members);
     for (Path file : disk.allFiles()) {
       Path target = directory.resolve(DIRECTORY.relativize(file).toString());
       Files.createDirectories(target.getParent());

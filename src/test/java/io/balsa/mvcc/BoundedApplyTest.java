@@ -82,14 +82,16 @@ class BoundedApplyTest {
     assertThat(values.fetchedBytesMax).isEqualTo(MIB);
   }
 
-  @Test
-  void aKeyThatAPutLetsIntoASortedRangeHasItsValue() {
+  @ParameterizedTest
+  @CsvSource({"MOD_REVISION, 0", "VERSION, 0", "KEY, 4"})
+  void aKeyThatAPutLetsIntoASortedOrFilteredRangeHasItsValue(
+      Op.SortTarget target, long maxModRevision) {
     for (String name : List.of("a", "b", "c")) {
       apply(Op.Put.of(Bytes.utf8("job/" + name), Bytes.utf8("job " + name), 0));
     }
     Op.Range oldest =
         new Op.Range(
-            JOBS, 0, 1, Op.SortOrder.ASCEND, Op.SortTarget.MOD_REVISION, false, false, 0, 0, 0, 0);
+            JOBS, 0, 1, Op.SortOrder.ASCEND, target, false, false, 0, maxModRevision, 0, 0);
 
     Result written = apply(txn(List.of(), Op.Put.of(Bytes.utf8("job/a"), Bytes.EMPTY, 0), oldest));
 

@@ -61,8 +61,8 @@ public final class StandInReplica extends VerticleBase {
   private final List<Runnable> withheld = new ArrayList<>(); // Answers while it was silent.
   private long nextLease = 0x7000;
   volatile long quotaBytes = 2L << 30;
-  volatile boolean indexFull;
-  volatile Reply.Agreement agreement = new Reply.Agreement(3, 38, List.of(), false);
+  public volatile boolean indexFull;
+  public volatile Reply.Agreement agreement = new Reply.Agreement(3, 38, List.of(), false);
 
   private record Owner(String address) {}
 

@@ -121,12 +121,14 @@ class AnswerQueueTest {
 
   /**
    * Answers reads, but confirms no write, until the replica has nothing more to do; the most that
-   * values took.
+   * values took in memory or in the reads of one turn.
    */
   private long runReads() {
     long most = 0;
     for (boolean goesOn = true; goesOn; ) {
       List<ValueInput.Read> reads = solo.take(solo.values, ValueInput.Read.class);
+      most =
+          Math.max(most, reads.stream().flatMapToInt(read -> Arrays.stream(read.lengths())).sum());
       reads.forEach(this::answer);
       most = Math.max(most, solo.status().memory().valueBytes());
       goesOn = !reads.isEmpty() || solo.replica.hasMoreWork();
@@ -153,6 +155,26 @@ class AnswerQueueTest {
   }
 
   @Test
+  void aBacklogOfOtherMembersWritesReadsNoValueForTheirAnswers() {
+    commitAtOnce(
+        IntStream.range(0, KEYS)
+            .mapToObj(key -> KeyRange.of(Bytes.utf8("k" + key)))
+            .map(
+                job ->
+                    new Op.Txn(
+                        List.of(),
+                        List.of(Op.Range.of(job, 0, 0, false), new Op.DeleteRange(job, true)),
+                        List.of()))
+            .toList());
+    while (solo.replica.hasMoreWork()) {
+      solo.give();
+    }
+
+    assertThat(solo.take(solo.values, ValueInput.Read.class)).isEmpty();
+    assertThat(solo.replica.appliedIndex()).isEqualTo(solo.index);
+  }
+
+  @Test
   void entriesWaitWhileKeptValuesAreNotWritten() {
     commitAtOnce(
         IntStream.range(0, KEYS)
@@ -173,6 +195,49 @@ class AnswerQueueTest {
     assertThat(((Reply.Refused) solo.replies.get(call)).detail())
         .contains("applied at revision 152");
     assertThat(solo.status().store().keys()).isZero();
+  }
+
+  private Reply callWithin(long valueBytesMax, Request request) {
+    long call = solo.ask(request);
+    solo.commitAnyProposed();
+    assertThat(runReads()).isLessThan(valueBytesMax);
+    return solo.replies.get(call);
+  }
+
+  private static Request write(Op... then) {
+    return new Request.Write(new Op.Txn(List.of(), List.of(then), List.of()));
+  }
+
+  @Test
+  void theRangesOfAWriteCountTogetherAndAreNotReadIfTheyAreTooLarge() {
+    Op fifth = Op.Range.of(KeyRange.ALL, 0, KEYS / 5, false);
+
+    Reply reply =
+        callWithin(MIB, write(SoloReplica.put("mark", ""), fifth, fifth, fifth, fifth, fifth));
+
+    assertThat(((Reply.Refused) reply).refusal()).isEqualTo(Refusal.ANSWER_LOST);
+    assertThat(solo.value("mark")).isEmpty();
+  }
+
+  @Test
+  void aRangeBehindALargeDeletionReadsNoDeletedValue() {
+    Reply reply =
+        callWithin(
+            MIB,
+            write(new Op.DeleteRange(KeyRange.ALL, false), Op.Range.of(KeyRange.ALL, 0, 1, false)));
+
+    assertThat(((Reply.Done) reply).result().leaves().get(1)).isEqualTo(OpResult.Ranged.NONE);
+  }
+
+  @Test
+  void aReadWithAConditionOnAllValuesHoldsFewAtATime() {
+    Compare all =
+        new Compare(KeyRange.ALL, Compare.Target.VALUE, Compare.Operator.GREATER, Bytes.EMPTY, 0);
+
+    Reply reply =
+        callWithin(4 * MIB, new Request.Read(new Op.Txn(List.of(all), List.of(), List.of()), true));
+
+    assertThat(((OpResult.Txn) ((Reply.Done) reply).result()).succeeded()).isTrue();
   }
 
   @Test

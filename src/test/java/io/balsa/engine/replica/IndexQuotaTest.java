@@ -63,7 +63,7 @@ class IndexQuotaTest {
   }
 
   private Reply.Refused fill(int keyBytes) {
-    for (int i = 0; i < 100_000; i++) {
+    for (int i = 0; i < BUDGET.indexBytes() / (keyBytes + 48); i++) {
       if (call(write(key(keyBytes), "")) instanceof Reply.Refused refused) {
         return refused;
       }
