@@ -21,7 +21,6 @@ import java.util.UUID;
 
 /** Opens and closes watches, and looks after those that are open. */
 final class WatchRequests {
-
   private final Vertx vertx;
   private final EventBusOptions options;
   private final Collector collector;

@@ -45,7 +45,6 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int INTERNAL_ERROR = 500;
   private static final int SHORT_BODY_BYTES = 4 << 10;
-
   private static final int CLIENT_GONE = 499;
   private static final long HTTP2_NO_ERROR = 0; // RFC 9113 §8.1: answered before the body ended.
 

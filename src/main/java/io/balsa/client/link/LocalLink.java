@@ -30,7 +30,6 @@ import io.vertx.core.json.JsonObject;
  * of the event loop in one message. Documents stay objects, and bytes stay bytes.
  */
 public final class LocalLink implements Link {
-
   private final Context home; // The replica's client is confined to it.
   private final ReplicaClient replica;
   private final Collector collector;

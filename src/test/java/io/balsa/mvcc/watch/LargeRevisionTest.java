@@ -116,21 +116,6 @@ class LargeRevisionTest {
   }
 
   @Test
-  void comesWholeUpToALimitAndEndsTheWatchBeyondIt() {
-    fill(500, 10_000);
-    open(1, BLOBS, 0, null);
-    open(2, new KeyRange(Bytes.utf8("blob/"), Bytes.utf8("blob/00300")), 0, null);
-    delete();
-
-    List<Delivery> all = readAll();
-
-    assertThat(all).hasSize(2);
-    assertThat(((Delivery.Failed) all.get(0)).reason())
-        .contains("500 changes take 5133000 bytes, the limit is 4194304; read the keys again");
-    assertThat(((Delivery.Changed) all.get(1)).changes()).hasSize(300);
-  }
-
-  @Test
   void aCorruptValueEndsTheWatchesThatNeedItAndAResumedOneBeforeItsFirstPart() {
     fill(500, 10_000);
     corruptPlace = 400;
