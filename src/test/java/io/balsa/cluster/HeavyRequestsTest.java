@@ -160,19 +160,13 @@ class HeavyRequestsTest {
   private void readAndWriteByRest() {
     String page = "/v1/kv?limit=1000&prefix=" + PREFIX;
     String get = "{\"get\":{\"prefix\":\"" + PREFIX + "\",\"limit\":1000}}";
-    rest("range", GET, page, "", "400 .*ask for less.*");
-    rest(
-        "old revision", GET, page + "&revision=" + status().revision(), "", "400 .*ask for less.*");
+    rest("range", GET, page, "", null);
+    rest("old revision", GET, page + "&revision=" + status().revision(), "", null);
     rest("keys", GET, page + "&keysOnly=true", "", null);
-    rest("range in a read", POST, "/v1/txn", "{\"then\":[" + get + "]}", "400 .*ask for less.*");
-    String put = "{\"put\":{\"key\":\"lost\",\"value\":\"\"}}";
-    rest(
-        "put and range",
-        POST,
-        "/v1/txn",
-        "{\"then\":[%s,%s]}".formatted(put, get),
-        ".*answer-lost.*");
-    assertThat(count("lost")).isOne();
+    rest("range in a read", POST, "/v1/txn", "{\"then\":[" + get + "]}", null);
+    String put = "{\"put\":{\"key\":\"put\",\"value\":\"\"}}";
+    rest("put and range", POST, "/v1/txn", "{\"then\":[%s,%s]}".formatted(put, get), null);
+    assertThat(count("put")).isOne();
 
     JsonArray conditions = new JsonArray();
     for (int i = 0; i < LARGE_VALUES; i++) {

@@ -29,11 +29,16 @@ import java.util.function.LongPredicate;
 final class CatchUp {
   private static final long LOG_BYTES_MAX = 4L << 30; // Each start reads the whole log.
 
+  // The disk reads only what its own commit index covers, and is told that up to two ticks late.
+  private static final int COMMIT_TICKS = 2;
+  private static final int EMPTY_READS_MAX = 3;
+
   /** A member that was sent a snapshot or entries from the disk, and has been active since. */
   private static final class Receiver {
     private final long startIndex; // The disk keeps the log from here on.
     private boolean isFromDisk;
     private boolean isReading;
+    private int emptyReads; // In a row.
     private long sentIndex;
     private int waitTicks; // Until what was sent counts as lost.
 
@@ -108,11 +113,17 @@ final class CatchUp {
     if (receiver == null || !receiver.isReading) {
       return;
     }
-    if (entries.size() < 2 || !node.isLeader()) {
+    receiver.isReading = false;
+    receiver.emptyReads = entries.size() < 2 ? receiver.emptyReads + 1 : 0;
+    if (receiver.emptyReads == EMPTY_READS_MAX || !node.isLeader()) {
       preferSnapshot(member);
       return;
     }
-    receiver.isReading = false;
+    if (receiver.emptyReads > 0) {
+      receiver.sentIndex = Long.MAX_VALUE;
+      receiver.waitTicks = COMMIT_TICKS;
+      return;
+    }
     receiver.sentIndex = entries.get(entries.size() - 1).index();
     receiver.waitTicks = options.electionTicks();
     for (int from = 1; from < entries.size(); ) {

@@ -800,8 +800,26 @@ class RaftLoopTest {
   }
 
   @Test
+  void aDiskThatDoesNotKnowTheCommitIndexYetIsAskedAgain() {
+    outrunASnapshot();
+    out.disk.clear();
+
+    give(new RaftInput.LogRead(3, List.of()));
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
+    assertThat(out.sent).isEmpty();
+    ticks(2);
+
+    assertThat(readsFromDisk()).containsExactly(22L);
+  }
+
+  @Test
   void anotherSnapshotIsSentIfTheDiskLacksTheEntries() {
     outrunASnapshot();
+    for (int i = 0; i < 2; i++) {
+      give(new RaftInput.LogRead(3, List.of()));
+      ticks(2);
+    }
+    out.sent.clear();
 
     give(new RaftInput.LogRead(3, List.of()));
     fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
