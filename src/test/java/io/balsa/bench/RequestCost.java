@@ -2,6 +2,7 @@ package io.balsa.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.Answer;
 import io.balsa.mvcc.ChangeReader;
@@ -29,15 +30,21 @@ import org.junit.jupiter.api.Test;
  * How the CPU time of each heavy request grows from 100,000 to 1,000,000 keys or versions: {@code
  * src/test/slow/run request-cost}. It measures one thread on a {@link Store} whose values are all
  * at hand, in the steps and parts that a member takes, and prints medians.
+ *
+ * <p>CPU time also grows with cache misses, and varies from run to run. So the suite judges the
+ * allocated bytes, which follow the work done, and fails on CPU time only far above linear growth.
  */
 class RequestCost {
   private static final int FEW = 100_000;
   private static final int MANY = 1_000_000;
-  private static final double RATIO_MAX = 12;
+  private static final double BYTES_RATIO_MAX = 12;
+  private static final double TIME_RATIO_MAX = 30; // Quadratic work has 100.
   private static final int ROUNDS = Integer.getInteger("cost.rounds", 7);
   private static final int PART_BYTES = 256 << 10;
   private static final int OLD_READS = 20_000;
   private static final long LEASE = 1;
+  private static final ThreadMXBean THREADS =
+      ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
   private static final Bytes VALUE = bytes("0123456789abcdef");
   private static final Bytes MARK = bytes("mark");
@@ -50,6 +57,9 @@ class RequestCost {
 
   /** Nanoseconds by request, size and round. */
   private final Map<String, long[][]> times = new LinkedHashMap<>();
+
+  /** Allocated bytes by request and size, in the last round. */
+  private final Map<String, long[]> allocated = new LinkedHashMap<>();
 
   private Store store;
   private int size;
@@ -66,18 +76,27 @@ class RequestCost {
     }
 
     List<String> steep = new ArrayList<>();
-    System.out.printf(Locale.ROOT, "%-36s %,10d %,10d  ratio%n", "ms of CPU time", FEW, MANY);
+    System.out.printf(
+        Locale.ROOT, "%-36s %,10d %,10d  ratio  of bytes%n", "ms of CPU time", FEW, MANY);
     times.forEach(
         (what, nanos) -> {
           double few = median(nanos[0]) / 1e6;
           double many = median(nanos[1]) / 1e6;
+          double bytesRatio =
+              (double) allocated.get(what)[1] / Math.max(allocated.get(what)[0], FEW);
           System.out.printf(
-              Locale.ROOT, "%-36s %10.1f %10.1f %6.1f%n", what, few, many, many / few);
-          if (many / few > RATIO_MAX) {
+              Locale.ROOT,
+              "%-36s %10.1f %10.1f %6.1f %9.1f%n",
+              what,
+              few,
+              many,
+              many / few,
+              bytesRatio);
+          if (many / few > TIME_RATIO_MAX || bytesRatio > BYTES_RATIO_MAX) {
             steep.add(what);
           }
         });
-    assertThat(steep).as("requests that grow more than %.0f-fold", RATIO_MAX).isEmpty();
+    assertThat(steep).as("requests that grow too steeply").isEmpty();
   }
 
   private void measureAll(int count) {
@@ -214,14 +233,13 @@ class RequestCost {
   }
 
   private void measure(String what, Runnable request) {
-    long begun = cpuNanos();
+    long bytesBefore = THREADS.getCurrentThreadAllocatedBytes();
+    long begun = THREADS.getCurrentThreadCpuTime();
     request.run();
-    long nanos = cpuNanos() - begun;
+    long nanos = THREADS.getCurrentThreadCpuTime() - begun;
+    allocated.computeIfAbsent(what, none -> new long[2])[size == FEW ? 0 : 1] =
+        THREADS.getCurrentThreadAllocatedBytes() - bytesBefore;
     times.computeIfAbsent(what, none -> new long[2][ROUNDS])[size == FEW ? 0 : 1][round] = nanos;
-  }
-
-  private static long cpuNanos() {
-    return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }
 
   private static long median(long[] values) {
