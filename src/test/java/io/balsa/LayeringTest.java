@@ -16,6 +16,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -133,7 +134,7 @@ class LayeringTest {
                   "config",
                   "discovery",
                   "verticle..")),
-          entry("doctor", List.of()),
+          entry("doctor", List.of("data.Text")),
           entry("migration", List.of("data", "net", "api.etcd.proto..")),
           entry("load", List.of("data", "net", "api.etcd.proto..")),
           entry("discovery", List.of("data", "storage", "storage.file")),
@@ -225,6 +226,25 @@ class LayeringTest {
         .belongToAnyOf(Random.class, SplittableRandom.class, ThreadLocalRandom.class, Timer.class)
         .allowEmptyShould(true)
         .check(BALSA);
+  }
+
+  @Test
+  void nothingIsFormattedInTheDefaultLocale() {
+    List<String> formatting =
+        List.of("formatted", "format", "printf", "toLowerCase", "toUpperCase");
+    List<String> owners = List.of("java.lang.String", "java.io.PrintWriter", "java.io.PrintStream");
+    assertThat(
+            BALSA.stream()
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> owners.contains(call.getTargetOwner().getName()))
+                .filter(call -> formatting.contains(call.getName()))
+                .filter(
+                    call ->
+                        call.getTarget().getRawParameterTypes().stream()
+                            .noneMatch(type -> type.isEquivalentTo(Locale.class)))
+                .map(call -> call.getDescription()))
+        .as("calls that must use Text.format or Locale.ROOT")
+        .isEmpty();
   }
 
   @Test

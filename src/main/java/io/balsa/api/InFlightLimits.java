@@ -1,5 +1,6 @@
 package io.balsa.api;
 
+import io.balsa.data.Text;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import java.util.ArrayDeque;
@@ -78,8 +79,9 @@ public final class InFlightLimits {
   private static ProblemException full(String users, PortMemory.Share share, long wanted) {
     return new ProblemException(
         Problem.tooManyRequests(
-            "%s take %d bytes, the limit for all clients is %d, wanted %d; try again later, or raise the member's memory budget"
-                .formatted(users, share.used(), share.max(), wanted)));
+            Text.format(
+                "%s take %d bytes, the limit for all clients is %d, wanted %d; try again later, or raise the member's memory budget",
+                users, share.used(), share.max(), wanted)));
   }
 
   /** A request has ended. */

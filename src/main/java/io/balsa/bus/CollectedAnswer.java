@@ -1,5 +1,6 @@
 package io.balsa.bus;
 
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
@@ -57,8 +58,9 @@ final class CollectedAnswer {
                   giveUp(
                       new Reply.Refused(
                           Refusal.TOO_MANY_REQUESTS,
-                          "waited %d ms behind other long answers: ask for fewer at once"
-                              .formatted(timeoutMillis))));
+                          Text.format(
+                              "waited %d ms behind other long answers: ask for fewer at once",
+                              timeoutMillis))));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.bus;
 
+import io.balsa.data.Text;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Change;
@@ -180,10 +181,11 @@ public final class CollectedWatch {
     long max = collector.limit().bytesMax();
     if (wanted > max) {
       String reason =
-          ("revision %d is too large for one event: %d changes take more than %d bytes of memory;"
+          Text.format(
+              "revision %d is too large for one event: %d changes take more than %d bytes of memory;"
                   + " read the keys again and watch from a later revision, watch fewer keys or no"
-                  + " previous values, watch over HTTP or gRPC, or raise the heap")
-              .formatted(part.revision(), part.total(), max);
+                  + " previous values, watch over HTTP or gRPC, or raise the heap",
+              part.revision(), part.total(), max);
       end(new WatchEvent.Ended(part.watch(), reason, Refusal.ANSWER_TOO_LARGE));
     }
     return wanted <= max;

@@ -3,6 +3,7 @@ package io.balsa.cli;
 import io.balsa.cli.ClusterOptions.Connection;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.ClientTls;
+import io.balsa.data.Text;
 import io.balsa.load.Load;
 import io.balsa.load.LoadPlan;
 import io.balsa.load.LoadResult;
@@ -180,14 +181,14 @@ final class BenchCommand implements Callable<Integer> {
       throws BadSettingException {
     if (value < least || value > most) {
       throw BadSettingException.of(
-          option, String.valueOf(value), "must be from %d to %d".formatted(least, most));
+          option, String.valueOf(value), Text.format("must be from %d to %d", least, most));
     }
   }
 
   private void say(Load.Progress progress) {
     if (!json) {
       PrintWriter err = spec.commandLine().getErr();
-      err.printf("%d s: %,d answered%n", progress.seconds(), progress.answered());
+      err.printf(Locale.ROOT, "%d s: %,d answered%n", progress.seconds(), progress.answered());
       err.flush();
     }
   }
@@ -204,7 +205,9 @@ final class BenchCommand implements Callable<Integer> {
         row(table, "events", result.events());
       }
       table.lines().forEach(out::println);
-      result.failures().forEach((reason, count) -> out.printf("failed %,d: %s%n", count, reason));
+      result
+          .failures()
+          .forEach((reason, count) -> out.printf(Locale.ROOT, "failed %,d: %s%n", count, reason));
     }
     out.flush();
     return result.failures().isEmpty() ? BalsaCommand.OK : BalsaCommand.FAILED;
@@ -213,8 +216,8 @@ final class BenchCommand implements Callable<Integer> {
   private void row(Table table, String name, Histogram found) {
     table.row(
         name,
-        "%,d".formatted(found.getTotalCount()),
-        "%,d".formatted(found.getTotalCount() / seconds),
+        Text.format("%,d", found.getTotalCount()),
+        Text.format("%,d", found.getTotalCount() / seconds),
         millis(found.getValueAtPercentile(50)),
         millis(found.getValueAtPercentile(90)),
         millis(found.getValueAtPercentile(99)),

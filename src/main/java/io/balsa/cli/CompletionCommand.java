@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.data.Text;
 import io.balsa.doctor.Commands;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ final class CompletionCommand implements Callable<Integer> {
 
   /** The shell function that runs the jar. */
   static String function(Path jar) {
-    return FUNCTION.formatted(
-        String.join(" | ", BalsaCommand.SHORT_COMMANDS), Commands.word(jar.toString()));
+    return Text.format(
+        FUNCTION, String.join(" | ", BalsaCommand.SHORT_COMMANDS), Commands.word(jar.toString()));
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.Map;
@@ -67,7 +68,8 @@ final class DeleteCommand implements Callable<Integer> {
         spec,
         json,
         answer,
-        "revision %d, %d deleted".formatted(answer.getLong("revision"), answer.getLong("deleted")));
+        Text.format(
+            "revision %d, %d deleted", answer.getLong("revision"), answer.getLong("deleted")));
     return BalsaCommand.OK;
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.cli.ClusterOptions.Connection;
 import io.balsa.config.BadSettingException;
+import io.balsa.data.Text;
 import io.balsa.doctor.ClusterDoctor;
 import io.balsa.doctor.ClusterFacts;
 import io.balsa.doctor.Commands;
@@ -72,7 +73,7 @@ final class DoctorCommand implements Callable<Integer> {
     if (directory == null) {
       findings = ClusterDoctor.judge(cluster, commands);
       int members = cluster.members().size();
-      print(findings, "healthy: %d member%s".formatted(members, members == 1 ? "" : "s"));
+      print(findings, Text.format("healthy: %d member%s", members, members == 1 ? "" : "s"));
     } else if (Files.isDirectory(directory)) {
       DirectoryFacts facts = new DirectoryReader(directory).read();
       findings = DirectoryDoctor.judge(facts, cluster, commands);
@@ -80,8 +81,9 @@ final class DoctorCommand implements Callable<Integer> {
           findings,
           facts
               .identity()
-              .map(own -> "healthy: %s can start with %s".formatted(own.name(), directory))
-              .orElse("healthy: %s is empty, a new member can start with it".formatted(directory)));
+              .map(own -> Text.format("healthy: %s can start with %s", own.name(), directory))
+              .orElse(
+                  Text.format("healthy: %s is empty, a new member can start with it", directory)));
     } else {
       throw BadSettingException.of("DATA-DIR", directory.toString(), "must be a data directory");
     }
@@ -123,11 +125,14 @@ final class DoctorCommand implements Callable<Integer> {
 
   private static void print(PrintWriter out, Finding finding) {
     out.printf(
+        Locale.ROOT,
         "%s: %s (%s)%n",
-        lower(finding.severity()), plain(finding.text()), lower(finding.certainty()));
+        lower(finding.severity()),
+        plain(finding.text()),
+        lower(finding.certainty()));
     int number = 0;
     for (Step step : finding.steps()) {
-      out.printf("  %d. %s%n", ++number, plain(step.text()));
+      out.printf(Locale.ROOT, "  %d. %s%n", ++number, plain(step.text()));
     }
   }
 

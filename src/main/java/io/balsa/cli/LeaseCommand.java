@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
@@ -145,7 +146,7 @@ final class LeaseCommand {
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
     JsonObject revoked = client().write("DELETE", path(id), BodyPublishers.noBody());
-    Outcomes.print(spec, json, revoked, "lease %s revoked".formatted(SafeText.line(id)));
+    Outcomes.print(spec, json, revoked, Text.format("lease %s revoked", SafeText.line(id)));
     return BalsaCommand.OK;
   }
 
@@ -158,8 +159,8 @@ final class LeaseCommand {
   }
 
   private static String text(JsonObject lease) {
-    return "lease %s, %d of %d s remain"
-        .formatted(
-            lease.getString("id"), lease.getLong("remainingSeconds"), lease.getLong("ttlSeconds"));
+    return Text.format(
+        "lease %s, %d of %d s remain",
+        lease.getString("id"), lease.getLong("remainingSeconds"), lease.getLong("ttlSeconds"));
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.data.Text;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -43,8 +44,7 @@ final class LostThread implements Thread.UncaughtExceptionHandler {
       err.write(
           failure instanceof OutOfMemoryError
               ? outOfMemory
-              : "balsa: thread %s ended: %s%n"
-                  .formatted(thread.getName(), failure)
+              : Text.format("balsa: thread %s ended: %s%n", thread.getName(), failure)
                   .getBytes(StandardCharsets.UTF_8));
     } catch (IOException nobodyListens) {
       // The exit code still reports the failure.

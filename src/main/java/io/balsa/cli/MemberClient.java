@@ -2,11 +2,14 @@ package io.balsa.cli;
 
 import io.balsa.cli.ClusterOptions.Connection;
 import io.balsa.data.Endpoint;
+import io.balsa.data.Text;
 import io.balsa.net.ConnectFailure;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -122,7 +125,26 @@ final class MemberClient {
   <T> HttpResponse<T> sendAnonymously(
       Endpoint member, String path, HttpRequest.Builder request, BodyHandler<T> body)
       throws CommandException {
-    return send(member, request.uri(URI.create(member + path)), body);
+    return send(member, request.uri(uri(member, path)), body);
+  }
+
+  /** The JDK's client takes no host name with an underscore, so such a one is resolved here. */
+  private static URI uri(Endpoint member, String path) throws CommandException {
+    URI uri = URI.create(member + path);
+    if (uri.getHost() != null) {
+      return uri;
+    }
+    if (member.tls()) {
+      throw new CommandException(
+          member
+              + ": Java checks no certificate against such a host name: use letters, digits and hyphens, or an IP address");
+    }
+    try {
+      String address = InetAddress.getByName(member.host()).getHostAddress();
+      return URI.create(new Endpoint(false, address, member.port()) + path);
+    } catch (UnknownHostException e) {
+      throw new CommandException(member + " " + ConnectFailure.phrase(e, false), e);
+    }
   }
 
   /** The user's token, after a login if there is none yet; null if none is needed. */
@@ -157,7 +179,7 @@ final class MemberClient {
     HttpResponse<String> response =
         send(
             member,
-            HttpRequest.newBuilder(URI.create(member + "/v3/auth/authenticate"))
+            HttpRequest.newBuilder(uri(member, "/v3/auth/authenticate"))
                 .timeout(LOGIN_MAX)
                 .POST(BodyPublishers.ofString(login.encode())),
             BodyHandlers.ofString());
@@ -170,7 +192,8 @@ final class MemberClient {
         return NO_TOKEN;
       }
       if (answer.getString("error") != null) {
-        String reason = "%s: user %s: %s".formatted(member, user.name(), answer.getString("error"));
+        String reason =
+            Text.format("%s: user %s: %s", member, user.name(), answer.getString("error"));
         throw answer.getInteger("code", 0) == UNAVAILABLE
             ? new CommandException(reason)
             : CommandException.ofLogin(reason);

@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
@@ -79,7 +80,7 @@ final class MemberCommand {
         spec,
         json,
         cluster,
-        "member %s added, id %s".formatted(name, cluster.getString("changed")));
+        Text.format("member %s added, id %s", name, cluster.getString("changed")));
     return BalsaCommand.OK;
   }
 
@@ -136,7 +137,7 @@ final class MemberCommand {
         spec,
         json,
         client.read(MEMBERS),
-        "member %s is reached at %s".formatted(SafeText.line(member), SafeText.line(urls)));
+        Text.format("member %s is reached at %s", SafeText.line(member), SafeText.line(urls)));
     return BalsaCommand.OK;
   }
 
@@ -187,18 +188,16 @@ final class MemberCommand {
 
   /** The command that starts the new member: it needs the addresses of all, also its own. */
   private static String start(JsonObject cluster, String name, String urls) {
-    return "%s server --name %s --listen-peer-urls %s --initial-cluster-state existing --initial-cluster %s"
-        .formatted(
-            ThisProgram.command(),
-            name,
-            urls,
-            members(cluster).stream()
-                .map(
-                    member ->
-                        member.getString("name")
-                            + "="
-                            + member.getJsonArray("peerUrls").getString(0))
-                .collect(Collectors.joining(",")));
+    return Text.format(
+        "%s server --name %s --listen-peer-urls %s --initial-cluster-state existing --initial-cluster %s",
+        ThisProgram.command(),
+        name,
+        urls,
+        members(cluster).stream()
+            .map(
+                member ->
+                    member.getString("name") + "=" + member.getJsonArray("peerUrls").getString(0))
+            .collect(Collectors.joining(",")));
   }
 
   private static List<String> table(JsonObject cluster) {

@@ -3,6 +3,7 @@ package io.balsa.cli;
 import com.google.protobuf.ByteString;
 import io.balsa.cli.ClusterOptions.Connection;
 import io.balsa.config.ClientTls;
+import io.balsa.data.Text;
 import io.balsa.migration.EtcdStore;
 import io.balsa.migration.Follower;
 import io.balsa.migration.MigrationException;
@@ -115,15 +116,15 @@ final class MigrationCommands {
                     .run(onExtra);
             say(
                 out,
-                "%d keys, %d bytes as of revision %d; %d were missing, %d different, %d extra%s"
-                    .formatted(
-                        found.keys(),
-                        found.bytes(),
-                        found.revision(),
-                        found.missing(),
-                        found.different(),
-                        found.extra(),
-                        found.extra() > 0 && !deleteExtra ? " and kept (--delete-extra)" : ""));
+                Text.format(
+                    "%d keys, %d bytes as of revision %d; %d were missing, %d different, %d extra%s",
+                    found.keys(),
+                    found.bytes(),
+                    found.revision(),
+                    found.missing(),
+                    found.different(),
+                    found.extra(),
+                    found.extra() > 0 && !deleteExtra ? " and kept (--delete-extra)" : ""));
             return found.extra() > 0 && !deleteExtra ? BalsaCommand.FAILED : BalsaCommand.OK;
           });
     }
@@ -195,15 +196,15 @@ final class MigrationCommands {
                     .compare(fromRevision, toRevision);
             say(
                 out,
-                "%s: %d keys, %d bytes, revision %d and %d, sha256 %s and %s"
-                    .formatted(
-                        found.isEqual() ? "equal" : "different",
-                        found.keys(),
-                        found.bytes(),
-                        found.revision(),
-                        found.otherRevision(),
-                        found.sha256(),
-                        found.otherSha256()));
+                Text.format(
+                    "%s: %d keys, %d bytes, revision %d and %d, sha256 %s and %s",
+                    found.isEqual() ? "equal" : "different",
+                    found.keys(),
+                    found.bytes(),
+                    found.revision(),
+                    found.otherRevision(),
+                    found.sha256(),
+                    found.otherSha256()));
             return found.isEqual() ? BalsaCommand.OK : BalsaCommand.FAILED;
           });
     }

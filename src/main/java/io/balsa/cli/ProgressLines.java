@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.engine.backup.Progress;
 import java.io.PrintWriter;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -35,7 +36,7 @@ final class ProgressLines implements Progress {
   @Override
   public void reached(long doneBytes, long totalBytes) {
     if (isDue()) {
-      err.printf("%s: %d of %d MiB%n", what, doneBytes >> 20, totalBytes >> 20);
+      err.printf(Locale.ROOT, "%s: %d of %d MiB%n", what, doneBytes >> 20, totalBytes >> 20);
     }
   }
 

@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,7 +94,8 @@ final class PutCommand implements Callable<Integer> {
         spec,
         json,
         answer,
-        "revision %d, version %d".formatted(answer.getLong("revision"), answer.getLong("version")));
+        Text.format(
+            "revision %d, version %d", answer.getLong("revision"), answer.getLong("version")));
     return BalsaCommand.OK;
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -63,7 +64,7 @@ final class RecoverCommand implements Callable<Integer> {
       Identity old = lost.old();
       Contents contents = lost.contents();
       if (contents.voters().equals(List.of(old.name()))) {
-        out.printf("%s is the only voter of its cluster: start it%n", old);
+        out.printf(Locale.ROOT, "%s is the only voter of its cluster: start it%n", old);
         return BalsaCommand.OK;
       }
       explain(out, old, contents);
@@ -76,8 +77,13 @@ final class RecoverCommand implements Callable<Integer> {
       }
       Identity now = lost.found();
       out.printf(
-          "recovered %d keys of revision %d: %s%n", contents.keys(), contents.revision(), now);
-      out.printf("start %s with the flags that it had, then add new members%n", now.name());
+          Locale.ROOT,
+          "recovered %d keys of revision %d: %s%n",
+          contents.keys(),
+          contents.revision(),
+          now);
+      out.printf(
+          Locale.ROOT, "start %s with the flags that it had, then add new members%n", now.name());
     }
     return BalsaCommand.OK;
   }
@@ -85,24 +91,33 @@ final class RecoverCommand implements Callable<Integer> {
   private void explain(PrintWriter out, Identity old, Contents contents) {
     long unsure = contents.lastIndex() - contents.committedIndex();
     out.println(old);
-    out.printf("  voters: %s%n", String.join(", ", contents.voters()));
-    out.printf("  last entry: index %d, term %d%n", contents.lastIndex(), contents.lastTerm());
-    out.printf("  known to be committed: up to index %d%n", contents.committedIndex());
+    out.printf(Locale.ROOT, "  voters: %s%n", String.join(", ", contents.voters()));
+    out.printf(
+        Locale.ROOT,
+        "  last entry: index %d, term %d%n",
+        contents.lastIndex(),
+        contents.lastTerm());
+    out.printf(Locale.ROOT, "  known to be committed: up to index %d%n", contents.committedIndex());
     contents
         .leaderLost()
         .map(time -> time.truncatedTo(ChronoUnit.SECONDS))
-        .ifPresent(time -> out.printf("  without a leader since: %s%n", time));
+        .ifPresent(time -> out.printf(Locale.ROOT, "  without a leader since: %s%n", time));
     out.println();
-    out.printf("%s becomes the only member of a new cluster, with all that it has.%n", old.name());
+    out.printf(
+        Locale.ROOT,
+        "%s becomes the only member of a new cluster, with all that it has.%n",
+        old.name());
     out.println("- Writes that only the lost members have are gone, also acknowledged ones.");
     if (unsure > 0) {
       out.printf(
+          Locale.ROOT,
           "- The last %d entries may not have been committed. They take effect now: a write that%n"
               + "  failed or timed out may appear.%n",
           unsure);
     }
     out.println("- The other members cannot come back with their data. Add them as new members.");
     out.printf(
+        Locale.ROOT,
         "- The old data are kept in %s. Delete them when all is well.%n",
         directory.resolve(DataDir.REPLACED));
     out.println("If a majority of the voters can still be started, start them instead.");
@@ -110,7 +125,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   /** Without a terminal or a line to read, nobody agrees. */
   private boolean isAgreed(PrintWriter out) throws CommandException {
-    out.printf("Type %s to go on: ", CONSENT);
+    out.printf(Locale.ROOT, "Type %s to go on: ", CONSENT);
     out.flush();
     try {
       String line =

@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.balsa.net.ForeignText;
 import java.util.Optional;
 
@@ -34,7 +35,7 @@ final class SafeText {
       if (b >= ' ' && b < 0x7f || keepsLines && b == '\n') {
         shown.append((char) b);
       } else {
-        shown.append(String.format("\\x%02x", b));
+        shown.append(Text.format("\\x%02x", b));
       }
     }
     return shown.toString();
@@ -59,7 +60,7 @@ final class SafeText {
       case '\n' -> "\\n";
       case '\r' -> "\\r";
       case '\t' -> "\\t";
-      default -> String.format("\\u%04x", c);
+      default -> Text.format("\\u%04x", c);
     };
   }
 }

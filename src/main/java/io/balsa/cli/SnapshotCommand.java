@@ -8,6 +8,7 @@ import io.balsa.verticle.Restoration.Reading;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -88,7 +89,12 @@ final class SnapshotCommand {
     spec.commandLine()
         .getOut()
         .printf(
+            Locale.ROOT,
             "%s: revision %d, %d keys, %d bytes, sha256 %s%n",
-            what, contents.revision(), contents.keys(), contents.bytes(), contents.sha256());
+            what,
+            contents.revision(),
+            contents.keys(),
+            contents.bytes(),
+            contents.sha256());
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.balsa.cli.ClusterOptions.Connection;
 import io.balsa.cli.SnapshotParts.Part;
 import io.balsa.data.Endpoint;
+import io.balsa.data.Text;
 import io.balsa.net.ConnectFailure;
 import io.balsa.verticle.Restoration;
 import io.balsa.verticle.Restoration.Contents;
@@ -128,7 +129,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         return part;
       }
       String hint = part.error().endsWith(NO_USER) ? User.HINT : "";
-      throw new CommandException("%s: %s%s".formatted(member, part.error(), hint));
+      throw new CommandException(Text.format("%s: %s%s", member, part.error(), hint));
     } catch (JsonProcessingException e) {
       throw MemberClient.notBalsa(member.toString());
     } catch (IOException e) {

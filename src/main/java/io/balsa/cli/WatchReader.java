@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -112,8 +113,9 @@ final class WatchReader {
       next = store.revision() + 1;
     } else if (next > store.revision() + 1) {
       throw CommandException.unmet(
-          "revision %d is in the future: the cluster is at %d. Was it restored?"
-              .formatted(next, store.revision()),
+          Text.format(
+              "revision %d is in the future: the cluster is at %d. Was it restored?",
+              next, store.revision()),
           "future-revision");
     }
   }
@@ -156,8 +158,9 @@ final class WatchReader {
       }
       case "compacted" ->
           throw CommandException.unmet(
-              "the changes from revision %d on are gone, all up to %d are compacted: read the keys again"
-                  .formatted(next, data.getLong("compactRevision")),
+              Text.format(
+                  "the changes from revision %d on are gone, all up to %d are compacted: read the keys again",
+                  next, data.getLong("compactRevision")),
               "compacted");
       case "slow" -> {
         next = data.getLong("resumeFrom");

@@ -1,5 +1,7 @@
 package io.balsa.config;
 
+import io.balsa.data.Text;
+
 /**
  * A setting that cannot be used. The message is one line for the operator: the flag, variable or
  * YAML key, the value, and the rule.
@@ -29,7 +31,7 @@ public final class BadSettingException extends Exception {
     for (int i = 0; i < end; i++) {
       char c = value.charAt(i);
       if (Character.isISOControl(c) || c == '\u2028' || c == '\u2029') {
-        shown.append(String.format("\\u%04x", (int) c));
+        shown.append(Text.format("\\u%04x", (int) c));
       } else {
         shown.append(c);
       }

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.data.Text;
 import io.balsa.engine.MemoryBudget;
 import java.util.Optional;
 
@@ -24,8 +25,9 @@ final class BudgetSetting {
     if (given.isEmpty()) {
       if (heapBytes < leastBytes) {
         throw request.refused(
-            "needs a heap of %d times this size, %d bytes, but the heap has %d: lower it, or raise -Xmx"
-                .formatted(MemoryBudget.REQUESTS_MIN, leastBytes, heapBytes));
+            Text.format(
+                "needs a heap of %d times this size, %d bytes, but the heap has %d: lower it, or raise -Xmx",
+                MemoryBudget.REQUESTS_MIN, leastBytes, heapBytes));
       }
       return new MemoryBudget(Math.max(leastBytes, heapBytes / settings.heapParts()), requestBytes);
     }
@@ -34,14 +36,16 @@ final class BudgetSetting {
       throw given
           .get()
           .refused(
-              "must not exceed the heap of %d bytes: lower it, or raise -Xmx".formatted(heapBytes));
+              Text.format(
+                  "must not exceed the heap of %d bytes: lower it, or raise -Xmx", heapBytes));
     }
     if (bytes < leastBytes) {
       throw given
           .get()
           .refused(
-              "must be at least %d bytes, %d times %s"
-                  .formatted(leastBytes, MemoryBudget.REQUESTS_MIN, request.mention()));
+              Text.format(
+                  "must be at least %d bytes, %d times %s",
+                  leastBytes, MemoryBudget.REQUESTS_MIN, request.mention()));
     }
     return new MemoryBudget(bytes, requestBytes);
   }

@@ -3,6 +3,7 @@ package io.balsa.config;
 import io.balsa.data.Endpoint;
 import io.balsa.data.Names;
 import io.balsa.data.PemKeys;
+import io.balsa.data.Text;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -413,8 +414,8 @@ public record Setting(String origin, String value, boolean given) {
     PrivateKey key = pem("a private key", PemKeys::privateKey);
     if (!Set.of(algorithms).contains(key.getAlgorithm())) {
       throw refused(
-          "must be a key for %s, not %s"
-              .formatted(String.join(" or ", algorithms), key.getAlgorithm()));
+          Text.format(
+              "must be a key for %s, not %s", String.join(" or ", algorithms), key.getAlgorithm()));
     }
     return key;
   }

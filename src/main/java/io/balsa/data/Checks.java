@@ -14,7 +14,7 @@ public final class Checks {
    */
   public static void invariant(boolean holds, String format, Object... values) {
     if (!holds) {
-      throw new InvariantException(String.format(format, values));
+      throw new InvariantException(Text.format(format, values));
     }
   }
 
@@ -32,7 +32,7 @@ public final class Checks {
    */
   public static void argument(boolean holds, String format, Object... values) {
     if (!holds) {
-      throw new IllegalArgumentException(String.format(format, values));
+      throw new IllegalArgumentException(Text.format(format, values));
     }
   }
 }

@@ -62,10 +62,17 @@ public record Endpoint(boolean tls, String host, int port) {
 
   @Override
   public String toString() {
-    return (tls ? "https://" : "http://")
-        + (host.contains(":") ? "[" + host + "]" : host)
-        + ":"
-        + port;
+    return (tls ? "https://" : "http://") + authority();
+  }
+
+  /** The host as it stands in a URL or a request: an IPv6 address in brackets. */
+  public String urlHost() {
+    return host.contains(":") ? "[" + host + "]" : host;
+  }
+
+  /** {@code host:port}, as in a URL. */
+  public String authority() {
+    return urlHost() + ":" + port;
   }
 
   private static boolean isHost(String host) {

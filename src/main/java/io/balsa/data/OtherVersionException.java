@@ -11,7 +11,8 @@ public final class OtherVersionException extends MalformedException {
 
   /** The message, for those who say where it was found. */
   public static String text(long found, long read) {
-    return "format version %d, this release reads %d: use the release that wrote it, or a newer one"
-        .formatted(found, read);
+    return Text.format(
+        "format version %d, this release reads %d: use the release that wrote it, or a newer one",
+        found, read);
   }
 }

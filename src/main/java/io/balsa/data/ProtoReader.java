@@ -36,7 +36,7 @@ public final class ProtoReader {
       case DELIMITED -> bytes = reader.bytes();
       case FIXED32 -> number = reader.fixed32();
       default ->
-          throw new MalformedException("protobuf field %d is of type %d".formatted(field, type));
+          throw new MalformedException(Text.format("protobuf field %d is of type %d", field, type));
     }
     return true;
   }

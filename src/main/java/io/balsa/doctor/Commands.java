@@ -1,5 +1,6 @@
 package io.balsa.doctor;
 
+import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.Finding.Step;
@@ -71,7 +72,7 @@ public record Commands(String balsa, String url, List<String> access) {
     }
     steps.add(member("add", member.name(), String.join(",", member.peerUrls())));
     steps.add(
-        Step.todo("Start %s with --initial-cluster-state existing".formatted(member.label())));
+        Step.todo(Text.format("Start %s with --initial-cluster-state existing", member.label())));
     steps.add(member("promote --wait", member.name()));
     return steps;
   }

@@ -7,6 +7,7 @@ import static io.balsa.doctor.Finding.Severity.CRITICAL;
 import static io.balsa.doctor.Finding.Severity.NOTICE;
 import static io.balsa.doctor.Finding.Severity.WARNING;
 
+import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Progress;
 import io.balsa.doctor.ClusterFacts.Report;
@@ -55,8 +56,9 @@ final class ConditionChecks {
               failed,
               warning,
               names,
-              "Free at least 256 MiB on the disk with %s. The member goes on by itself"
-                  .formatted(dataDirs(members)));
+              Text.format(
+                  "Free at least 256 MiB on the disk with %s. The member goes on by itself",
+                  dataDirs(members)));
       case "over-quota" ->
           finding(
               failed,
@@ -108,8 +110,9 @@ final class ConditionChecks {
 
   static Step renew(String subject) {
     return Step.todo(
-        "Write a new certificate and key to the files that %s has. It reads them by itself"
-            .formatted(subject));
+        Text.format(
+            "Write a new certificate and key to the files that %s has. It reads them by itself",
+            subject));
   }
 
   /** Compares the clocks of the members, and ours with them where that tells which one is wrong. */
@@ -143,15 +146,14 @@ final class ConditionChecks {
         NOTICE,
         LIKELY,
         "clocks-apart",
-        "%s: its clock is %d s %s the others"
-            .formatted(
-                member.name(),
-                Math.abs(aheadMillis) / 1_000,
-                aheadMillis > 0 ? "ahead of" : "behind"),
+        Text.format(
+            "%s: its clock is %d s %s the others",
+            member.name(), Math.abs(aheadMillis) / 1_000, aheadMillis > 0 ? "ahead of" : "behind"),
         List.of(
             Step.todo(
-                "Set the clock of the machine of %s, and let NTP keep it right"
-                    .formatted(member.name()))));
+                Text.format(
+                    "Set the clock of the machine of %s, and let NTP keep it right",
+                    member.name()))));
   }
 
   static List<Finding> behind(ClusterFacts facts, Commands commands) {
@@ -168,8 +170,9 @@ final class ConditionChecks {
                           NOTICE,
                           CERTAIN,
                           "behind",
-                          "%s is %d entries behind the leader"
-                              .formatted(label(facts, progress.id()), entries),
+                          Text.format(
+                              "%s is %d entries behind the leader",
+                              label(facts, progress.id()), entries),
                           List.of(
                               Step.todo(
                                   "Wait if it has just started. Else look at its disk, processor and"
@@ -219,7 +222,7 @@ final class ConditionChecks {
                 SilenceChecks.severity(facts),
                 POSSIBLE,
                 "not-ready",
-                "%s is not ready: %s".formatted(report.name(), String.join("; ", reasons)),
+                Text.format("%s is not ready: %s", report.name(), String.join("; ", reasons)),
                 List.of(
                     Step.todo(
                         "Wait a minute and look again. If it stays so, read the log of "

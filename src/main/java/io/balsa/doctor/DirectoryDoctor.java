@@ -6,6 +6,7 @@ import static io.balsa.doctor.Finding.Certainty.POSSIBLE;
 import static io.balsa.doctor.Finding.Severity.NOTICE;
 import static io.balsa.doctor.Finding.Severity.WARNING;
 
+import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.DirectoryFacts.Identity;
 import io.balsa.doctor.DirectoryFacts.Unfinished;
@@ -67,7 +68,7 @@ public final class DirectoryDoctor {
       return Optional.empty();
     }
     String more =
-        facts.damage().size() > 1 ? " (and %d more)".formatted(facts.damage().size() - 1) : "";
+        facts.damage().size() > 1 ? Text.format(" (and %d more)", facts.damage().size() - 1) : "";
     Optional<Member> member =
         facts.identity().isPresent()
             ? member(each -> each.id().equals(facts.identity().get().id()))
@@ -79,14 +80,15 @@ public final class DirectoryDoctor {
           areValues
               ? List.of(
                   Step.todo(
-                      "Run %s: it fetches a corrupt value from another member when the value is read"
-                          .formatted(member.get().label())))
+                      Text.format(
+                          "Run %s: it fetches a corrupt value from another member when the value is read",
+                          member.get().label())))
               : replace(member.get());
     }
     return warning(
         CERTAIN,
         "damaged",
-        "%s is damaged: %s%s".formatted(facts.path(), facts.damage().get(0), more),
+        Text.format("%s is damaged: %s%s", facts.path(), facts.damage().get(0), more),
         steps);
   }
 
@@ -124,8 +126,9 @@ public final class DirectoryDoctor {
                     NOTICE,
                     CERTAIN,
                     "in-use",
-                    "%s is in use by process %s, so no other member can start with it"
-                        .formatted(facts.path(), holder),
+                    Text.format(
+                        "%s is in use by process %s, so no other member can start with it",
+                        facts.path(), holder),
                     List.of(
                         Step.todo(
                             "Examine the member that runs: " + commands.balsa() + " doctor"))));
@@ -139,12 +142,12 @@ public final class DirectoryDoctor {
                 warning(
                     CERTAIN,
                     "wrong-owner",
-                    "%s cannot be read and written by %s".formatted(file, facts.user()),
+                    Text.format("%s cannot be read and written by %s", file, facts.user()),
                     List.of(
                         Step.run(
-                            "chown -R %s %s"
-                                .formatted(
-                                    Commands.word(facts.user()), Commands.word(facts.path()))),
+                            Text.format(
+                                "chown -R %s %s",
+                                Commands.word(facts.user()), Commands.word(facts.path()))),
                         Step.run("chmod -R u+rwX " + Commands.word(facts.path())))));
   }
 
@@ -154,8 +157,8 @@ public final class DirectoryDoctor {
         : warning(
             CERTAIN,
             "disk-full",
-            "The disk with %s is full: %d MiB free"
-                .formatted(facts.path(), facts.freeBytes() >> 20),
+            Text.format(
+                "The disk with %s is full: %d MiB free", facts.path(), facts.freeBytes() >> 20),
             List.of(Step.todo("Free at least 256 MiB on it")));
   }
 
@@ -177,7 +180,7 @@ public final class DirectoryDoctor {
                 warning(
                     CERTAIN,
                     "other-version",
-                    "%s was written by another release: %s".formatted(facts.path(), version),
+                    Text.format("%s was written by another release: %s", facts.path(), version),
                     List.of(Step.todo("Start it with the release that wrote it, or a newer one"))));
   }
 
@@ -191,8 +194,9 @@ public final class DirectoryDoctor {
       return warning(
           POSSIBLE,
           "other-cluster",
-          "%s belongs to cluster %s, and %s is of cluster %s"
-              .formatted(facts.path(), own.clusterId(), cluster.reports().get(0).url(), clusterId),
+          Text.format(
+              "%s belongs to cluster %s, and %s is of cluster %s",
+              facts.path(), own.clusterId(), cluster.reports().get(0).url(), clusterId),
           List.of(
               Step.todo(
                   "Name a member of its cluster in --endpoints, or the right data directory")));
@@ -208,8 +212,9 @@ public final class DirectoryDoctor {
     return warning(
         CERTAIN,
         "removed",
-        "%s was removed from its cluster, and cannot take part with the data in %s"
-            .formatted(own.name(), facts.path()),
+        Text.format(
+            "%s was removed from its cluster, and cannot take part with the data in %s",
+            own.name(), facts.path()),
         steps);
   }
 
@@ -223,8 +228,8 @@ public final class DirectoryDoctor {
           warning(
               CERTAIN,
               "unfinished-restore",
-              "A restore into %s was not finished, so no member starts with it"
-                  .formatted(facts.path()),
+              Text.format(
+                  "A restore into %s was not finished, so no member starts with it", facts.path()),
               List.of(
                   Step.todo("Run the restore again: " + restoreHelp()),
                   Step.todo(
@@ -233,8 +238,9 @@ public final class DirectoryDoctor {
       case RECOVERY ->
           unfinishedRecovery(
               "its old data is unchanged",
-              "Run it again: %s recover --help; or delete recovering.tmp in %s"
-                  .formatted(commands.balsa(), facts.path()));
+              Text.format(
+                  "Run it again: %s recover --help; or delete recovering.tmp in %s",
+                  commands.balsa(), facts.path()));
       case REPLACEMENT ->
           unfinishedRecovery(
               "the recovered data is whole", "Start the member: it puts that data in place");
@@ -247,7 +253,7 @@ public final class DirectoryDoctor {
             NOTICE,
             CERTAIN,
             "unfinished-recovery",
-            "A recovery of %s was not finished; %s".formatted(facts.path(), state),
+            Text.format("A recovery of %s was not finished; %s", facts.path(), state),
             List.of(Step.todo(step))));
   }
 
@@ -275,14 +281,16 @@ public final class DirectoryDoctor {
     List<Step> steps = new ArrayList<>();
     steps.add(
         Step.todo(
-            "If the newer directory still exists, start %s with that. Otherwise:"
-                .formatted(own.name())));
+            Text.format(
+                "If the newer directory still exists, start %s with that. Otherwise:",
+                own.name())));
     steps.addAll(replace(member.get()));
     return warning(
         CERTAIN,
         "old-copy",
-        "%s is an old copy: its log ends at entry %d, but %s has acknowledged entry %d"
-            .formatted(facts.path(), last, own.name(), acknowledged),
+        Text.format(
+            "%s is an old copy: its log ends at entry %d, but %s has acknowledged entry %d",
+            facts.path(), last, own.name(), acknowledged),
         steps);
   }
 
@@ -297,8 +305,9 @@ public final class DirectoryDoctor {
                 warning(
                     LIKELY,
                     "emptied",
-                    "%s is empty, but %s has been running before: its data is lost"
-                        .formatted(facts.path(), member.label()),
+                    Text.format(
+                        "%s is empty, but %s has been running before: its data is lost",
+                        facts.path(), member.label()),
                     cluster.serves() ? replace(member) : withoutOthers()));
   }
 

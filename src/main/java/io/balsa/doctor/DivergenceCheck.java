@@ -3,6 +3,7 @@ package io.balsa.doctor;
 import static io.balsa.doctor.Finding.Certainty.CERTAIN;
 import static io.balsa.doctor.Finding.Severity.CRITICAL;
 
+import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.Finding.Step;
@@ -41,8 +42,9 @@ final class DivergenceCheck {
         CRITICAL,
         CERTAIN,
         NAME,
-        "%s has diverged: its state differs from the majority's since index %d, and it refuses clients"
-            .formatted(member.label(), index),
+        Text.format(
+            "%s has diverged: its state differs from the majority's since index %d, and it refuses clients",
+            member.label(), index),
         steps);
   }
 

@@ -4,6 +4,7 @@ import static io.balsa.doctor.Finding.Certainty.CERTAIN;
 import static io.balsa.doctor.Finding.Severity.CRITICAL;
 import static io.balsa.doctor.Finding.Severity.WARNING;
 
+import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
@@ -51,13 +52,13 @@ final class IdentityChecks {
         CRITICAL,
         CERTAIN,
         "two-processes",
-        "%d processes run as %s: %s"
-            .formatted(
-                same.size(),
-                name,
-                same.stream()
-                    .map(report -> report.url() + " with " + report.dataDir())
-                    .collect(Collectors.joining(", "))),
+        Text.format(
+            "%d processes run as %s: %s",
+            same.size(),
+            name,
+            same.stream()
+                .map(report -> report.url() + " with " + report.dataDir())
+                .collect(Collectors.joining(", "))),
         steps);
   }
 
@@ -71,8 +72,9 @@ final class IdentityChecks {
                 WARNING,
                 CERTAIN,
                 "other-cluster",
-                "%s belongs to another cluster: %s, not %s"
-                    .formatted(report.url(), report.clusterId(), expected),
+                Text.format(
+                    "%s belongs to another cluster: %s, not %s",
+                    report.url(), report.clusterId(), expected),
                 List.of(
                     Step.todo("Look at one cluster at a time: name its members in --endpoints"))));
       }

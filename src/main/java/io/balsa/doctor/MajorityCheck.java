@@ -3,6 +3,7 @@ package io.balsa.doctor;
 import static io.balsa.doctor.Finding.Certainty.CERTAIN;
 import static io.balsa.doctor.Finding.Severity.CRITICAL;
 
+import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.Finding.Step;
@@ -27,8 +28,9 @@ final class MajorityCheck {
             CRITICAL,
             CERTAIN,
             "majority-lost",
-            "The majority is lost: %s of %d voters do not answer (%s), so nothing can be written"
-                .formatted(lost.size(), voters.size(), SilenceChecks.labels(lost)),
+            Text.format(
+                "The majority is lost: %s of %d voters do not answer (%s), so nothing can be written",
+                lost.size(), voters.size(), SilenceChecks.labels(lost)),
             steps(facts, commands, voters, lost, survivors)));
   }
 
@@ -48,14 +50,15 @@ final class MajorityCheck {
     List<Step> steps = new ArrayList<>();
     steps.add(
         Step.todo(
-            "If their data is still there, start %s. Nothing is lost then, and no other step is needed"
-                .formatted(SilenceChecks.labels(lost))));
+            Text.format(
+                "If their data is still there, start %s. Nothing is lost then, and no other step is needed",
+                SilenceChecks.labels(lost))));
     steps.add(
         Step.todo(
             "If their data is gone for good, see to it that they do not start again, and stop "
                 + String.join(" and ", survivors.stream().map(Report::name).toList())));
     steps.add(commands.recover(furthest.dataDir()));
-    steps.add(Step.todo("Start %s, and wait until it is ready".formatted(furthest.name())));
+    steps.add(Step.todo(Text.format("Start %s, and wait until it is ready", furthest.name())));
     for (Member member : voters) {
       if (!member.id().equals(furthest.id())) {
         steps.add(Step.todo("Empty the data directory of " + member.label()));

@@ -3,6 +3,7 @@ package io.balsa.doctor;
 import static io.balsa.doctor.Finding.Certainty.CERTAIN;
 import static io.balsa.doctor.Finding.Certainty.LIKELY;
 
+import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Link;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Report;
@@ -54,19 +55,22 @@ final class PeerChecks {
             SilenceChecks.severity(facts),
             CERTAIN,
             "peer-url",
-            "%s has a wrong peer URL: the others look for it at %s, and it listens at %s"
-                .formatted(name, link.url(), report.listenPeerUrl()),
+            Text.format(
+                "%s has a wrong peer URL: the others look for it at %s, and it listens at %s",
+                name, link.url(), report.listenPeerUrl()),
             List.of(
                 Step.todo(
-                    ("Start %s with the right address instead of %s, both in"
-                            + " --initial-advertise-peer-urls and in --initial-cluster")
-                        .formatted(name, link.url()))))
+                    Text.format(
+                        "Start %s with the right address instead of %s, both in"
+                            + " --initial-advertise-peer-urls and in --initial-cluster",
+                        name, link.url()))))
         : new Finding(
             SilenceChecks.severity(facts),
             LIKELY,
             "peer-unreachable",
-            "%s runs, but other members cannot reach it at %s: %s"
-                .formatted(name, link.url(), link.trouble()),
+            Text.format(
+                "%s runs, but other members cannot reach it at %s: %s",
+                name, link.url(), link.trouble()),
             List.of(
                 Step.todo(
                     "Look for a firewall or a broken network between the members, at the port of "

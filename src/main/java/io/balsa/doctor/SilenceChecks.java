@@ -5,6 +5,7 @@ import static io.balsa.doctor.Finding.Certainty.LIKELY;
 import static io.balsa.doctor.Finding.Severity.CRITICAL;
 import static io.balsa.doctor.Finding.Severity.WARNING;
 
+import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Silence;
 import io.balsa.doctor.Finding.Severity;
@@ -23,7 +24,7 @@ final class SilenceChecks {
     }
     List<Finding> findings = new ArrayList<>();
     for (Silence silence : facts.silences()) {
-      String text = "%s %s".formatted(silence.url(), silence.reason());
+      String text = Text.format("%s %s", silence.url(), silence.reason());
       findings.add(
           Trouble.of(silence.reason()) == Trouble.CERTIFICATE
               ? expired("the member at " + silence.url(), silence.reason(), CRITICAL)
@@ -75,8 +76,9 @@ final class SilenceChecks {
           name + " is a member, but has never started",
           List.of(
               Step.todo(
-                  "Start %s with --initial-cluster-state existing. Or, if it is not needed:"
-                      .formatted(name)),
+                  Text.format(
+                      "Start %s with --initial-cluster-state existing. Or, if it is not needed:",
+                      name)),
               commands.remove(member)));
     }
     String reason = facts.silence(member);
@@ -86,7 +88,7 @@ final class SilenceChecks {
           severity(facts),
           LIKELY,
           "member-hangs",
-          "%s hangs: it takes connections, but does not answer".formatted(name),
+          Text.format("%s hangs: it takes connections, but does not answer", name),
           List.of(
               Step.todo("Kill " + name + " (kill -9 if it does not end)"),
               Step.todo("Start " + name)));
@@ -96,18 +98,20 @@ final class SilenceChecks {
           severity(facts),
           LIKELY,
           "client-url",
-          "%s runs, but not at its client URL: %s %s"
-              .formatted(name, String.join(", ", member.clientUrls()), reason),
+          Text.format(
+              "%s runs, but not at its client URL: %s %s",
+              name, String.join(", ", member.clientUrls()), reason),
           List.of(
               Step.todo(
-                  "Start %s with the address that clients reach in --advertise-client-urls"
-                      .formatted(name))));
+                  Text.format(
+                      "Start %s with the address that clients reach in --advertise-client-urls",
+                      name))));
     }
     return new Finding(
         severity(facts),
         CERTAIN,
         "member-down",
-        "%s is down: %s %s".formatted(name, String.join(", ", member.clientUrls()), reason),
+        Text.format("%s is down: %s %s", name, String.join(", ", member.clientUrls()), reason),
         List.of(
             Step.todo("Start " + name),
             Step.todo(

@@ -40,7 +40,7 @@ final class GrpcConnection {
     return client
         .connect(
             new HttpConnectOptions()
-                .setHost(endpoint.host())
+                .setHost(endpoint.urlHost())
                 .setPort(endpoint.port())
                 .setSsl(endpoint.tls()))
         .map(http -> new GrpcConnection(http, endpoint, token));
@@ -51,7 +51,7 @@ final class GrpcConnection {
     RequestOptions options =
         new RequestOptions()
             .setMethod(HttpMethod.POST)
-            .setHost(endpoint.host())
+            .setHost(endpoint.urlHost())
             .setPort(endpoint.port())
             .setSsl(endpoint.tls())
             .setURI(path)

@@ -18,6 +18,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.data.Endpoint;
+import io.balsa.data.Text;
 import io.balsa.net.ConnectFailure;
 import io.balsa.net.Http2Client;
 import io.vertx.core.Future;
@@ -239,11 +240,12 @@ public final class EtcdStore implements AutoCloseable {
       }
       throw new MigrationException(
           UNAVAILABLE,
-          "%s: %s %s".formatted(name(), url(), ConnectFailure.phrase(e.getCause(), url().tls())));
+          Text.format(
+              "%s: %s %s", name(), url(), ConnectFailure.phrase(e.getCause(), url().tls())));
     } catch (TimeoutException e) {
       throw new MigrationException(
           UNAVAILABLE,
-          "%s: %s does not answer within %d s".formatted(name(), url(), ANSWER_SECONDS_MAX));
+          Text.format("%s: %s does not answer within %d s", name(), url(), ANSWER_SECONDS_MAX));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MigrationException(name() + ": interrupted");
@@ -272,7 +274,7 @@ public final class EtcdStore implements AutoCloseable {
     return Future.failedFuture(
         new MigrationException(
             response.status().code,
-            "%s: %s: %s".formatted(name(), url(), response.statusMessage())));
+            Text.format("%s: %s: %s", name(), url(), response.statusMessage())));
   }
 
   private void authorize(GrpcClientRequest<?, ?> request) {
@@ -286,6 +288,6 @@ public final class EtcdStore implements AutoCloseable {
   }
 
   private SocketAddress address() {
-    return SocketAddress.inetSocketAddress(url().port(), url().host());
+    return SocketAddress.inetSocketAddress(url().port(), url().urlHost()); // Also the authority.
   }
 }

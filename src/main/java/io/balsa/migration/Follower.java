@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.mvccpb.Event;
+import io.balsa.data.Text;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,8 +145,9 @@ public final class Follower {
       toldNanos = now;
       long present = from.count(span.key(), span.end(), 0).getHeader().getRevision();
       report.result(
-          "copied up to revision %d of %d, %d changes, %d leases"
-              .formatted(followed, present, changes, leases.count()));
+          Text.format(
+              "copied up to revision %d of %d, %d changes, %d leases",
+              followed, present, changes, leases.count()));
     }
   }
 }

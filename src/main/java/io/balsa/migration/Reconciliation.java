@@ -6,6 +6,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
+import io.balsa.data.Text;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -216,8 +217,9 @@ public final class Reconciliation {
       toldNanos = now;
       leases.renew();
       report.progress(
-          "%d of %d keys, %d MB; %d missing, %d different, %d extra so far"
-              .formatted(ours.keys(), all, ours.bytes() / 1_000_000, missing, different, extra));
+          Text.format(
+              "%d of %d keys, %d MB; %d missing, %d different, %d extra so far",
+              ours.keys(), all, ours.bytes() / 1_000_000, missing, different, extra));
     }
   }
 
@@ -228,7 +230,7 @@ public final class Reconciliation {
       if (each >= ' ' && each <= '~' && each != '\\') {
         text.append((char) each);
       } else {
-        text.append("\\x%02x".formatted(each & 0xff));
+        text.append(Text.format("\\x%02x", each & 0xff));
       }
     }
     return text.toString();

@@ -2,6 +2,7 @@ package io.balsa.mvcc;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.lease.Lease;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ public final class ItemLoader {
   public void lease(long id, long ttlSeconds, long remainingSeconds) throws MalformedException {
     if (id == 0 || ttlSeconds < 1 || store.leaseTable().contains(id)) {
       throw new MalformedException(
-          "lease %x with a TTL of %d s, or twice".formatted(id, ttlSeconds));
+          Text.format("lease %x with a TTL of %d s, or twice", id, ttlSeconds));
     }
     Lease lease = store.leaseTable().grant(id, ttlSeconds);
     if (remainingSeconds >= 1 && remainingSeconds < lease.ttlSeconds()) {
@@ -54,9 +55,9 @@ public final class ItemLoader {
             && item.version() >= 1;
     if (!isPlausible) {
       throw new MalformedException(
-          "item created at %d, modified at %d, of version %d in a store at %d"
-              .formatted(
-                  item.createRevision(), item.modRevision(), item.version(), store.revision()));
+          Text.format(
+              "item created at %d, modified at %d, of version %d in a store at %d",
+              item.createRevision(), item.modRevision(), item.version(), store.revision()));
     }
     if (!deleted.contains(item.key()) && store.tree().locate(item.key()) == null) {
       store.restore(

@@ -1,5 +1,7 @@
 package io.balsa.net;
 
+import io.balsa.data.Text;
+
 /**
  * Text that others choose, as it may stand in a log line: one line, without anything that a
  * terminal would obey or hide, and not much of it.
@@ -25,7 +27,7 @@ public final class ForeignText {
               if (isPlain(c)) {
                 plain.appendCodePoint(c);
               } else {
-                plain.append(String.format("\\u%04x", c));
+                plain.append(Text.format("\\u%04x", c));
               }
             });
     return text.codePointCount(0, text.length()) > CHARACTERS_MAX

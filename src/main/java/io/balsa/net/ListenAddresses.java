@@ -1,5 +1,7 @@
 package io.balsa.net;
 
+import io.balsa.data.Endpoint;
+import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -8,7 +10,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,18 +36,17 @@ public final class ListenAddresses implements AutoCloseable {
    * Takes the addresses for one member, until it is closed. Waits for name servers.
    *
    * @param owner for messages to the others
-   * @param urls {@code http} or {@code https}; port 0 is never taken
+   * @param urls port 0 is never taken
    * @throws IOException if another member of this process has one, which it names
    */
-  public static ListenAddresses take(String owner, List<String> urls) throws IOException {
+  public static ListenAddresses take(String owner, List<Endpoint> urls) throws IOException {
     List<InetSocketAddress> wanted = new ArrayList<>();
-    for (String url : urls) {
-      URI uri = URI.create(url);
+    for (Endpoint url : urls) {
       try {
-        wanted.add(new InetSocketAddress(InetAddress.getByName(uri.getHost()), uri.getPort()));
+        wanted.add(new InetSocketAddress(InetAddress.getByName(url.host()), url.port()));
       } catch (UnknownHostException e) {
         throw new IOException(
-            "cannot listen on %s: no address of %s is known".formatted(url, uri.getHost()), e);
+            Text.format("cannot listen on %s: no address of %s is known", url, url.host()), e);
       }
     }
     ListenAddresses taken = new ListenAddresses(owner, wanted);
@@ -55,8 +55,9 @@ public final class ListenAddresses implements AutoCloseable {
         for (int i = 0; i < wanted.size(); i++) {
           if (other.overlaps(wanted.get(i))) {
             throw new IOException(
-                "cannot listen on %s: %s of this process has that address"
-                    .formatted(urls.get(i), other.owner));
+                Text.format(
+                    "cannot listen on %s: %s of this process has that address",
+                    urls.get(i), other.owner));
           }
         }
       }
@@ -100,7 +101,10 @@ public final class ListenAddresses implements AutoCloseable {
             failure ->
                 Future.failedFuture(
                     new IOException(
-                        "cannot listen on %s:%d: %s".formatted(host, port, reason(failure)),
+                        "cannot listen on "
+                            + new Endpoint(false, host, port).authority()
+                            + ": "
+                            + reason(failure),
                         failure)));
   }
 

@@ -1,6 +1,7 @@
 package io.balsa.net;
 
 import io.balsa.data.PemKeys;
+import io.balsa.data.Text;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.ClientSSLOptions;
@@ -74,7 +75,8 @@ public record TlsMaterial(Buffer certificate, Buffer key, Buffer authorities) {
       PrivateKey own = read(files.key(), () -> PemKeys.privateKey(key.getBytes()));
       if (!PemKeys.isPair(leaf.getPublicKey(), own)) {
         throw new IOException(
-            "%s is not the key of the certificate %s".formatted(files.key(), files.certificate()));
+            Text.format(
+                "%s is not the key of the certificate %s", files.key(), files.certificate()));
       }
       read(files.key(), () -> keyCert().getKeyManagerFactory(vertx));
     }
@@ -88,7 +90,7 @@ public record TlsMaterial(Buffer certificate, Buffer key, Buffer authorities) {
     try {
       return reader.call();
     } catch (Exception e) { // Vert.x throws anything for what is no key.
-      throw new IOException("%s cannot be used: %s".formatted(file, ForeignText.of(e)), e);
+      throw new IOException(Text.format("%s cannot be used: %s", file, ForeignText.of(e)), e);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
@@ -38,8 +39,8 @@ public final class Requests {
       if (bytes > valueBytesMax) {
         throw new ProblemException(
             Problem.tooLarge(
-                "value: %d bytes, expected at most %d in one request"
-                    .formatted(bytes, valueBytesMax)));
+                Text.format(
+                    "value: %d bytes, expected at most %d in one request", bytes, valueBytesMax)));
       }
     }
   }

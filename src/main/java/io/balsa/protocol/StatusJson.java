@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.MemberStatus;
 
@@ -20,7 +21,7 @@ public final class StatusJson {
     json.number("appliedIndex", status.appliedIndex());
     json.number("revision", status.revision());
     json.number("compactRevision", status.compactRevision());
-    json.text("stateHash", String.format("%016x", status.stateHash()));
+    json.text("stateHash", Text.format("%016x", status.stateHash()));
     agreement(json, status.agreement());
     json.array("members");
     for (Reply.Progress progress : status.progress()) {

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.data.Text;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.FileSystem;
 import io.balsa.storage.file.StorageException;
@@ -79,8 +80,9 @@ public final class DataDir implements AutoCloseable {
     try {
       if (files.exists(root.resolve(REPLACED))) {
         throw new StorageException(
-            "storage: %s has data that were replaced earlier: delete it, or move it away"
-                .formatted(root.resolve(REPLACED)));
+            Text.format(
+                "storage: %s has data that were replaced earlier: delete it, or move it away",
+                root.resolve(REPLACED)));
       }
       files.renameDurably(next.resolve("member"), root.resolve(NEXT));
       completeReplacement();
@@ -192,8 +194,9 @@ public final class DataDir implements AutoCloseable {
     try {
       if (isRestoring(files, root)) {
         throw new StorageException(
-            ("storage: a restore into %s was not finished: run \"snapshot restore\" again; to start without the backup's data, delete %s")
-                .formatted(root, root.resolve(RESTORING)));
+            Text.format(
+                "storage: a restore into %s was not finished: run \"snapshot restore\" again; to start without the backup's data, delete %s",
+                root, root.resolve(RESTORING)));
       }
       if (!files.exists(member)) {
         return Optional.empty();
@@ -212,7 +215,9 @@ public final class DataDir implements AutoCloseable {
       }
     } catch (IllegalArgumentException e) {
       throw new DamagedException(
-          "storage: damaged identity file %s: %s".formatted(path, e.getMessage()), "identity", 0);
+          Text.format("storage: damaged identity file %s: %s", path, e.getMessage()),
+          "identity",
+          0);
     } catch (IOException e) {
       throw new StorageException("storage: cannot read " + path, e);
     }

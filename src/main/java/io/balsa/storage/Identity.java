@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import io.balsa.data.Checks;
 import io.balsa.data.Names;
+import io.balsa.data.Text;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,8 +28,9 @@ public record Identity(long clusterId, long memberId, String name) {
   /** The identity file: lines for people, and a checksum that covers them. */
   byte[] encode() {
     String lines =
-        "balsa %d%ncluster %016x%nmember %016x%nname %s%n"
-            .formatted(FORMAT_VERSION, clusterId, memberId, name)
+        Text.format(
+                "balsa %d%ncluster %016x%nmember %016x%nname %s%n",
+                FORMAT_VERSION, clusterId, memberId, name)
             .replace(System.lineSeparator(), "\n");
     return (lines + NoteFile.checksum(lines) + "\n").getBytes(StandardCharsets.UTF_8);
   }
@@ -57,8 +59,9 @@ public record Identity(long clusterId, long memberId, String name) {
     String[] lines = text.split("\n", -1);
     Checks.argument(lines.length == 6 && lines[5].isEmpty(), "expected 5 lines");
     String version = value(lines[0], "balsa ");
+    // Releases up to 0.2.0 wrote it with the digits of their locale.
     Checks.argument(
-        version.equals(String.valueOf(FORMAT_VERSION)),
+        version.length() == 1 && Character.digit(version.charAt(0), 10) == FORMAT_VERSION,
         "format version %s, this release reads %d",
         version,
         FORMAT_VERSION);
@@ -80,6 +83,6 @@ public record Identity(long clusterId, long memberId, String name) {
 
   @Override
   public String toString() {
-    return "member %x (%s) of cluster %x".formatted(memberId, name, clusterId);
+    return Text.format("member %x (%s) of cluster %x", memberId, name, clusterId);
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.storage;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
+import io.balsa.data.Text;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.HardState;
@@ -92,8 +93,9 @@ public final class MemberStore implements AutoCloseable {
     } else if (found.get().clusterId() != identity.clusterId()
         || found.get().memberId() != identity.memberId()) {
       throw new StorageException(
-          "storage: data directory %s is that of another: expected %s, found %s"
-              .formatted(dataDir.root(), identity, found.get()));
+          Text.format(
+              "storage: data directory %s is that of another: expected %s, found %s",
+              dataDir.root(), identity, found.get()));
     } else {
       dataDir.syncNames();
     }
@@ -131,8 +133,9 @@ public final class MemberStore implements AutoCloseable {
           .spared()
           .map(
               damage ->
-                  "%s; not needed: the snapshot at index %d stands for it"
-                      .formatted(damage.getMessage(), newest.last().index()))
+                  Text.format(
+                      "%s; not needed: the snapshot at index %d stands for it",
+                      damage.getMessage(), newest.last().index()))
           .ifPresent(quarantined::add);
       Recovered.Report report =
           new Recovered.Report(log.recovery().tornTail(), quarantined, deleted);
@@ -212,13 +215,13 @@ public final class MemberStore implements AutoCloseable {
     if (log.firstIndex() > snapshot.last().index() + 1) {
       String missing = SnapshotStore.nameOf(newestMark);
       throw new DamagedException(
-          ("storage: %s is damaged or missing: the log begins at entry %d,"
-                  + " the last good snapshot ends at %d%s")
-              .formatted(
-                  missing,
-                  log.firstIndex(),
-                  snapshot.last().index(),
-                  quarantined.isEmpty() ? "" : " (" + String.join("; ", quarantined) + ")"),
+          Text.format(
+              "storage: %s is damaged or missing: the log begins at entry %d,"
+                  + " the last good snapshot ends at %d%s",
+              missing,
+              log.firstIndex(),
+              snapshot.last().index(),
+              quarantined.isEmpty() ? "" : " (" + String.join("; ", quarantined) + ")"),
           missing,
           0);
     }
@@ -351,8 +354,9 @@ public final class MemberStore implements AutoCloseable {
     } else if (writer == null || !writer.snapshot().equals(snapshot)) {
       abandonSnapshot(origin);
       throw new StorageException(
-          "snapshot: part at %d of %s refused: it was not begun"
-              .formatted(offset, SnapshotStore.nameOf(snapshot.last())));
+          Text.format(
+              "snapshot: part at %d of %s refused: it was not begun",
+              offset, SnapshotStore.nameOf(snapshot.last())));
     }
     boolean going = false;
     try {

@@ -1,6 +1,7 @@
 package io.balsa.storage;
 
 import io.balsa.data.OtherVersionException;
+import io.balsa.data.Text;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.FileSystem;
 import io.balsa.storage.file.StorageException;
@@ -61,8 +62,9 @@ public final class NoteFile {
     String covered = end < 0 ? text : text.substring(0, end);
     if (!found.equals(checksum(covered))) {
       throw new DamagedException(
-          "storage: damaged file %s: expected %s, found %s"
-              .formatted(path, checksum(covered), printable(found)),
+          Text.format(
+              "storage: damaged file %s: expected %s, found %s",
+              path, checksum(covered), printable(found)),
           path.getFileName().toString(),
           0);
     }
@@ -97,12 +99,12 @@ public final class NoteFile {
   static String checksum(String text) {
     CRC32C crc = new CRC32C();
     crc.update(text.getBytes(StandardCharsets.UTF_8));
-    return CHECKSUM + "%08x".formatted((int) crc.getValue());
+    return CHECKSUM + Text.format("%08x", (int) crc.getValue());
   }
 
   static StorageException otherVersion(Path path, int found, int read) {
     return new StorageException(
-        "storage: %s: %s".formatted(path, OtherVersionException.text(found, read)));
+        Text.format("storage: %s: %s", path, OtherVersionException.text(found, read)));
   }
 
   private static String printable(String text) {

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.data.Text;
 import io.balsa.raft.message.EntryId;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.FileSystem;
@@ -47,14 +48,14 @@ public final class WalInspector {
       String name, EntryId last, long contentBytes, boolean marked, Optional<String> damage) {
     @Override
     public String toString() {
-      return "snapshot %s term=%d index=%d bytes=%d %s%s"
-          .formatted(
-              name,
-              last.term(),
-              last.index(),
-              contentBytes,
-              marked ? "marked" : "not marked",
-              damage.map(reason -> " damaged").orElse(""));
+      return Text.format(
+          "snapshot %s term=%d index=%d bytes=%d %s%s",
+          name,
+          last.term(),
+          last.index(),
+          contentBytes,
+          marked ? "marked" : "not marked",
+          damage.map(reason -> " damaged").orElse(""));
     }
   }
 
@@ -97,11 +98,13 @@ public final class WalInspector {
         lines.add("segment " + segment);
       }
       lines.add(
-          "hard state term=%d vote=%x commit=%d"
-              .formatted(log.hardState().term(), log.hardState().vote(), log.hardState().commit()));
+          Text.format(
+              "hard state term=%d vote=%x commit=%d",
+              log.hardState().term(), log.hardState().vote(), log.hardState().commit()));
       lines.add(
-          "log first=%d last=%d lastTerm=%d"
-              .formatted(log.firstIndex(), log.last().index(), log.last().term()));
+          Text.format(
+              "log first=%d last=%d lastTerm=%d",
+              log.firstIndex(), log.last().index(), log.last().term()));
       snapshots.forEach(snapshot -> lines.add(snapshot.toString()));
       lines.addAll(findings());
       return lines;
@@ -194,8 +197,9 @@ public final class WalInspector {
     }
     if (log.damage().isEmpty() && log.firstIndex() > start + 1) {
       damage.add(
-          "the log begins at entry %d, the last good snapshot ends at %d"
-              .formatted(log.firstIndex(), start));
+          Text.format(
+              "the log begins at entry %d, the last good snapshot ends at %d",
+              log.firstIndex(), start));
     }
     return new Report(dataDir, identity, log, snapshots, damage);
   }

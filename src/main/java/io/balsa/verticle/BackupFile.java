@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.data.Sha256;
+import io.balsa.data.Text;
 import io.balsa.engine.backup.Progress;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
@@ -33,9 +34,10 @@ final class BackupFile implements AutoCloseable {
     if (!hasHash && !skipHashCheck) {
       file.close();
       throw new StorageException(
-          ("snapshot: %s has no checksum at its end, or is cut off; for a copy of etcd's"
-                  + " member/snap/db use --skip-hash-check")
-              .formatted(path));
+          Text.format(
+              "snapshot: %s has no checksum at its end, or is cut off; for a copy of etcd's"
+                  + " member/snap/db use --skip-hash-check",
+              path));
     }
   }
 
@@ -64,7 +66,7 @@ final class BackupFile implements AutoCloseable {
     for (long at = 0; at < contentBytes; at += part.limit()) {
       part.clear().limit((int) Math.min(PART_BYTES, contentBytes - at));
       if (file.read(part, at) < part.limit()) {
-        throw new StorageException("snapshot: %s became shorter".formatted(path));
+        throw new StorageException(Text.format("snapshot: %s became shorter", path));
       }
       digest.update(part.flip());
       progress.reached(at, contentBytes);
@@ -76,11 +78,9 @@ final class BackupFile implements AutoCloseable {
     }
     if (isExpected && !Arrays.equals(found, expected.array())) {
       throw new StorageException(
-          "snapshot: checksum mismatch in %s: expected %s, found %s"
-              .formatted(
-                  path,
-                  HexFormat.of().formatHex(expected.array()),
-                  HexFormat.of().formatHex(found)));
+          Text.format(
+              "snapshot: checksum mismatch in %s: expected %s, found %s",
+              path, HexFormat.of().formatHex(expected.array()), HexFormat.of().formatHex(found)));
     }
     return HexFormat.of().formatHex(found);
   }

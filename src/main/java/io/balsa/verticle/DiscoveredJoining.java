@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.config.MemberConfig;
+import io.balsa.data.Text;
 import io.balsa.discovery.Discovery;
 import io.balsa.discovery.Sighting;
 import io.balsa.engine.MemberInfo;
@@ -77,8 +78,9 @@ final class DiscoveredJoining implements Joining {
 
   private StorageException noDiscovery(String state, String failure) {
     return new StorageException(
-        "data directory %s %s, and the other members cannot be found: %s"
-            .formatted(config.dataDir(), state, failure));
+        Text.format(
+            "data directory %s %s, and the other members cannot be found: %s",
+            config.dataDir(), state, failure));
   }
 
   // ---- Founding
@@ -156,8 +158,9 @@ final class DiscoveredJoining implements Joining {
 
   private StorageException refused(String reason) {
     return new StorageException(
-        "data directory %s is empty, and %s must not join: %s"
-            .formatted(config.dataDir(), config.name(), ForeignText.of(reason)));
+        Text.format(
+            "data directory %s is empty, and %s must not join: %s",
+            config.dataDir(), config.name(), ForeignText.of(reason)));
   }
 
   // ---- Joining
@@ -231,8 +234,9 @@ final class DiscoveredJoining implements Joining {
     if (!self.clientUrls().isEmpty()) {
       return Future.failedFuture(
           refused(
-              "member %s (%x) has been running before: bring its data back, or remove it and start"
-                      .formatted(self.name(), self.id())
+              Text.format(
+                      "member %s (%x) has been running before: bring its data back, or remove it and start",
+                      self.name(), self.id())
                   + " again"));
     }
     JoinTally tally =

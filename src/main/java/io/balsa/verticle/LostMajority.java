@@ -3,6 +3,7 @@ package io.balsa.verticle;
 import io.balsa.config.InitialCluster;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.engine.DiskInput.KeepLeaderLoss;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.backup.Progress;
@@ -63,7 +64,8 @@ public final class LostMajority implements AutoCloseable {
     LocalFileSystem files = new LocalFileSystem();
     try {
       if (!DataDir.isUsed(files, dataDir)) {
-        throw new StorageException("data directory %s has no data of a member".formatted(dataDir));
+        throw new StorageException(
+            Text.format("data directory %s has no data of a member", dataDir));
       }
     } catch (IOException e) {
       throw new StorageException("storage: cannot read " + dataDir, e);
@@ -82,8 +84,9 @@ public final class LostMajority implements AutoCloseable {
     } catch (OutOfMemoryError e) {
       opened.close();
       throw new StorageException(
-          "storage: the keys of %s do not fit into a heap of %d MiB: run java with a larger -Xmx"
-              .formatted(dataDir, Runtime.getRuntime().maxMemory() >> 20));
+          Text.format(
+              "storage: the keys of %s do not fit into a heap of %d MiB: run java with a larger -Xmx",
+              dataDir, Runtime.getRuntime().maxMemory() >> 20));
     } catch (IOException e) {
       opened.close();
       throw new StorageException("storage: cannot copy " + dataDir, e);
@@ -109,7 +112,7 @@ public final class LostMajority implements AutoCloseable {
     }
     if (!survivor.hasState()) {
       throw new StorageException(
-          "%s has not received any data from its cluster yet".formatted(old));
+          Text.format("%s has not received any data from its cluster yet", old));
     }
     contents =
         new Contents(

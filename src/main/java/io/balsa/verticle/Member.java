@@ -6,6 +6,7 @@ import io.balsa.bus.PassThroughCodec;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Endpoint;
 import io.balsa.data.InvariantException;
+import io.balsa.data.Text;
 import io.balsa.discovery.AddressBook;
 import io.balsa.discovery.Discovery;
 import io.balsa.discovery.HazelcastNode;
@@ -125,15 +126,14 @@ public final class Member {
 
   /** Before anything else: a member that cannot listen must not touch files of another one. */
   private Future<Void> takeAddresses() {
-    List<String> urls =
+    List<Endpoint> urls =
         Stream.of(
                 config.listenClientUrls(),
                 config.listenMetricsUrls(),
                 List.of(config.listenPeerUrl()))
             .flatMap(List::stream)
-            .map(Endpoint::toString)
             .toList();
-    String owner = "member %s (data directory %s)".formatted(config.name(), config.dataDir());
+    String owner = Text.format("member %s (data directory %s)", config.name(), config.dataDir());
     return vertx
         .executeBlocking(() -> ListenAddresses.take(owner, urls))
         .map(
@@ -274,8 +274,9 @@ public final class Member {
     if (!stored.get().name().equals(config.name())) {
       return Future.failedFuture(
           new StorageException(
-              "data directory %s belongs to member %s, not to %s"
-                  .formatted(config.dataDir(), stored.get().name(), config.name())));
+              Text.format(
+                  "data directory %s belongs to member %s, not to %s",
+                  config.dataDir(), stored.get().name(), config.name())));
     }
     return Future.succeededFuture(stored.get());
   }
@@ -337,8 +338,9 @@ public final class Member {
       return closed(
           data.store(),
           new StorageException(
-              "member %s (%x) already runs in this Vert.x, with data directory %s"
-                  .formatted(identity.name(), identity.memberId(), other)));
+              Text.format(
+                  "member %s (%x) already runs in this Vert.x, with data directory %s",
+                  identity.name(), identity.memberId(), other)));
     }
     isRegistered = true;
     MemberOptions options = new MemberOptions(config, identity);

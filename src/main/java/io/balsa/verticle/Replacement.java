@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.config.MemberConfig;
+import io.balsa.data.Text;
 import io.balsa.storage.file.DamagedException;
 
 /** Tells the operator how to replace a member whose data is damaged. */
@@ -20,17 +21,19 @@ final class Replacement {
     String name = config.name();
     boolean joinsByItself = config.hazelcast().isPresent();
     String add =
-        "curl http://OTHER/v1/members -d '{\"name\":\"%s\",\"peerUrls\":[\"%s\"],\"learner\":true}'"
-            .formatted(name, String.join("\",\"", config.advertisePeerUrls()));
-    return "%s does not start with damaged data; to get its data from the others".formatted(name)
+        Text.format(
+            "curl http://OTHER/v1/members -d '{\"name\":\"%s\",\"peerUrls\":[\"%s\"],\"learner\":true}'",
+            name, String.join("\",\"", config.advertisePeerUrls()));
+    return Text.format("%s does not start with damaged data; to get its data from the others", name)
         + " (OTHER is the client address of one):"
-        + " 1. remove it: curl -X DELETE http://OTHER/v1/members/%s".formatted(name)
-        + " 2. empty %s".formatted(config.dataDir())
+        + Text.format(" 1. remove it: curl -X DELETE http://OTHER/v1/members/%s", name)
+        + Text.format(" 2. empty %s", config.dataDir())
         + (joinsByItself
             ? " 3. start it again: it joins as a new member"
-            : " 3. add it: %s 4. start it with --initial-cluster-state existing".formatted(add)
-                + " 5. when it has caught up: curl -X POST http://OTHER/v1/members/%s/promote"
-                    .formatted(name))
+            : Text.format(" 3. add it: %s 4. start it with --initial-cluster-state existing", add)
+                + Text.format(
+                    " 5. when it has caught up: curl -X POST http://OTHER/v1/members/%s/promote",
+                    name))
         + "; without other members, restore a copy of the directory";
   }
 }

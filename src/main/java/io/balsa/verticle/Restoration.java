@@ -3,6 +3,7 @@ package io.balsa.verticle;
 import io.balsa.config.InitialCluster;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.replica.Backup;
 import io.balsa.engine.replica.Restorer;
@@ -147,15 +148,16 @@ public final class Restoration {
 
   private static StorageException tooLarge(Path file) {
     return new StorageException(
-        "snapshot: the keys of %s do not fit into a heap of %d MiB: run java with a larger -Xmx"
-            .formatted(file, Runtime.getRuntime().maxMemory() >> 20));
+        Text.format(
+            "snapshot: the keys of %s do not fit into a heap of %d MiB: run java with a larger -Xmx",
+            file, Runtime.getRuntime().maxMemory() >> 20));
   }
 
   private static void refuseUsed(Path directory) throws StorageException {
     if (Files.exists(directory.resolve("member"))) {
       throw new StorageException(
-          "data directory %s already has data: choose another one, or empty it"
-              .formatted(directory));
+          Text.format(
+              "data directory %s already has data: choose another one, or empty it", directory));
     }
   }
 
@@ -187,10 +189,12 @@ public final class Restoration {
    * revision, so a member restored by it has other data and must get other ids.
    */
   private static String startOf(Contents contents) {
-    return "%s at %d".formatted(contents.sha256(), contents.revision() + Backup.REVISIONS_LEFT_OUT);
+    return Text.format(
+        "%s at %d", contents.sha256(), contents.revision() + Backup.REVISIONS_LEFT_OUT);
   }
 
   private static StorageException unreadable(Path file, MalformedException e) {
-    return new StorageException("snapshot: %s cannot be read: %s".formatted(file, e.getMessage()));
+    return new StorageException(
+        Text.format("snapshot: %s cannot be read: %s", file, e.getMessage()));
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.verticle;
 
 import io.balsa.config.InitialCluster;
 import io.balsa.config.MemberConfig;
+import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.StorageException;
@@ -106,8 +107,9 @@ final class StaticJoining implements Joining {
     if (self.isEmpty()) {
       return Future.failedFuture(
           new StorageException(
-              "cluster %x has no member named %s nor one at %s: add it first (POST /v1/members)"
-                  .formatted(cluster.clusterId(), config.name(), config.advertisePeerUrls())));
+              Text.format(
+                  "cluster %x has no member named %s nor one at %s: add it first (POST /v1/members)",
+                  cluster.clusterId(), config.name(), config.advertisePeerUrls())));
     }
     if (!self.get().clientUrls().isEmpty()) {
       return Future.failedFuture(emptied(self.get().id(), false));
@@ -118,14 +120,14 @@ final class StaticJoining implements Joining {
 
   private StorageException emptied(long id, boolean removed) {
     return new StorageException(
-        "data directory %s is empty, but member %s (%x) %s, and start it with"
-                .formatted(
-                    config.dataDir(),
-                    config.name(),
-                    id,
-                    removed
-                        ? "was removed from the cluster: add it again"
-                        : "has been running before: bring its data back, or remove it, add it again")
+        Text.format(
+                "data directory %s is empty, but member %s (%x) %s, and start it with",
+                config.dataDir(),
+                config.name(),
+                id,
+                removed
+                    ? "was removed from the cluster: add it again"
+                    : "has been running before: bring its data back, or remove it, add it again")
             + " --initial-cluster-state existing");
   }
 

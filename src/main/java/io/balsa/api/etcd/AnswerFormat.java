@@ -5,6 +5,7 @@ import io.balsa.api.LongAnswer;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.data.Bytes;
 import io.balsa.data.ProtoWriter;
+import io.balsa.data.Text;
 import io.balsa.engine.request.Answers;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
@@ -36,8 +37,9 @@ interface AnswerFormat extends LongAnswer.Format {
     if (length > Integer.MAX_VALUE) {
       throw new StatusException(
           GrpcCode.RESOURCE_EXHAUSTED,
-          "grpc: trying to send message larger than max (%d vs. %d)"
-              .formatted(length, Integer.MAX_VALUE));
+          Text.format(
+              "grpc: trying to send message larger than max (%d vs. %d)",
+              length, Integer.MAX_VALUE));
     }
     List<Buffer> pieces = new ArrayList<>(around.stream().map(Buffer::buffer).toList());
     Buffer first = Buffer.buffer();

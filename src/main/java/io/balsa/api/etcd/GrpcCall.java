@@ -2,6 +2,7 @@ package io.balsa.api.etcd;
 
 import io.balsa.api.EventLoopState;
 import io.balsa.data.ProtoWriter;
+import io.balsa.data.Text;
 import io.balsa.protocol.GrpcCode;
 import io.balsa.protocol.Problem;
 import io.vertx.core.Future;
@@ -54,8 +55,8 @@ final class GrpcCall extends UnaryCall {
   static StatusException tooLarge(long messageBytes, int messageBytesMax) {
     return new StatusException(
         GrpcCode.RESOURCE_EXHAUSTED,
-        "grpc: received message larger than max (%d vs. %d)"
-            .formatted(messageBytes, messageBytesMax));
+        Text.format(
+            "grpc: received message larger than max (%d vs. %d)", messageBytes, messageBytesMax));
   }
 
   @Override
@@ -243,7 +244,7 @@ final class GrpcCall extends UnaryCall {
       if (each >= ' ' && each <= '~' && each != '%') {
         escaped.append((char) each);
       } else {
-        escaped.append("%%%02X".formatted(each & 0xff));
+        escaped.append(Text.format("%%%02X", each & 0xff));
       }
     }
     return escaped.toString();

@@ -3,6 +3,7 @@ package io.balsa.api.etcd;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.api.EventLoopState;
 import io.balsa.data.ProtoWriter;
+import io.balsa.data.Text;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -68,7 +69,7 @@ class JsonStream extends StreamCall {
         if (next != ' ' && next != '\n' && next != '\r' && next != '\t') {
           throw new StatusException(
               GrpcCode.UNKNOWN,
-              "invalid character '%c' looking for beginning of value".formatted(next & 0xff));
+              Text.format("invalid character '%c' looking for beginning of value", next & 0xff));
         }
         skip(1);
       } else {

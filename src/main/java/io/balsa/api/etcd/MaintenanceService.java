@@ -16,6 +16,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.HashResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.MoveLeaderRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusResponse;
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.MemberStatus;
 import io.balsa.engine.request.Request;
@@ -82,9 +83,9 @@ final class MaintenanceService {
               .forEach(
                   alarm ->
                       response.addErrors(
-                          "memberID:%s alarm:%s "
-                              .formatted(
-                                  Long.toUnsignedString(alarm.getMemberID()), alarm.getAlarm())));
+                          Text.format(
+                              "memberID:%s alarm:%s ",
+                              Long.toUnsignedString(alarm.getMemberID()), alarm.getAlarm())));
           call.reply(response.build());
         });
   }

@@ -9,6 +9,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.data.Bytes;
 import io.balsa.data.ProtoWriter;
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
@@ -406,8 +407,9 @@ final class WatchSession implements StreamMethod.Session {
   private void part(EtcdWatch watch, WatchEvent.Part part) {
     if (!watch.fragment && part.messageBytes() > LargeResponse.EVENT_BYTES_MAX) {
       String reason =
-          "etcdserver: revision %d is too large for one response: it takes %d bytes, the limit is %d; watch with fragment, or without prev_kv"
-              .formatted(part.revision(), part.messageBytes(), LargeResponse.EVENT_BYTES_MAX);
+          Text.format(
+              "etcdserver: revision %d is too large for one response: it takes %d bytes, the limit is %d; watch with fragment, or without prev_kv",
+              part.revision(), part.messageBytes(), LargeResponse.EVENT_BYTES_MAX);
       close(watch);
       call.send(canceled(header(), watch.id, false, 0, reason));
       return;

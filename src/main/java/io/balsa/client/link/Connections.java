@@ -145,7 +145,7 @@ final class Connections {
     RequestOptions request =
         new RequestOptions()
             .setMethod(ask.method())
-            .setHost(endpoint.host())
+            .setHost(endpoint.urlHost())
             .setPort(endpoint.port())
             .setSsl(endpoint.tls())
             .setURI(target)

@@ -3,6 +3,7 @@ package io.balsa.client.recipe;
 import io.balsa.client.BalsaException;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
+import io.balsa.data.Text;
 
 /** The errors that a client makes itself, and how it classifies those of the cluster. */
 final class ClientErrors {
@@ -42,7 +43,7 @@ final class ClientErrors {
     return new RefusedException(
         GONE,
         COMPACTED,
-        "watch: revision %d is wanted, compacted up to %d".formatted(from, compactRevision));
+        Text.format("watch: revision %d is wanted, compacted up to %d", from, compactRevision));
   }
 
   /** Same kind as compacted: the changes since then are lost, but the keys can be read. */
@@ -50,8 +51,8 @@ final class ClientErrors {
     return new RefusedException(
         GONE,
         COMPACTED,
-        "watch: revision %d is wanted, the cluster is at %d: %s"
-            .formatted(from, revision, RESTORED));
+        Text.format(
+            "watch: revision %d is wanted, the cluster is at %d: %s", from, revision, RESTORED));
   }
 
   static RefusedException streamClosed() {
@@ -86,7 +87,7 @@ final class ClientErrors {
     return new RefusedException(
         CONFLICT,
         "counter-overflow",
-        "%s is %d: adding %d does not fit 64 bits".formatted(key, value, delta));
+        Text.format("%s is %d: adding %d does not fit 64 bits", key, value, delta));
   }
 
   static RefusedException notANumber(String key) {

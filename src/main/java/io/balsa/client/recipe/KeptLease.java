@@ -4,6 +4,7 @@ import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.link.Link;
+import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;
@@ -115,8 +116,9 @@ final class KeptLease implements Lease {
         new OutcomeUnknownException(
             504,
             "lease-lost",
-            "lease %s: no renewal was answered for %d s: it may have expired"
-                .formatted(info.id(), info.ttlSeconds())));
+            Text.format(
+                "lease %s: no renewal was answered for %d s: it may have expired",
+                info.id(), info.ttlSeconds())));
     link.revokeLease(info.id()); // So that others need not wait until it expires.
   }
 

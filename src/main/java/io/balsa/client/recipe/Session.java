@@ -3,6 +3,7 @@ package io.balsa.client.recipe;
 import io.balsa.client.BalsaException;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.link.OnceKey;
+import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -79,8 +80,9 @@ final class Session implements WriteSender {
           if (waiting.size() == WAITING_MAX) {
             return Future.failedFuture(
                 ClientErrors.tooMany(
-                    "session: %d writes wait, %d are under way"
-                        .formatted(WAITING_MAX, underWay.size())));
+                    Text.format(
+                        "session: %d writes wait, %d are under way",
+                        WAITING_MAX, underWay.size())));
           }
           Write<T> write = new Write<>(request);
           waiting.add(write);

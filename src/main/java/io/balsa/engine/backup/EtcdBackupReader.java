@@ -2,6 +2,7 @@ package io.balsa.engine.backup;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.mvcc.ItemLoader;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.Values;
@@ -69,7 +70,8 @@ public final class EtcdBackupReader {
   private Contents read() throws IOException, MalformedException, StorageException {
     for (String bucket : EtcdSchema.BUCKETS_READ) {
       if (!database.hasBucket(bucket)) {
-        throw new MalformedException("bucket %s is missing: no backup of etcd".formatted(bucket));
+        throw new MalformedException(
+            Text.format("bucket %s is missing: no backup of etcd", bucket));
       }
     }
     database.read(EtcdSchema.META, meta::put);
@@ -103,7 +105,7 @@ public final class EtcdBackupReader {
             newestChange,
             Math.max(number(EtcdSchema.COMPACTION_BEGUN), number(EtcdSchema.COMPACTION_ENDED)));
     if (revision > REVISION_MAX) {
-      throw new MalformedException("revision %d is out of range".formatted(revision));
+      throw new MalformedException(Text.format("revision %d is out of range", revision));
     }
     items = new ItemLoader(revision, values);
     database.read(
@@ -130,7 +132,8 @@ public final class EtcdBackupReader {
       items.put(item);
     } else {
       throw new MalformedException(
-          "an item modified at %d stands at revision %d".formatted(item.modRevision(), revision));
+          Text.format(
+              "an item modified at %d stands at revision %d", item.modRevision(), revision));
     }
     if (database.pagesRead() >= pagesTold + PROGRESS_PAGES) {
       pagesTold = database.pagesRead();

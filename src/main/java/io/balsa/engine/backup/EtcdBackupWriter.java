@@ -1,6 +1,7 @@
 package io.balsa.engine.backup;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.balsa.mvcc.RevisionReader;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.StoreSnapshot;
@@ -155,7 +156,8 @@ public final class EtcdBackupWriter implements AutoCloseable {
             .map(Long::toUnsignedString)
             .collect(Collectors.joining(","));
     writer.add(
-        EtcdSchema.VOTERS, Bytes.utf8("{\"voters\":[%s],\"auto_leave\":false}".formatted(voters)));
+        EtcdSchema.VOTERS,
+        Bytes.utf8(Text.format("{\"voters\":[%s],\"auto_leave\":false}", voters)));
     writer.add(EtcdSchema.APPLIED_INDEX, EtcdSchema.number(origin.applied().index()));
     if (changes.compactRevision() > 0) {
       Bytes compacted = EtcdSchema.revisionKey(changes.compactRevision(), 0, false);

@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.ProtoReader;
 import io.balsa.data.ProtoWriter;
+import io.balsa.data.Text;
 import io.balsa.mvcc.StoredChange;
 import io.balsa.mvcc.auth.AuthState;
 import io.balsa.mvcc.auth.Permission;
@@ -169,6 +170,6 @@ final class EtcdRecords {
   static String text(Bytes bytes) throws MalformedException {
     return bytes
         .asUtf8()
-        .orElseThrow(() -> new MalformedException("%s is not a text".formatted(bytes)));
+        .orElseThrow(() -> new MalformedException(Text.format("%s is not a text", bytes)));
   }
 }

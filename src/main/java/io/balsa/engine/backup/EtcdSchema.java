@@ -2,6 +2,7 @@ package io.balsa.engine.backup;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -55,7 +56,7 @@ final class EtcdSchema {
   static long revision(Bytes key) throws MalformedException {
     long revision = key.length() < REVISION_BYTES ? 0 : number(key);
     if (revision < 1 || key.at(Long.BYTES) != SEPARATOR || key.length() > REVISION_BYTES + 1) {
-      throw new MalformedException("%s is not the key of a revision".formatted(key));
+      throw new MalformedException(Text.format("%s is not the key of a revision", key));
     }
     return revision;
   }
@@ -71,7 +72,7 @@ final class EtcdSchema {
   /** The number in the first eight bytes. */
   static long number(Bytes bytes) throws MalformedException {
     if (bytes.length() < Long.BYTES) {
-      throw new MalformedException("%s is not a number of eight bytes".formatted(bytes));
+      throw new MalformedException(Text.format("%s is not a number of eight bytes", bytes));
     }
     return Long.reverseBytes(bytes.longAt(0));
   }

@@ -5,6 +5,7 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
+import io.balsa.data.Text;
 import io.balsa.mvcc.ItemLoader;
 import io.balsa.mvcc.StoreLoader;
 import io.balsa.mvcc.Values;
@@ -49,7 +50,7 @@ final class OwnState {
     OwnState state = new OwnState(values);
     database.read(BUCKET, state::accept);
     if (state.applied == null || state.users == null) {
-      throw new MalformedException("bucket %s is not whole".formatted(BUCKET));
+      throw new MalformedException(Text.format("bucket %s is not whole", BUCKET));
     }
     return state;
   }

@@ -1,5 +1,6 @@
 package io.balsa.engine.consensus;
 
+import io.balsa.data.Text;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.Status;
@@ -71,8 +72,9 @@ final class ChangeGuard {
         ? null
         : new Result.Refused(
             Refusal.CONFLICT,
-            "the change would cost the quorum: %d of %d voters answer, %d are needed"
-                .formatted(alive, voters.size(), quorum));
+            Text.format(
+                "the change would cost the quorum: %d of %d voters answer, %d are needed",
+                alive, voters.size(), quorum));
   }
 
   private static Result.Refused judgePromotion(Status status, LongPredicate active, long learner) {
@@ -81,20 +83,22 @@ final class ChangeGuard {
     if (progress == null || !active.test(learner)) {
       return new Result.Refused(
           Refusal.CONFLICT,
-          "learner %s does not answer: start it first".formatted(Long.toHexString(learner)));
+          Text.format("learner %s does not answer: start it first", Long.toHexString(learner)));
     }
     long lag = last - progress.match();
     if (lag > LEARNER_LAG_ENTRIES_MAX) {
       return new Result.Refused(
           Refusal.CONFLICT,
-          "learner %s is %d entries behind, at most %d are allowed"
-              .formatted(Long.toHexString(learner), lag, LEARNER_LAG_ENTRIES_MAX));
+          Text.format(
+              "learner %s is %d entries behind, at most %d are allowed",
+              Long.toHexString(learner), lag, LEARNER_LAG_ENTRIES_MAX));
     }
     if (progress.state() != ProgressState.REPLICATE) { // It has just begun to answer.
       return new Result.Refused(
           Refusal.NO_LEADER,
-          "the leader has yet to find where the log of learner %s ends"
-              .formatted(Long.toHexString(learner)));
+          Text.format(
+              "the leader has yet to find where the log of learner %s ends",
+              Long.toHexString(learner)));
     }
     return null;
   }

@@ -1,6 +1,7 @@
 package io.balsa.engine.consensus;
 
 import io.balsa.data.InvariantException;
+import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
@@ -173,9 +174,10 @@ public final class RaftLoop {
     } else if (input instanceof RaftInput.Replaced replaced && !hadLeader) {
       // With a leader its cluster lives, and the other one was founded by mistake.
       throw new InvariantException(
-          ("this member's cluster was recovered as cluster %x, without this member: to make it a"
-                  + " member there, move its data directory away and add it as a new one")
-              .formatted(replaced.cluster()));
+          Text.format(
+              "this member's cluster was recovered as cluster %x, without this member: to make it a"
+                  + " member there, move its data directory away and add it as a new one",
+              replaced.cluster()));
     }
   }
 
@@ -308,9 +310,9 @@ public final class RaftLoop {
    */
   private InvariantException logLost(Message.Heartbeat heartbeat, InvariantException found) {
     return new InvariantException(
-        ("this member has acknowledged entry %d, but its log ends at %d: its data directory is an old copy, or its disk has lost writes. It must not vote with that log. Start it with the newer directory if that exists; otherwise 1. remove it: balsa member remove %x 2. move its data directory away 3. add it again with balsa member add 4. start it with --initial-cluster-state existing. \"balsa doctor DATA-DIR --endpoints OTHER\" prints these commands (%s)")
-            .formatted(
-                heartbeat.commit(), log.lastIndex(), options.memberId(), found.getMessage()));
+        Text.format(
+            "this member has acknowledged entry %d, but its log ends at %d: its data directory is an old copy, or its disk has lost writes. It must not vote with that log. Start it with the newer directory if that exists; otherwise 1. remove it: balsa member remove %x 2. move its data directory away 3. add it again with balsa member add 4. start it with --initial-cluster-state existing. \"balsa doctor DATA-DIR --endpoints OTHER\" prints these commands (%s)",
+            heartbeat.commit(), log.lastIndex(), options.memberId(), found.getMessage()));
   }
 
   // ---- From the disk writer and the replica

@@ -2,6 +2,7 @@ package io.balsa.engine.disk;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;
@@ -71,7 +72,7 @@ final class SnapshotExport implements AutoCloseable {
       }
     } catch (MalformedException e) {
       throw new DamagedException(
-          "snapshot: %s cannot be read: %s".formatted(file.snapshot().last(), e.getMessage()),
+          Text.format("snapshot: %s cannot be read: %s", file.snapshot().last(), e.getMessage()),
           "snapshot",
           read);
     }

@@ -4,6 +4,7 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.mvcc.SnapshotFiller;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.MemberStore;
@@ -100,7 +101,8 @@ final class SnapshotImport {
   SortedMap<Long, Long> finish() throws MalformedException, StorageException {
     if (header == null || frames.remaining() > 0) {
       throw new MalformedException(
-          "snapshot: content ends early, %d bytes of a frame left".formatted(frames.remaining()));
+          Text.format(
+              "snapshot: content ends early, %d bytes of a frame left", frames.remaining()));
     }
     values.flush();
     spool.flush();

@@ -1,6 +1,7 @@
 package io.balsa.engine.disk;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.ReplicaInput;
@@ -50,7 +51,7 @@ final class SnapshotImports {
             ? accept(part)
             : new SnapshotIo.Failed(
                 part.ticket(),
-                "snapshot: part at %d refused: its transfer is over".formatted(part.offset()));
+                Text.format("snapshot: part at %d refused: its transfer is over", part.offset()));
     out.toSnapshotUser(part.replyTo(), answer);
   }
 

@@ -4,6 +4,7 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
+import io.balsa.data.Text;
 import io.balsa.mvcc.SnapshotFiller;
 import io.balsa.raft.message.EntryId;
 import io.balsa.storage.WalInspector;
@@ -97,13 +98,14 @@ public final class ValueInspector {
       read(snapshot);
     } catch (OtherVersionException e) {
       throw new StorageException(
-          "snapshot: %s: %s".formatted(SnapshotStore.nameOf(last), e.getMessage()));
+          Text.format("snapshot: %s: %s", SnapshotStore.nameOf(last), e.getMessage()));
     } catch (MalformedException e) {
       return List.of(
-          "snapshot: %s cannot be read: %s".formatted(SnapshotStore.nameOf(last), e.getMessage()));
+          Text.format(
+              "snapshot: %s cannot be read: %s", SnapshotStore.nameOf(last), e.getMessage()));
     }
     if (damaged > 0) {
-      damage.add(ADVICE.formatted(damaged));
+      damage.add(Text.format(ADVICE, damaged));
     }
     return damage;
   }

@@ -1,6 +1,7 @@
 package io.balsa.engine.joining;
 
 import io.balsa.data.Names;
+import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.joining.JoinAnswer.Verdict;
@@ -90,13 +91,14 @@ public final class JoinGrants {
     }
     if (members != null
         && members.removed().contains(id)) { // Also by a cluster that was recovered.
-      return answer(callee, Verdict.REMOVED, "member %s was removed".formatted(text(request)));
+      return answer(callee, Verdict.REMOVED, Text.format("member %s was removed", text(request)));
     }
     if (request.clusterId() != callee.clusterId()) {
       return refuse(
           callee,
-          "cluster id mismatch: expected %x, found %x: token and founders must be the same on all"
-              .formatted(callee.clusterId(), request.clusterId()));
+          Text.format(
+              "cluster id mismatch: expected %x, found %x: token and founders must be the same on all",
+              callee.clusterId(), request.clusterId()));
     }
     Optional<MemberInfo> known =
         members == null
@@ -104,13 +106,14 @@ public final class JoinGrants {
             : members.members().stream().filter(member -> member.id() == id).findFirst();
     if (members == null ? !callee.founders().contains(id) : known.isEmpty()) {
       return answer(
-          callee, Verdict.LATER, "no member %s is known here yet".formatted(text(request)));
+          callee, Verdict.LATER, Text.format("no member %s is known here yet", text(request)));
     }
     if (known.isPresent() && !known.get().clientUrls().isEmpty()) {
       return refuse(
           callee,
-          "member %s has been running before: bring its data back, or remove it and start again"
-              .formatted(text(request)));
+          Text.format(
+              "member %s has been running before: bring its data back, or remove it and start again",
+              text(request)));
     }
     return id == callee.memberId()
         ? answerNamesake(request, callee, members == null)
@@ -126,9 +129,10 @@ public final class JoinGrants {
     } else if (first != request.nonce()) {
       return refuse(
           callee,
-          ("another process already claimed member %s: started twice, or data directory deleted?"
-                  + " if the cluster is not founded yet, empty the data directories of all founders")
-              .formatted(text(request)));
+          Text.format(
+              "another process already claimed member %s: started twice, or data directory deleted?"
+                  + " if the cluster is not founded yet, empty the data directories of all founders",
+              text(request)));
     }
     return answer(callee, Verdict.GRANTED, "");
   }
@@ -141,7 +145,8 @@ public final class JoinGrants {
     return same || givesWay
         ? answer(callee, Verdict.GRANTED, "")
         : refuse(
-            callee, "another process runs as member %s: started twice?".formatted(text(request)));
+            callee,
+            Text.format("another process runs as member %s: started twice?", text(request)));
   }
 
   private static JoinAnswer refuse(Callee callee, String reason) {
@@ -153,15 +158,15 @@ public final class JoinGrants {
   }
 
   private static String text(JoinRequest request) {
-    return "%s (%x)".formatted(request.name(), request.memberId());
+    return Text.format("%s (%x)", request.name(), request.memberId());
   }
 
   private void save(Optional<Long> newNonce, TreeMap<Long, Long> newGranted)
       throws StorageException {
     List<String> lines = new ArrayList<>();
-    newNonce.ifPresent(number -> lines.add(NONCE + " %016x".formatted(number)));
+    newNonce.ifPresent(number -> lines.add(NONCE + Text.format(" %016x", number)));
     for (Map.Entry<Long, Long> grant : newGranted.entrySet()) {
-      lines.add(GRANTED + " %016x %016x".formatted(grant.getKey(), grant.getValue()));
+      lines.add(GRANTED + Text.format(" %016x %016x", grant.getKey(), grant.getValue()));
     }
     note.write(lines);
     nonce = newNonce;

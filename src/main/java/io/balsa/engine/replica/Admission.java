@@ -1,6 +1,7 @@
 package io.balsa.engine.replica;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.replica.Proposals.Cost;
@@ -148,9 +149,10 @@ final class Admission {
     }
     return new Reply.Refused(
         Refusal.DISK_FULL,
-        ("the write would store %d bytes of kept values again, too much for the %d bytes that this"
-                + " member's disk has free: keep fewer values at once, delete keys and compact, or enlarge the disk")
-            .formatted(bytes, freeBytes));
+        Text.format(
+            "the write would store %d bytes of kept values again, too much for the %d bytes that this"
+                + " member's disk has free: keep fewer values at once, delete keys and compact, or enlarge the disk",
+            bytes, freeBytes));
   }
 
   private static String fault(Once once, Op op) {
@@ -158,7 +160,7 @@ final class Admission {
       return "session must be the id of a lease: 0";
     }
     if (once.sequence() < 1) {
-      return "sequence must be from 1 to %d: %d".formatted(Long.MAX_VALUE, once.sequence());
+      return Text.format("sequence must be from 1 to %d: %d", Long.MAX_VALUE, once.sequence());
     }
     return Ops.isReadOnly(op) ? once + " must write: it only reads" : null;
   }
@@ -172,8 +174,9 @@ final class Admission {
     if (grant.ttlSeconds() < 1 || grant.ttlSeconds() > Command.LeaseGrant.TTL_SECONDS_MAX) {
       return new Reply.Refused(
           Refusal.INVALID,
-          "lease TTL must be from 1 to %d seconds: %d"
-              .formatted(Command.LeaseGrant.TTL_SECONDS_MAX, grant.ttlSeconds()));
+          Text.format(
+              "lease TTL must be from 1 to %d seconds: %d",
+              Command.LeaseGrant.TTL_SECONDS_MAX, grant.ttlSeconds()));
     }
     if (!state.quota.hasRoom(LEASE_BYTES, proposals.bytes())) {
       return state.quota.refuse(LEASE_BYTES);
@@ -201,7 +204,7 @@ final class Admission {
     Membership membership = state.machine.membership();
     if (membership.members().size() >= MEMBERS_MAX) {
       return new Reply.Refused(
-          Refusal.CONFLICT, "a cluster has at most %d members".formatted(MEMBERS_MAX));
+          Refusal.CONFLICT, Text.format("a cluster has at most %d members", MEMBERS_MAX));
     }
     long id = random.nextLong();
     while ((id >= Message.APPLY_THREAD && id <= Message.NOBODY)
@@ -268,13 +271,14 @@ final class Admission {
     if (proposals.sizeOf(client) >= state.options.pendingMax - proposals.size()) {
       return new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS,
-          "%d requests are waiting, %d of this client, which may send no more for now"
-              .formatted(proposals.size(), proposals.sizeOf(client)));
+          Text.format(
+              "%d requests are waiting, %d of this client, which may send no more for now",
+              proposals.size(), proposals.sizeOf(client)));
     }
     if (proposals.bytes() >= state.options.pendingBytesMax) {
       return new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS,
-          "requests of %d bytes are waiting, no more are taken".formatted(proposals.bytes()));
+          Text.format("requests of %d bytes are waiting, no more are taken", proposals.bytes()));
     }
     return null;
   }

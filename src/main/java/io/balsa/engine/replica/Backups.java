@@ -1,6 +1,7 @@
 package io.balsa.engine.replica;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.balsa.engine.backup.EtcdBackupWriter;
 import io.balsa.engine.backup.EtcdBackupWriter.Origin;
 import io.balsa.engine.request.Reply;
@@ -95,8 +96,9 @@ final class Backups {
     if (found == null || !found.address.equals(address)) {
       return new Reply.Refused(
           Refusal.INVALID,
-          "snapshot %d is not being read: it was idle, or kept more compacted history than the index has room for"
-              .formatted(backup));
+          Text.format(
+              "snapshot %d is not being read: it was idle, or kept more compacted history than the index has room for",
+              backup));
     }
     found.usedNanos = nowNanos;
     Bytes part = found.writer.next();

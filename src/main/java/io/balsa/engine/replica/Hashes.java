@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Store;
@@ -33,14 +34,15 @@ final class Hashes {
           caller,
           new Reply.Refused(
               Refusal.COMPACTED,
-              "revision %d is compacted: compacted to %d"
-                  .formatted(revision, store.compactRevision())));
+              Text.format(
+                  "revision %d is compacted: compacted to %d", revision, store.compactRevision())));
     } else if (revision > store.revision()) {
       answers.answer(
           caller,
           new Reply.Refused(
               Refusal.FUTURE_REVISION,
-              "revision %d is in the future: newest is %d".formatted(revision, store.revision())));
+              Text.format(
+                  "revision %d is in the future: newest is %d", revision, store.revision())));
     } else {
       long present = store.revision();
       waiting.add(new Waiting(caller, store.hash(revision <= 0 ? present : revision), present));

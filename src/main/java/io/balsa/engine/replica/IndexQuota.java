@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Refusal;
@@ -89,10 +90,11 @@ final class IndexQuota {
       refusedBytes = newBytes;
       return new Reply.Refused(
           Refusal.SPACE_EXCEEDED,
-          ("keys and leases take %d bytes of memory, %d more would exceed the %d that the smallest"
+          Text.format(
+              "keys and leases take %d bytes of memory, %d more would exceed the %d that the smallest"
                   + " member has for them: delete keys or revoke leases, or raise the heap or"
-                  + " --memory-budget-bytes of every member")
-              .formatted(keyBytes(), newBytes, keyBytesMax()));
+                  + " --memory-budget-bytes of every member",
+              keyBytes(), newBytes, keyBytesMax()));
     }
     long members = Math.max(1, state.machine.membership().members().size());
     long free = historyBytesMax() - store().historyIndexBytes();

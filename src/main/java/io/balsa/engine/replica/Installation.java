@@ -2,6 +2,7 @@ package io.balsa.engine.replica;
 
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.SnapshotIo;
@@ -66,6 +67,7 @@ final class Installation {
 
   private InvariantException failed(String reason) {
     return new InvariantException(
-        "snapshot at index %d cannot be restored: %s".formatted(snapshot.last().index(), reason));
+        Text.format(
+            "snapshot at index %d cannot be restored: %s", snapshot.last().index(), reason));
   }
 }

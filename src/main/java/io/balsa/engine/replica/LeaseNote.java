@@ -4,6 +4,7 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
 import io.balsa.mvcc.lease.RenewalTimes;
@@ -57,7 +58,7 @@ final class LeaseNote {
       int version = reader.u8();
       if (version != FORMAT_VERSION) {
         throw new MalformedException(
-            "format version %d, expected %d".formatted(version, FORMAT_VERSION));
+            Text.format("format version %d, expected %d", version, FORMAT_VERSION));
       }
       String clock = reader.text();
       EntryId applied = new EntryId(reader.fixed64(), reader.fixed64());

@@ -5,6 +5,7 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Names;
+import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.Refusal;
@@ -112,8 +113,8 @@ final class Membership {
       if (!about.name().isEmpty() && member.name().equals(about.name())) {
         return new Result.Refused(
             Refusal.MEMBER_EXISTS,
-            "name is taken by member %s: %s"
-                .formatted(Long.toHexString(member.id()), about.name()));
+            Text.format(
+                "name is taken by member %s: %s", Long.toHexString(member.id()), about.name()));
       }
     }
     return judgeUrls(about);
@@ -125,8 +126,9 @@ final class Membership {
         if (member.id() != about.id() && member.peerUrls().contains(url)) {
           return new Result.Refused(
               Refusal.MEMBER_EXISTS,
-              "peer URL is taken by member %s (%s): %s"
-                  .formatted(Long.toHexString(member.id()), member.name(), url));
+              Text.format(
+                  "peer URL is taken by member %s (%s): %s",
+                  Long.toHexString(member.id()), member.name(), url));
         }
       }
     }

@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.Refusal;
 
@@ -32,9 +33,10 @@ final class Quota {
     seen(bytes);
     return new Reply.Refused(
         Refusal.SPACE_EXCEEDED,
-        ("the store holds %d bytes, %d more would exceed its quota of %d: "
-                + "delete keys or revoke leases first")
-            .formatted(state.machine.store().liveBytes(), bytes, state.options.quotaBytes));
+        Text.format(
+            "the store holds %d bytes, %d more would exceed its quota of %d: "
+                + "delete keys or revoke leases first",
+            state.machine.store().liveBytes(), bytes, state.options.quotaBytes));
   }
 
   /** A write has this length. */

@@ -3,6 +3,7 @@ package io.balsa.engine.replica;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
+import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.Replayed;
 import io.balsa.engine.disk.FirstKeeper;
@@ -97,9 +98,10 @@ public record Recovery(
   private static StorageException unreadable(Snapshot snapshot, MalformedException e) {
     long index = snapshot.last().index();
     return e instanceof OtherVersionException
-        ? new StorageException("storage: snapshot at index %d: %s".formatted(index, e.getMessage()))
+        ? new StorageException(
+            Text.format("storage: snapshot at index %d: %s", index, e.getMessage()))
         : new DamagedException(
-            "storage: snapshot at index %d cannot be read: %s".formatted(index, e.getMessage()),
+            Text.format("storage: snapshot at index %d cannot be read: %s", index, e.getMessage()),
             "snapshot",
             0);
   }
@@ -137,8 +139,9 @@ public record Recovery(
       long length = found.getOrDefault(segment.getKey(), 0L);
       if (length < segment.getValue()) {
         throw new DamagedException(
-            "storage: value segment %x is missing or cut off: expected %d bytes, found %d"
-                .formatted(segment.getKey(), segment.getValue(), length),
+            Text.format(
+                "storage: value segment %x is missing or cut off: expected %d bytes, found %d",
+                segment.getKey(), segment.getValue(), length),
             "values",
             length);
       }

@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Call;
@@ -288,7 +289,7 @@ final class RequestHandler {
 
   private void waitForRead(ClientRequest asked) {
     if (reads.size() >= state.options.readsMax) {
-      String detail = "%d reads are waiting, no more are taken".formatted(reads.size());
+      String detail = Text.format("%d reads are waiting, no more are taken", reads.size());
       state.answers.refuse(asked, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     } else {
       reads.add(asked);
@@ -341,7 +342,8 @@ final class RequestHandler {
       unanswered.add(asked, backups.next(address, part.backup()));
     } else if (unanswered.size() + deferred.size() >= state.options.readsMax) {
       String detail =
-          "%d reads are waiting for the disk, no more are taken".formatted(state.options.readsMax);
+          Text.format(
+              "%d reads are waiting for the disk, no more are taken", state.options.readsMax);
       state.answers.answer(asked.caller(), new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     } else if (request instanceof Request.Read read) {
       readKeys(asked, read);

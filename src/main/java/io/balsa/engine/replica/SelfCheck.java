@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.Certificate;
 import io.balsa.engine.request.Reply.Surroundings;
@@ -63,8 +64,9 @@ final class SelfCheck {
         agreement.diverged().stream()
             .map(
                 each ->
-                    "the state of %s differs from the majority's since index %d"
-                        .formatted(names.apply(each.member()), each.sinceIndex()))
+                    Text.format(
+                        "the state of %s differs from the majority's since index %d",
+                        names.apply(each.member()), each.sinceIndex()))
             .collect(Collectors.joining(", and ")),
         Reply.Diverged.CURE);
   }
@@ -155,7 +157,9 @@ final class SelfCheck {
 
   private static Optional<Warning> warning(
       boolean isGiven, String name, String detail, Object... figures) {
-    return isGiven ? Optional.of(new Warning(name, detail.formatted(figures))) : Optional.empty();
+    return isGiven
+        ? Optional.of(new Warning(name, Text.format(detail, figures)))
+        : Optional.empty();
   }
 
   private static String mib(long bytes) {

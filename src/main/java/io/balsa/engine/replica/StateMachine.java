@@ -6,6 +6,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.disk.ContentFiller;
@@ -291,8 +292,9 @@ final class StateMachine {
 
   private static InvariantException unreadable(Entry entry, MalformedException e) {
     return new InvariantException(
-        "committed entry %d of term %d cannot be read: %s"
-            .formatted(entry.index(), entry.term(), e.getMessage()));
+        Text.format(
+            "committed entry %d of term %d cannot be read: %s",
+            entry.index(), entry.term(), e.getMessage()));
   }
 
   private static ConfChange cancel(ConfChange change) {
@@ -431,7 +433,8 @@ final class StateMachine {
     StateMachine finish() throws MalformedException {
       if (membership == null || frames.remaining() > 0) {
         throw new MalformedException(
-            "snapshot: content ends early, %d bytes of a frame left".formatted(frames.remaining()));
+            Text.format(
+                "snapshot: content ends early, %d bytes of a frame left", frames.remaining()));
       }
       return new StateMachine(keys.finish(), auth, cluster, membership, numbers, snapshot.last());
     }

@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.RaftView;
@@ -141,7 +142,7 @@ final class StatusReport {
     long committed = Math.max(view.commitIndex(), view.commitAtStart());
     long lag = committed - state.machine.applied().index();
     if (lag > READY_LAG_ENTRIES_MAX) {
-      reasons.add("%d committed entries are not applied".formatted(lag));
+      reasons.add(Text.format("%d committed entries are not applied", lag));
     }
     return reasons;
   }

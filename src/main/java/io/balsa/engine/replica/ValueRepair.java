@@ -1,6 +1,7 @@
 package io.balsa.engine.replica;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ValueIo;
@@ -228,7 +229,8 @@ final class ValueRepair {
   private void giveUp(long place, Case lost) {
     waiting.remove(place);
     if (!values.isUnreadable(place)) {
-      String message = "%s, and no other member has given a copy: %s".formatted(lost.reason, CURE);
+      String message =
+          Text.format("%s, and no other member has given a copy: %s", lost.reason, CURE);
       LOG.warn(
           "corrupt value not repaired revision={} reason={}",
           lost.put == null ? "none" : lost.put.revision(),

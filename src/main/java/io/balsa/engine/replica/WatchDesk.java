@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.data.Text;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.Store;
@@ -95,8 +96,9 @@ final class WatchDesk {
       refusal = "too many watches: the member has " + watchesMax + " open";
     } else if (!watches.hasRoomFor(wanted.keys())) {
       refusal =
-          "too many watches: %d are open and fill the %d bytes for them; close some, or raise the member's memory budget"
-              .formatted(watches.size(), limits.openBytesMax());
+          Text.format(
+              "too many watches: %d are open and fill the %d bytes for them; close some, or raise the member's memory budget",
+              watches.size(), limits.openBytesMax());
     } else if (wanted.startRevision() < 0) {
       refusal = "start revision must be 0 or more: " + wanted.startRevision();
     } else if (!watches.open(

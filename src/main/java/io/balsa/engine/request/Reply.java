@@ -1,5 +1,6 @@
 package io.balsa.engine.request;
 
+import io.balsa.data.Text;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
@@ -260,8 +261,9 @@ public sealed interface Reply {
       return index == 0
           ? List.of()
           : List.of(
-              "this member's state differs from the majority's since index %d: %s"
-                  .formatted(index, Diverged.CURE));
+              Text.format(
+                  "this member's state differs from the majority's since index %d: %s",
+                  index, Diverged.CURE));
     }
   }
 

@@ -3,6 +3,7 @@ package io.balsa.storage.bolt;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
+import io.balsa.data.Text;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,7 +61,7 @@ public final class BoltReader {
     Bytes value = leaf.value(element);
     long offset = leaf.valueOffset(element);
     if (!leaf.isBucket(element) || value.length() < PageFormat.BUCKET_BYTES) {
-      throw PageSource.damaged(offset, "%s is not a bucket".formatted(name));
+      throw PageSource.damaged(offset, Text.format("%s is not a bucket", name));
     }
     buckets.put(
         name,
@@ -113,7 +114,7 @@ public final class BoltReader {
     if (bucket.root != 0) {
       walk.page(bucket.root, 0);
     } else if (bucket.length < PageFormat.HEADER_BYTES) {
-      throw PageSource.damaged(bucket.offset, "bucket %s has no pages".formatted(name));
+      throw PageSource.damaged(bucket.offset, Text.format("bucket %s has no pages", name));
     } else {
       walk.node(node(bucket.offset, bucket.length), 0, bucket.offset);
     }
@@ -141,23 +142,23 @@ public final class BoltReader {
     int size = meta.pageSize();
     if (page < 2 || page >= meta.pages()) {
       throw new MalformedException(
-          "damaged: page %d is referred to, but there are 2 to %d"
-              .formatted(page, meta.pages() - 1));
+          Text.format(
+              "damaged: page %d is referred to, but there are 2 to %d", page, meta.pages() - 1));
     }
     long offset = page * size;
     ByteBuffer header = source.read(offset, size);
     if (header.getLong(0) != page) {
       throw PageSource.damaged(
-          offset, "page %d calls itself %d".formatted(page, header.getLong(0)));
+          offset, Text.format("page %d calls itself %d", page, header.getLong(0)));
     }
     long end = page + 1 + (header.getInt(12) & 0xffffffffL);
     if (end > meta.pages()) {
       throw PageSource.damaged(
-          offset, "page %d goes on to %d of %d".formatted(page, end, meta.pages()));
+          offset, Text.format("page %d goes on to %d of %d", page, end, meta.pages()));
     }
     int next = used.nextSetBit((int) page);
     if (next >= 0 && next < end) {
-      throw PageSource.damaged((long) next * size, "page %d is used twice".formatted(next));
+      throw PageSource.damaged((long) next * size, Text.format("page %d is used twice", next));
     }
     Node node =
         end == page + 1
@@ -167,8 +168,8 @@ public final class BoltReader {
     if (node.usedBytes() <= (end - page - 2) * size) {
       throw PageSource.damaged(
           offset,
-          "page %d uses %d bytes, and has %d"
-              .formatted(page, node.usedBytes(), (end - page) * size));
+          Text.format(
+              "page %d uses %d bytes, and has %d", page, node.usedBytes(), (end - page) * size));
     }
     used.set((int) page, (int) end);
     usedCount += end - page;
@@ -202,7 +203,7 @@ public final class BoltReader {
         }
         Bytes key = node.key(element);
         if (last != null && (isBackward ? key.compareTo(last) >= 0 : key.compareTo(last) <= 0)) {
-          throw PageSource.damaged(offset, "key %d is out of order".formatted(element));
+          throw PageSource.damaged(offset, Text.format("key %d is out of order", element));
         }
         last = key;
         visitor.visit(node, element, key);

@@ -1,6 +1,7 @@
 package io.balsa.storage.bolt;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -34,8 +35,8 @@ record Meta(int pageSize, long root, long pages, long transaction) {
     if (newer.pages > source.length() / newer.pageSize) {
       throw PageSource.damaged(
           source.length(),
-          "the file is cut off: it had %d pages of %d bytes"
-              .formatted(newer.pages, newer.pageSize));
+          Text.format(
+              "the file is cut off: it had %d pages of %d bytes", newer.pages, newer.pageSize));
     }
     return newer;
   }

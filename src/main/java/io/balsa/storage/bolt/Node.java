@@ -2,6 +2,7 @@ package io.balsa.storage.bolt;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -45,7 +46,7 @@ final class Node {
     values = new long[count];
     long end = PageFormat.HEADER_BYTES + (long) count * PageFormat.ELEMENT_BYTES;
     if (end > length) {
-      throw PageSource.damaged(offset, "%d elements do not fit".formatted(count));
+      throw PageSource.damaged(offset, Text.format("%d elements do not fit", count));
     }
     ByteBuffer elements = end <= head.limit() ? head : source.read(offset, (int) end);
     for (int i = 0; i < count; i++) {
@@ -65,8 +66,9 @@ final class Node {
     if (at + position != begin || end > length || keyBytes > PageFormat.KEY_BYTES_MAX) {
       throw PageSource.damaged(
           offset + at,
-          "element %d has its %d bytes at %d, expected %d to %d"
-              .formatted(i, keyBytes + valueBytes, at + position, begin, length));
+          Text.format(
+              "element %d has its %d bytes at %d, expected %d to %d",
+              i, keyBytes + valueBytes, at + position, begin, length));
     }
     if (isLeaf) {
       flags[i] = elements.getInt(at);
@@ -118,7 +120,7 @@ final class Node {
       return Bytes.copyOf(head.array(), (int) from, (int) (to - from));
     }
     if (to - from > Integer.MAX_VALUE - Long.BYTES) {
-      throw PageSource.damaged(offset + from, "a value of %d bytes".formatted(to - from));
+      throw PageSource.damaged(offset + from, Text.format("a value of %d bytes", to - from));
     }
     return Bytes.wrap(source.read(offset + from, (int) (to - from)).array());
   }

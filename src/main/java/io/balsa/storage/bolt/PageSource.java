@@ -1,6 +1,7 @@
 package io.balsa.storage.bolt;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,7 +20,7 @@ record PageSource(StoreFile file, long length) {
   }
 
   static DamagedPageException damaged(long offset, String what) {
-    return new DamagedPageException("damaged at byte %d: %s".formatted(offset, what));
+    return new DamagedPageException(Text.format("damaged at byte %d: %s", offset, what));
   }
 
   /** Names the place. */

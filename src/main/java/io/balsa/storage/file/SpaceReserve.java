@@ -1,5 +1,6 @@
 package io.balsa.storage.file;
 
+import io.balsa.data.Text;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -20,8 +21,9 @@ public record SpaceReserve(FileSystem files, Path directory, long bytes) {
     long usable = files.usableBytes(directory);
     if (usable - needed < bytes) {
       throw new DiskFullException(
-          "disk full: %d bytes needed and %d kept in reserve, %d usable in %s"
-              .formatted(needed, bytes, usable, directory));
+          Text.format(
+              "disk full: %d bytes needed and %d kept in reserve, %d usable in %s",
+              needed, bytes, usable, directory));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.balsa.storage.snapshot;
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Snapshot;
@@ -42,7 +43,7 @@ final class SnapshotFormat {
     ByteReader in = new ByteReader(description, 0, description.length);
     long found = in.fixed64();
     if (found != clusterId) {
-      throw new MalformedException("cluster %x, expected %x".formatted(found, clusterId));
+      throw new MalformedException(Text.format("cluster %x, expected %x", found, clusterId));
     }
     EntryId last = new EntryId(in.varint(), in.varint());
     ConfState state = new ConfState(readIds(in), readIds(in), readIds(in), readIds(in), in.bool());
@@ -102,7 +103,7 @@ final class SnapshotFormat {
   }
 
   static String name(EntryId last) {
-    return "%016x-%016x.snap".formatted(last.term(), last.index());
+    return Text.format("%016x-%016x.snap", last.term(), last.index());
   }
 
   static boolean isSnapshot(String name) {

@@ -3,6 +3,7 @@ package io.balsa.storage.snapshot;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
+import io.balsa.data.Text;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.file.DamagedException;
@@ -50,7 +51,8 @@ public final class SnapshotReader implements AutoCloseable {
       this.contentCrc = footer.getInt(8);
       expect(footerCrc(footer), footer.getInt(12), footerPosition);
       if (SnapshotFormat.footerPosition(descriptionBytes, contentBytes) != footerPosition) {
-        throw damaged("content of %d bytes does not fit".formatted(contentBytes), footerPosition);
+        throw damaged(
+            Text.format("content of %d bytes does not fit", contentBytes), footerPosition);
       }
       this.block = SnapshotFormat.buffer(blockBytes(0) + SnapshotFormat.CRC_BYTES);
     } catch (IOException | StorageException e) {
@@ -69,12 +71,13 @@ public final class SnapshotReader implements AutoCloseable {
     ByteBuffer footer = readRaw(footerPosition, SnapshotFormat.FOOTER_BYTES);
     if (footerCrc(footer) == footer.getInt(12)) {
       return damaged(
-          "format version %d before a foot of version %d".formatted(found, SnapshotFormat.VERSION),
+          Text.format(
+              "format version %d before a foot of version %d", found, SnapshotFormat.VERSION),
           8);
     }
     return new StorageException(
-        "snapshot: %s: %s"
-            .formatted(name, OtherVersionException.text(found, SnapshotFormat.VERSION)));
+        Text.format(
+            "snapshot: %s: %s", name, OtherVersionException.text(found, SnapshotFormat.VERSION)));
   }
 
   private Snapshot describe(byte[] description, long clusterId) throws DamagedException {
@@ -109,8 +112,9 @@ public final class SnapshotReader implements AutoCloseable {
   public Bytes read(long offset, int bytesMax) throws StorageException {
     if (offset < 0 || offset > contentBytes || bytesMax < 0) {
       throw new StorageException(
-          "snapshot: %d bytes at %d of %s asked for, it has %d"
-              .formatted(bytesMax, offset, name, contentBytes));
+          Text.format(
+              "snapshot: %d bytes at %d of %s asked for, it has %d",
+              bytesMax, offset, name, contentBytes));
     }
     byte[] part = new byte[(int) Math.min(bytesMax, contentBytes - offset)];
     for (int done = 0; done < part.length; ) {
@@ -184,8 +188,9 @@ public final class SnapshotReader implements AutoCloseable {
   private void expect(int expected, int found, long offset) throws DamagedException {
     if (expected != found) {
       throw new DamagedException(
-          "snapshot: checksum mismatch in %s at byte %d: expected %08x, found %08x"
-              .formatted(name, offset, expected, found),
+          Text.format(
+              "snapshot: checksum mismatch in %s at byte %d: expected %08x, found %08x",
+              name, offset, expected, found),
           name,
           offset);
     }
@@ -193,6 +198,6 @@ public final class SnapshotReader implements AutoCloseable {
 
   private DamagedException damaged(String what, long offset) {
     return new DamagedException(
-        "snapshot: damage in %s at byte %d: %s".formatted(name, offset, what), name, offset);
+        Text.format("snapshot: damage in %s at byte %d: %s", name, offset, what), name, offset);
   }
 }

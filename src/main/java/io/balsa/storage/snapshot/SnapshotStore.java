@@ -1,5 +1,6 @@
 package io.balsa.storage.snapshot;
 
+import io.balsa.data.Text;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.file.DamagedException;
@@ -99,7 +100,7 @@ public final class SnapshotStore {
 
   private SnapshotWriter write(Snapshot snapshot, long origin, Path target)
       throws StorageException {
-    String temporary = SnapshotFormat.name(snapshot.last()) + ".%016x.tmp".formatted(origin);
+    String temporary = SnapshotFormat.name(snapshot.last()) + Text.format(".%016x.tmp", origin);
     return new SnapshotWriter(
         files, directory.resolve(temporary), target, reserve, clusterId, snapshot);
   }

@@ -1,6 +1,7 @@
 package io.balsa.storage.snapshot;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.file.DiskFullException;
 import io.balsa.storage.file.FileSystem;
@@ -91,7 +92,8 @@ public final class SnapshotWriter {
       String found = file == null ? "the writing is over" : "expected the one at " + contentBytes;
       abort();
       throw new StorageException(
-          "snapshot: part at %d of %s refused: %s".formatted(offset, target.getFileName(), found));
+          Text.format(
+              "snapshot: part at %d of %s refused: %s", offset, target.getFileName(), found));
     }
     try {
       reserve.need(data.length() + SnapshotFormat.BLOCK_BYTES);
@@ -172,6 +174,6 @@ public final class SnapshotWriter {
 
   private StorageException failed(String what, IOException e) {
     return new StorageException(
-        "snapshot: %s could not be %s".formatted(target.getFileName(), what), e);
+        Text.format("snapshot: %s could not be %s", target.getFileName(), what), e);
   }
 }

@@ -1,6 +1,7 @@
 package io.balsa.storage.values;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Text;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class RecordReader {
     int found = ValueRecord.checksum(place, value, 0, length);
     if (found != expected) {
       throw damaged(
-          "checksum mismatch", place, ": expected %08x, found %08x".formatted(expected, found));
+          "checksum mismatch", place, Text.format(": expected %08x, found %08x", expected, found));
     }
     return Bytes.wrap(value);
   }
@@ -67,6 +68,6 @@ final class RecordReader {
     String name = ValueFiles.nameOf(ValueRecord.segment(place));
     long offset = ValueRecord.offset(place);
     return new DamagedException(
-        "values: %s in %s at byte %d%s".formatted(what, name, offset, details), name, offset);
+        Text.format("values: %s in %s at byte %d%s", what, name, offset, details), name, offset);
   }
 }

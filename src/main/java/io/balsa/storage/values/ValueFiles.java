@@ -2,6 +2,7 @@ package io.balsa.storage.values;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
+import io.balsa.data.Text;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.DiskFullException;
 import io.balsa.storage.file.FileSystem;
@@ -100,7 +101,7 @@ public final class ValueFiles implements AutoCloseable {
 
   /** The name of a segment's file. */
   public static String nameOf(long segment) {
-    return "%016x.values".formatted(segment);
+    return Text.format("%016x.values", segment);
   }
 
   /**
@@ -146,13 +147,14 @@ public final class ValueFiles implements AutoCloseable {
     try (StoreFile file = OpenSegments.open(files, directory, segment)) {
       if (file.size() < bytes) {
         throw new DamagedException(
-            "values: segment cut off in %s at byte %d: expected %d bytes"
-                .formatted(name, file.size(), bytes),
+            Text.format(
+                "values: segment cut off in %s at byte %d: expected %d bytes",
+                name, file.size(), bytes),
             name,
             file.size());
       }
     } catch (NoSuchFileException e) {
-      throw new DamagedException("values: segment %s is missing".formatted(name), name, 0);
+      throw new DamagedException(Text.format("values: segment %s is missing", name), name, 0);
     } catch (NoDescriptorException e) {
       throw new DiskFullException(e);
     } catch (IOException e) {
@@ -176,8 +178,9 @@ public final class ValueFiles implements AutoCloseable {
       StoreFile file = offset == 0 ? begin(segment) : goOn(segment);
       if (file.size() != offset) {
         throw new StorageException(
-            "values: write at %d of %s refused: it ends at %d"
-                .formatted(offset, nameOf(segment), file.size()));
+            Text.format(
+                "values: write at %d of %s refused: it ends at %d",
+                offset, nameOf(segment), file.size()));
       }
       write(file, offset, records);
     } catch (NoDescriptorException e) {

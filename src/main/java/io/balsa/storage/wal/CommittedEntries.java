@@ -1,6 +1,7 @@
 package io.balsa.storage.wal;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.storage.file.DamagedException;
@@ -51,7 +52,8 @@ final class CommittedEntries {
         read(new SegmentReader(file, sequence));
       } catch (MalformedException e) {
         throw new DamagedException(
-            "wal: entry %d is lost in %s or before: %s".formatted(nextIndex, name, e.getMessage()),
+            Text.format(
+                "wal: entry %d is lost in %s or before: %s", nextIndex, name, e.getMessage()),
             name,
             0);
       } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.balsa.storage.wal;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.HardState;
@@ -90,8 +91,9 @@ final class LogReplay {
       head.marks().forEach(this::mark);
     } else if (!head.hardState().equals(hardState) || !head.last().equals(last)) {
       throw new MalformedException(
-          "segment begins after %s and %s, but the one before it ended after %s and %s"
-              .formatted(head.last(), head.hardState(), last, hardState));
+          Text.format(
+              "segment begins after %s and %s, but the one before it ended after %s and %s",
+              head.last(), head.hardState(), last, hardState));
     }
   }
 
@@ -112,7 +114,8 @@ final class LogReplay {
     }
     if (hardState.commit() > last.index()) {
       throw new MalformedException(
-          "commit index %d beyond the last entry %d".formatted(hardState.commit(), last.index()));
+          Text.format(
+              "commit index %d beyond the last entry %d", hardState.commit(), last.index()));
     }
     while (tailBytes > tailBytesMax
         && tail.size() > 1
@@ -132,10 +135,10 @@ final class LogReplay {
     long index = entry.index();
     if (index < 1 || index > last.index() + 1) {
       throw new MalformedException(
-          "entry %d does not follow entry %d".formatted(index, last.index()));
+          Text.format("entry %d does not follow entry %d", index, last.index()));
     }
     if (index <= lastLeftOut) {
-      throw new MalformedException("entry %d replaces a committed one".formatted(index));
+      throw new MalformedException(Text.format("entry %d replaces a committed one", index));
     }
     firstIndex = Math.min(firstIndex, index);
     while (!tail.isEmpty() && tail.getLast().index() >= index) {

@@ -1,5 +1,7 @@
 package io.balsa.storage.wal;
 
+import io.balsa.data.Text;
+
 /**
  * What is in one segment.
  *
@@ -30,9 +32,10 @@ public record SegmentInfo(
     String indices =
         entries == 0
             ? "no entries"
-            : "entries=%d index=%d..%d term=%d..%d"
-                .formatted(entries, firstIndex, lastIndex, firstTerm, lastTerm);
-    return "%s bytes=%d/%d records=%d %s"
-        .formatted(name, bytesUsed, bytesAllocated, records, indices);
+            : Text.format(
+                "entries=%d index=%d..%d term=%d..%d",
+                entries, firstIndex, lastIndex, firstTerm, lastTerm);
+    return Text.format(
+        "%s bytes=%d/%d records=%d %s", name, bytesUsed, bytesAllocated, records, indices);
   }
 }

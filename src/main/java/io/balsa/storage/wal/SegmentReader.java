@@ -2,6 +2,7 @@ package io.balsa.storage.wal;
 
 import io.balsa.data.ByteReader;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +18,7 @@ final class SegmentReader {
 
     /** The whole sentence, with the place. */
     String at(String name, long position) {
-      String place = "wal: %s in %s at byte %d".formatted(what, name, position);
+      String place = Text.format("wal: %s in %s at byte %d", what, name, position);
       return detail.isEmpty() ? place : place + ": " + detail;
     }
 
@@ -180,17 +181,18 @@ final class SegmentReader {
   static Problem brokenChain(int expected, int found) {
     return new Problem(
         "record that does not follow the one before it",
-        "expected its checksum %08x, found %08x".formatted(expected, found));
+        Text.format("expected its checksum %08x, found %08x", expected, found));
   }
 
   private static Problem mismatch(int expected, int found) {
-    return new Problem("checksum mismatch", "expected %08x, found %08x".formatted(expected, found));
+    return new Problem(
+        "checksum mismatch", Text.format("expected %08x, found %08x", expected, found));
   }
 
   private static Problem cutOff(long found, long expected) {
     return new Problem(
         "record cut off by the end of the file",
-        "expected %d bytes, found %d".formatted(expected, found));
+        Text.format("expected %d bytes, found %d", expected, found));
   }
 
   /** Brings these bytes into the window, if the file has them. */

@@ -1,5 +1,7 @@
 package io.balsa.storage.wal;
 
+import io.balsa.data.Text;
+
 /**
  * The end of a write that a crash interrupted before anyone was told of it.
  *
@@ -10,7 +12,7 @@ package io.balsa.storage.wal;
 public record TornTail(String segment, long offset, String reason) {
   @Override
   public String toString() {
-    return "torn tail in %s at byte %d: an unfinished write (%s)"
-        .formatted(segment, offset, reason);
+    return Text.format(
+        "torn tail in %s at byte %d: an unfinished write (%s)", segment, offset, reason);
   }
 }

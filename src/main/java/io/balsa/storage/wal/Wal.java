@@ -1,6 +1,7 @@
 package io.balsa.storage.wal;
 
 import io.balsa.data.Checks;
+import io.balsa.data.Text;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.HardState;
@@ -130,8 +131,9 @@ public final class Wal implements AutoCloseable {
       WalReader.Contents contents = readNeeded(files, directory, prunable, options.tailBytes());
       if (!contents.owner().get().equals(owner)) {
         throw new StorageException(
-            "wal: log of another member in %s: expected %s, found %s"
-                .formatted(directory, owner, contents.owner().get()));
+            Text.format(
+                "wal: log of another member in %s: expected %s, found %s",
+                directory, owner, contents.owner().get()));
       }
       Wal wal = new Wal(files, directory, owner, options, nanoClock);
       try {
@@ -479,7 +481,7 @@ public final class Wal implements AutoCloseable {
     long next = read(new CommittedEntries(firstIndex, lastIndex, Long.MAX_VALUE, consumer));
     if (next <= lastIndex) {
       throw new DamagedException(
-          "wal: entry %d is lost in %s".formatted(next, directory), directory.toString(), 0);
+          Text.format("wal: entry %d is lost in %s", next, directory), directory.toString(), 0);
     }
   }
 

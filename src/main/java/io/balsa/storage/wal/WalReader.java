@@ -2,6 +2,7 @@ package io.balsa.storage.wal;
 
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
+import io.balsa.data.Text;
 import io.balsa.raft.message.Entry;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.FileSystem;
@@ -76,7 +77,7 @@ final class WalReader {
 
   /** The name of a segment's file. */
   static String name(long sequence) {
-    return "%016x".formatted(sequence) + SUFFIX;
+    return Text.format("%016x", sequence) + SUFFIX;
   }
 
   static boolean isSegment(String name) {
@@ -166,7 +167,7 @@ final class WalReader {
     try {
       return reader.record(frame);
     } catch (OtherVersionException e) {
-      throw new StorageException("wal: %s: %s".formatted(name, e.getMessage()));
+      throw new StorageException(Text.format("wal: %s: %s", name, e.getMessage()));
     } catch (MalformedException e) {
       throw damaged(new Problem("unreadable record", e.getMessage()), name, at);
     }
@@ -185,7 +186,7 @@ final class WalReader {
       throw damaged(
           new Problem(
               "segment of another log",
-              "expected %s, found %s".formatted(owner.get(), head.owner())),
+              Text.format("expected %s, found %s", owner.get(), head.owner())),
           name,
           0);
     }
@@ -220,8 +221,9 @@ final class WalReader {
               problem.what(),
               problem.detail()
                   + (problem.detail().isEmpty() ? "" : "; ")
-                  + "it was durable when the record at byte %d was written"
-                      .formatted(voucher.getAsLong())),
+                  + Text.format(
+                      "it was durable when the record at byte %d was written",
+                      voucher.getAsLong())),
           name,
           at);
     }

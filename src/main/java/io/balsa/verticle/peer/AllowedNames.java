@@ -1,5 +1,6 @@
 package io.balsa.verticle.peer;
 
+import io.balsa.data.Text;
 import io.balsa.net.ForeignText;
 import io.netty.util.NetUtil;
 import java.security.cert.CertificateParsingException;
@@ -58,12 +59,13 @@ public record AllowedNames(List<String> commonNames, List<String> hostnames) {
       return commonNames.contains(commonName(certificate))
           ? Optional.empty()
           : Optional.of(
-              "certificate of %s: its common name must be one of %s"
-                  .formatted(subject, commonNames));
+              Text.format(
+                  "certificate of %s: its common name must be one of %s", subject, commonNames));
     }
     return hostnames.stream().anyMatch(host -> isFor(certificate, host))
         ? Optional.empty()
-        : Optional.of("certificate of %s: it must be for one of %s".formatted(subject, hostnames));
+        : Optional.of(
+            Text.format("certificate of %s: it must be for one of %s", subject, hostnames));
   }
 
   /** The last common name, as in Go; empty if there is none. */

@@ -1,5 +1,6 @@
 package io.balsa.verticle.peer;
 
+import io.balsa.data.Endpoint;
 import io.balsa.net.HostLookup;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
@@ -12,7 +13,6 @@ import io.vertx.core.http.HttpConnectOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.tracing.TracingPolicy;
-import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -47,9 +47,16 @@ final class Dialer {
   /** Connects to a URL. Fails if it is malformed, or if Vert.x is closing. */
   Future<HttpClientConnection> dial(String url) {
     try {
-      HttpConnectOptions target = target(URI.create(url));
+      Endpoint peer =
+          Endpoint.parse(url)
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          "peer url must be " + Endpoint.RULE + ": " + url));
+      HttpConnectOptions target =
+          new HttpConnectOptions().setHost(peer.urlHost()).setPort(peer.port()).setSsl(peer.tls());
       return hosts
-          .find(target.getHost(), connectTimeoutMillis)
+          .find(peer.host(), connectTimeoutMillis)
           .compose(
               found -> {
                 String address = found.get(Math.floorMod(turn.getAndIncrement(), found.size()));
@@ -79,18 +86,5 @@ final class Dialer {
 
   Future<Void> close() {
     return Future.join(client.close(), hosts.close()).mapEmpty();
-  }
-
-  private static HttpConnectOptions target(URI url) {
-    boolean ssl = "https".equals(url.getScheme());
-    if (!ssl && !"http".equals(url.getScheme()) || url.getHost() == null || url.getPort() <= 0) {
-      throw new IllegalArgumentException(
-          "peer url must be http://host:port or https://host:port: " + url);
-    }
-    String host = url.getHost();
-    if (host.startsWith("[")) { // The brackets belong to the URL, not to the IPv6 address.
-      host = host.substring(1, host.length() - 1);
-    }
-    return new HttpConnectOptions().setHost(host).setPort(url.getPort()).setSsl(ssl);
   }
 }

@@ -1,6 +1,7 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
 import io.balsa.wire.Frame;
 import io.balsa.wire.Wire;
 import io.vertx.core.buffer.Buffer;
@@ -118,8 +119,9 @@ final class InboundStream {
   /** Tells a member of the cluster that this one replaces that it cannot come back. */
   private void refuseReplaced(Frame.Hello hello) {
     String reason =
-        "cluster id mismatch: cluster %x of member %x (%s) was recovered as cluster %x, without it"
-            .formatted(hello.clusterId(), hello.from(), hello.name(), options.clusterId());
+        Text.format(
+            "cluster id mismatch: cluster %x of member %x (%s) was recovered as cluster %x, without it",
+            hello.clusterId(), hello.from(), hello.name(), options.clusterId());
     refuse(new Frame.Refusal(reason, 0, options.clusterId()), GrpcStatus.PERMISSION_DENIED);
   }
 

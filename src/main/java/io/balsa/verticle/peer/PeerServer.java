@@ -6,6 +6,7 @@ import io.balsa.bus.ReplicaClient;
 import io.balsa.data.Endpoint;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Names;
+import io.balsa.data.Text;
 import io.balsa.data.Version;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.joining.JoinGrants;
@@ -212,8 +213,9 @@ final class PeerServer {
   private Optional<String> refusal(EnrollRequest asked) {
     if (asked.getClusterId() != options.clusterId()) {
       return Optional.of(
-          "cluster id mismatch: this member is in %x, the new one wants to join %x"
-              .formatted(options.clusterId(), asked.getClusterId()));
+          Text.format(
+              "cluster id mismatch: this member is in %x, the new one wants to join %x",
+              options.clusterId(), asked.getClusterId()));
     }
     if (!Names.isName(asked.getName())) {
       return Optional.of("the name of a member must be " + Names.RULE);
