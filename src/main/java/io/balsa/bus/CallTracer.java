@@ -19,7 +19,8 @@ import java.util.Map;
 final class CallTracer {
   private static final int HEADERS_CHARS_MAX = 400; // They go to all members.
   private static final String PARENT = "traceparent"; // W3C Trace Context.
-  private static final String NOT_SAMPLED = "-00";
+  // The index of the last digit of its flags, whose lowest bit means "sampled".
+  private static final int FLAGS_END = 54;
 
   private final VertxTracer<?, Object> tracer;
 
@@ -66,8 +67,14 @@ final class CallTracer {
         done ->
             tracer.receiveResponse(
                 context, done.result(), span, done.cause(), TagExtractor.empty()));
-    boolean isSampled = !headers.getOrDefault(PARENT, "").endsWith(NOT_SAMPLED);
-    return isSampled && !headers.isEmpty() ? new Trace(headers) : null;
+    return !headers.isEmpty() && isSampled(headers.get(PARENT)) ? new Trace(headers) : null;
+  }
+
+  /** True also for a trace in another format than that of the W3C, which has no such header. */
+  static boolean isSampled(String parent) {
+    return parent == null
+        || parent.length() <= FLAGS_END
+        || (Character.digit(parent.charAt(FLAGS_END), 16) & 1) == 1;
   }
 
   private static String name(Request request) {

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * Lets clients of HTTP/1.1 leave a server that stops. Vert.x closes a connection without a request
  * at once, and a client whose request was on its way cannot know whether it was served. So
  * connections stay for a moment after the port is closed, and the next answer on each is its last.
- * HTTP/2 has messages of its own for this.
+ * {@link LastStreams} does this for HTTP/2.
  */
 final class LastRequests extends ChannelDuplexHandler {
   /** Longer than writes pause while another member takes over the lead. */
@@ -32,9 +32,14 @@ final class LastRequests extends ChannelDuplexHandler {
   /** Call this for a new connection, before its first request. */
   static void install(HttpConnection connection) {
     ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
-    if (!(context.handler() instanceof Http2ConnectionHandler)) {
-      context.pipeline().addBefore(context.name(), null, new LastRequests());
-    }
+    context
+        .pipeline()
+        .addBefore(
+            context.name(),
+            null,
+            context.handler() instanceof Http2ConnectionHandler
+                ? new LastStreams(connection, STAY_MILLIS)
+                : new LastRequests());
   }
 
   @Override

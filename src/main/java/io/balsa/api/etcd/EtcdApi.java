@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import io.balsa.api.EventLoopState;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 public final class EtcdApi {
   private static final String GRPC = "application/grpc";
   private static final String GRPC_WEB = "application/grpc-web"; // Another protocol.
+  private static final int METHOD_NOT_ALLOWED = 405;
 
   private static final long METRICS_MILLIS = 1_000; // Less than between two scrapes.
 
@@ -72,6 +74,14 @@ public final class EtcdApi {
   public boolean serveGrpc(HttpServerRequest request) {
     if (!isGrpc(request)) {
       return false;
+    }
+    if (!HttpMethod.POST.equals(request.method())) { // Status and text of gRPC for Go.
+      String text =
+          "Received a HEADERS frame with :method \"" + request.method() + "\" which should be POST";
+      GrpcCall.refuse(
+          request.response().setStatusCode(METHOD_NOT_ALLOWED),
+          new StatusException(GrpcCode.INTERNAL, text));
+      return true;
     }
     UnaryMethod method = unary.get(request.path());
     StreamMethod stream = method == null ? streaming.get(request.path()) : null;

@@ -81,7 +81,12 @@ final class GrpcCall extends UnaryCall {
 
   @Override
   long wantedMillis() {
-    long millis = statedMillis();
+    return wantedMillis(request);
+  }
+
+  /** How long the client of a call waits, 0 for no limit; throws if that is over or malformed. */
+  static long wantedMillis(HttpServerRequest request) {
+    long millis = statedMillis(request);
     if (millis < 0) {
       throw new StatusException(
           GrpcCode.INTERNAL,
@@ -95,16 +100,16 @@ final class GrpcCall extends UnaryCall {
 
   @Override
   boolean isPastDeadline() {
-    return hasTaken(statedMillis());
+    return hasTaken(statedMillis(request));
   }
 
   @Override
   long refusalMillisMax() {
-    return statedMillis() / 2;
+    return statedMillis(request) / 2;
   }
 
   /** The timeout of the client: {@link #NO_TIMEOUT} for none, -1 if it is malformed. */
-  private long statedMillis() {
+  private static long statedMillis(HttpServerRequest request) {
     String stated = request.getHeader(TIMEOUT);
     return stated == null ? NO_TIMEOUT : millis(stated);
   }
@@ -128,8 +133,8 @@ final class GrpcCall extends UnaryCall {
       case 'M' -> value * 60_000;
       case 'S' -> value * 1_000;
       case 'm' -> value;
-      case 'u' -> value / 1_000;
-      case 'n' -> value / 1_000_000;
+      case 'u' -> (value + 999) / 1_000; // Rounded up: a put can take less than a millisecond.
+      case 'n' -> (value + 999_999) / 1_000_000;
       default -> -1;
     };
   }

@@ -16,6 +16,11 @@ final class GrpcStream extends StreamCall {
   }
 
   @Override
+  long wantedMillis() {
+    return GrpcCall.wantedMillis(request);
+  }
+
+  @Override
   byte[] poll() {
     if (unreadBytes() < GrpcCall.PREFIX_BYTES) {
       return null;

@@ -24,6 +24,7 @@ abstract class StreamCall extends EtcdCall {
   private static final int OUT_BYTES_MIN = 8 << 10; // Up to here a message counts as short.
   private static final int FIRST_BYTES_MAX = 32 << 10; // The same if nothing waits.
   private static final long HTTP2_NO_ERROR = 0;
+  private static final long NO_TIMER = -1; // Vert.x counts from 0.
 
   /** What is still to come from the client. */
   private enum Input {
@@ -42,6 +43,7 @@ abstract class StreamCall extends EtcdCall {
   private Buffer out = Buffer.buffer(0);
   private long waitingBytes; // Given to the socket, which has not taken them yet.
   private long tookNanos; // When the socket last took bytes, or was given some while idle.
+  private long deadline = NO_TIMER;
   private boolean isWriteScheduled;
   private boolean isWithinMessage;
   private boolean isTaking; // A message is being taken, which may call back.
@@ -87,6 +89,11 @@ abstract class StreamCall extends EtcdCall {
    * @param status null for success
    */
   abstract Future<Void> end(Buffer rest, StatusException status);
+
+  /** After how many milliseconds the client wants the call to end; 0 for never. */
+  long wantedMillis() {
+    return 0;
+  }
 
   /** Sends bytes; completes when the socket has taken them. */
   Future<Void> write(Buffer part) {
@@ -190,6 +197,10 @@ abstract class StreamCall extends EtcdCall {
           in.endHandler(none -> run(this::arrived));
           enterWatch();
           streams.enter(this);
+          long millis = wantedMillis();
+          if (millis > 0) {
+            deadline = loop.vertx().setTimer(millis, none -> fail(Errors.deadlineExceeded()));
+          }
           credentials(); // Of the time when the call begins.
           if (awaitsContinue()) {
             inviteBody();
@@ -343,6 +354,7 @@ abstract class StreamCall extends EtcdCall {
     if (!close()) {
       return false;
     }
+    loop.vertx().cancelTimer(deadline);
     streams.leave(this);
     streams.drain(out.length() + waitingBytes);
     out = Buffer.buffer(0);

@@ -189,12 +189,50 @@ class GrpcCallTest {
 
   @Test
   void aDeadlineThatIsOverIsNotServed() throws IOException {
-    assertThat(call(PUT, 0, put("v"), "grpc-timeout", "1n").end())
+    assertThat(call(PUT, 0, put("v"), "grpc-timeout", "0n").end())
         .isEqualTo("4 context deadline exceeded");
     assertThat(call(PUT, 0, put("v"), "grpc-timeout", "soon").end())
         .isEqualTo("13 malformed grpc-timeout: 'soon'");
     Answer read = call(RANGE, 0, GET_K, "grpc-timeout", "7S");
     assertThat(RangeResponse.parseFrom(read.message()).getCount()).isZero();
+  }
+
+  @Test
+  void aDeadlineBelowAMillisecondIsNotOverYet() {
+    assertThat(call(PUT, 0, put("v"), "grpc-timeout", "900u").end()).isEqualTo("0 null");
+    assertThat(GrpcCall.millis("1n")).isEqualTo(1);
+    assertThat(GrpcCall.millis("2000u")).isEqualTo(2);
+  }
+
+  @Test
+  void aStreamEndsAtItsDeadline() {
+    byte[] create =
+        WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
+            .build()
+            .toByteArray();
+
+    assertThat(call(WatchService.WATCH, 0, create, "grpc-timeout", "50m").end())
+        .isEqualTo("4 context deadline exceeded");
+    assertThat(call(WatchService.WATCH, 0, create, "grpc-timeout", "soon").end())
+        .isEqualTo("13 malformed grpc-timeout: 'soon'");
+  }
+
+  @Test
+  void onlyPostIsServed() throws IOException {
+    HttpClientResponse refused =
+        await(
+            http2
+                .request(HttpMethod.PUT, server.port, "127.0.0.1", PUT)
+                .compose(
+                    request -> {
+                      put(request, "te", "trailers");
+                      return request.send(frame(0, put("v")));
+                    }));
+
+    assertThat(refused.statusCode()).isEqualTo(405);
+    assertThat(refused.getHeader("grpc-status")).isEqualTo("13");
+    assertThat(RangeResponse.parseFrom(call(RANGE, 0, GET_K).message()).getCount()).isZero();
   }
 
   /** Clients repeat what was unavailable, but not what was too late. */

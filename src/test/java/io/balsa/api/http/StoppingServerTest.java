@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 class StoppingServerTest {
@@ -27,5 +28,29 @@ class StoppingServerTest {
       assertThat(idle.isClosedByServer()).isTrue();
       ApiServer.await(stopped);
     }
+  }
+
+  @Test
+  void announcesItsEndOverHttp2BeforeItRefusesAStream() throws IOException {
+    String[] version = {
+      ":method", "GET", ":scheme", "http", ":path", "/version", ":authority", "127.0.0.1"
+    };
+    try (ApiServer server = ApiServer.start();
+        RawHttp2 client = new RawHttp2(server.port)) {
+      client.request(1, version);
+      client.next(1);
+
+      Future<Void> stopped = server.undeploy();
+      assertThat(lastStream(client)).isEqualTo(Integer.MAX_VALUE);
+      client.request(3, version); // Was on its way.
+
+      assertThat(lastStream(client)).isEqualTo(3);
+      ApiServer.await(stopped);
+    }
+  }
+
+  private static int lastStream(RawHttp2 client) throws IOException {
+    return ByteBuffer.wrap(client.next(frame -> frame.type() == RawHttp2.GOAWAY).payload())
+        .getInt();
   }
 }
