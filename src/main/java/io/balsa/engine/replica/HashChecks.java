@@ -15,13 +15,15 @@ import org.slf4j.LoggerFactory;
  * Compares this member's state with that of the others, through the log.
  *
  * <p>The leader proposes a check every two seconds while the state changes, and each member one
- * when it starts. Every member notes its hash at that entry and reports it. A member whose hash
- * differs from the one that a majority of the voters reports has diverged. It serves no more, and
- * says so in the log, so that all members show it and it remembers it after a restart.
+ * when it starts, or when its own state has changed and no check follows. Every member notes its
+ * hash at that entry and reports it. A member whose hash differs from the one that a majority of
+ * the voters reports has diverged. It serves no more, and says so in the log, so that all members
+ * show it and it remembers it after a restart.
  */
 final class HashChecks {
   private static final Logger LOG = LoggerFactory.getLogger(HashChecks.class);
   private static final int ROUNDS_MAX = 16;
+  private static final long UNCHECKED_NANOS_MAX = 5_000_000_000L;
 
   /**
    * One check.
@@ -39,6 +41,7 @@ final class HashChecks {
   private long checkedTerm; // Of the last check.
   private boolean hasAsked; // With the state that it started from, or has installed.
   private boolean isReported = true; // The last round.
+  private long checkedNanos; // When its state last was that of a check.
   private long agreedIndex;
   private long divergedIndex; // 0 unless this process has found it.
   private boolean isUndecided;
@@ -65,6 +68,7 @@ final class HashChecks {
       rounds.add(
           new Round(state.machine.applied().index(), hash, new TreeMap<>(Map.of(self, hash))));
       checkedTerm = state.machine.applied().term();
+      checkedNanos = state.nowNanos;
       hasAsked |= origin == self;
       isReported = false;
       judge(rounds.getLast());
@@ -135,13 +139,19 @@ final class HashChecks {
     if (state.machine.membership().members().size() < 2) {
       return false;
     }
+    boolean isUnchanged =
+        !rounds.isEmpty() && rounds.getLast().ownHash() == state.machine.stateHash();
+    if (isUnchanged) {
+      checkedNanos = state.nowNanos;
+    }
+    // The leader sees no change where an entry had an effect on this member alone.
+    boolean isOverdue = state.nowNanos - checkedNanos > UNCHECKED_NANOS_MAX;
     // Reports may be lost: a check counts once it has a verdict.
     boolean isChecked =
-        !rounds.isEmpty()
-            && rounds.getLast().ownHash() == state.machine.stateHash()
+        isUnchanged
             && checkedTerm == state.view.term()
             && (agreedIndex == rounds.getLast().index() || hasDiverged() || isUndecided);
-    return !hasAsked || (state.view.isLeader() && !isChecked);
+    return !hasAsked || isOverdue || (state.view.isLeader() && !isChecked);
   }
 
   private long toldIndex() {

@@ -95,6 +95,25 @@ class ClusterAgreementTest {
   }
 
   @Test
+  void aFollowerWhoseStateAloneHasChangedAsksForACheck() {
+    startAtLatest(2);
+    pass(30);
+    long hash = state.stateHash();
+    long agreed = check(hash, hash);
+    pass(100);
+    long quiet = solo.index;
+    pass(100);
+    assertThat(solo.index).as("entries while nothing changes").isEqualTo(quiet);
+
+    solo.call(write("k", "only here"));
+    long written = solo.index;
+    pass(70);
+
+    assertThat(agreement().agreedIndex()).isEqualTo(agreed);
+    assertThat(solo.index).as("a check and its report").isEqualTo(written + 2);
+  }
+
+  @Test
   void aMemberThatDiffersFromTheMajorityServesNoMore() {
     startAtLatest(2);
     long agreed = check(state.stateHash(), 99);
