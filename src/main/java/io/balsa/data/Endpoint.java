@@ -62,17 +62,17 @@ public record Endpoint(boolean tls, String host, int port) {
 
   @Override
   public String toString() {
-    return (tls ? "https://" : "http://") + authority();
+    return (tls ? "https://" : "http://") + urlHost() + ":" + port;
   }
 
   /** The host as it stands in a URL or a request: an IPv6 address in brackets. */
   public String urlHost() {
-    return host.contains(":") ? "[" + host + "]" : host;
+    return urlHost(host);
   }
 
-  /** {@code host:port}, as in a URL. */
-  public String authority() {
-    return urlHost() + ":" + port;
+  /** The same of any host. */
+  public static String urlHost(String host) {
+    return host.contains(":") ? "[" + host + "]" : host;
   }
 
   private static boolean isHost(String host) {

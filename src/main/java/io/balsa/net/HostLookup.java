@@ -1,5 +1,6 @@
 package io.balsa.net;
 
+import io.balsa.data.Endpoint;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -29,19 +30,25 @@ public final class HostLookup {
   }
 
   /**
-   * The IP addresses of a host now, at least one.
+   * The IP addresses of a host now, at least one. IPv6 has brackets, because Vert.x makes an
+   * authority of a server's address.
    *
    * @param host a name or an IP address, IPv6 without brackets
    * @return fails if it has none, or none is found within {@code timeoutMillis}
    */
   public Future<List<String>> find(String host, long timeoutMillis) {
     if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
-      return Future.succeededFuture(List.of(host));
+      return Future.succeededFuture(List.of(Endpoint.urlHost(host)));
     }
     return threads
         .executeBlocking(() -> InetAddress.getAllByName(host), false)
         .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
-        .map(found -> Arrays.stream(found).map(InetAddress::getHostAddress).toList());
+        .map(
+            found ->
+                Arrays.stream(found)
+                    .map(InetAddress::getHostAddress)
+                    .map(Endpoint::urlHost)
+                    .toList());
   }
 
   /** Gives the threads back. */

@@ -102,7 +102,9 @@ public final class ListenAddresses implements AutoCloseable {
                 Future.failedFuture(
                     new IOException(
                         "cannot listen on "
-                            + new Endpoint(false, host, port).authority()
+                            + Endpoint.urlHost(host)
+                            + ":"
+                            + port
                             + ": "
                             + reason(failure),
                         failure)));
