@@ -17,8 +17,10 @@ import java.util.stream.Stream;
 
 /**
  * The settings of an embedded member. They have the names of the server's flags in camel case, and
- * the same defaults, except for the memory budget. Null stands for the default. A wrong value is
- * refused when the member starts, with a message that names the option.
+ * the same defaults, except for the memory budget. Setters of a time end in {@code Millis}. There
+ * are no options for logging and tracing, which the application configures, and no variables or
+ * file are read. Null stands for the default. A wrong value is refused when the member starts, with
+ * a message that names the option.
  */
 @DataObject
 public class BalsaOptions {
@@ -74,6 +76,13 @@ public class BalsaOptions {
   }
 
   private static IllegalArgumentException unknown(String name) {
+    if (OF_PROCESS.stream().anyMatch(flag -> flag.property().equals(name))) {
+      return new IllegalArgumentException(
+          "options: unknown option '"
+              + name
+              + "': only balsa server has it; an application configures logging (the SLF4J logger"
+              + " io.balsa) and tracing itself, and gives all other settings as options");
+    }
     return new IllegalArgumentException(
         "options: unknown option '"
             + name
@@ -108,7 +117,12 @@ public class BalsaOptions {
     return put(Flag.LISTEN_METRICS_URLS, listenMetricsUrls);
   }
 
-  /** The URL to serve the other members on. */
+  /** The URL to serve the other members on: exactly one. */
+  public BalsaOptions setListenPeerUrls(List<String> listenPeerUrls) {
+    return put(Flag.LISTEN_PEER_URLS, listenPeerUrls);
+  }
+
+  /** The same as {@link #setListenPeerUrls}. */
   public BalsaOptions setListenPeerUrl(String listenPeerUrl) {
     return put(Flag.LISTEN_PEER_URLS, listenPeerUrl);
   }
@@ -116,8 +130,13 @@ public class BalsaOptions {
   /**
    * URLs at which the other members reach this member; by default the one on which it serves them.
    */
+  public BalsaOptions setInitialAdvertisePeerUrls(List<String> initialAdvertisePeerUrls) {
+    return put(Flag.INITIAL_ADVERTISE_PEER_URLS, initialAdvertisePeerUrls);
+  }
+
+  /** The same as {@link #setInitialAdvertisePeerUrls}. */
   public BalsaOptions setAdvertisePeerUrls(List<String> advertisePeerUrls) {
-    return put(Flag.INITIAL_ADVERTISE_PEER_URLS, advertisePeerUrls);
+    return setInitialAdvertisePeerUrls(advertisePeerUrls);
   }
 
   /**

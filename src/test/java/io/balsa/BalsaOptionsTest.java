@@ -76,7 +76,21 @@ class BalsaOptionsTest {
     assertThatThrownBy(() -> new BalsaOptions(new JsonObject().put("dataDirr", "x")))
         .hasMessage("options: unknown option 'dataDirr', did you mean dataDir?");
     assertThatThrownBy(() -> new BalsaOptions(new JsonObject().put("logLevel", "info")))
-        .hasMessageStartingWith("options: unknown option 'logLevel'");
+        .hasMessageStartingWith("options: unknown option 'logLevel'")
+        .hasMessageContaining("the SLF4J logger io.balsa");
+  }
+
+  @Test
+  void peerUrlsHaveSettersThatAreNamedLikeTheirFlags() throws Exception {
+    BalsaOptions options =
+        new BalsaOptions()
+            .setListenPeerUrls(List.of("http://0.0.0.0:7"))
+            .setInitialAdvertisePeerUrls(List.of("http://n1:7"));
+
+    MemberConfig config = MemberConfig.of(options.settings());
+
+    assertThat(config.listenPeerUrl()).hasToString("http://0.0.0.0:7");
+    assertThat(config.advertisePeerUrls()).containsExactly("http://n1:7");
   }
 
   @Test

@@ -3,9 +3,10 @@ package io.balsa.cli;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;
+import io.balsa.config.Setting;
 import io.balsa.config.Settings;
 import java.io.PrintWriter;
-import java.net.URL;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +19,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs three members in one process without configuration. It ignores environment variables. */
+/** Runs three members in one process. Of the server's settings it takes only two. */
 @Command(
     name = "dev",
     description = "Run a cluster of three members in this process, on loopback.",
-    sortOptions = false)
+    sortOptions = false,
+    footer = {
+      "",
+      "BALSA_DATA_DIR and BALSA_LOG_LEVEL are read as by the server. Other settings are not."
+    })
 final class DevCommand implements Callable<Integer> {
   private static final int MEMBERS = 3;
   private static final int PORT_MAX = 65_534; // The next port is for peers.
@@ -34,7 +39,7 @@ final class DevCommand implements Callable<Integer> {
       names = "--data-dir",
       paramLabel = "DIR",
       description = "Directory for the data of n1, n2 and n3. Default: ./balsa-data.")
-  private String dataDir = "./balsa-data";
+  private String dataDirOption;
 
   @Option(
       names = "--ports",
@@ -48,13 +53,46 @@ final class DevCommand implements Callable<Integer> {
       names = "--log-level",
       paramLabel = "LEVEL",
       description = "Least severe messages to log: debug, info, warn or error. Default: warn.")
-  private String logLevel = "warn";
+  private String logLevelOption;
+
+  private final Map<String, String> environment;
+
+  DevCommand() {
+    this(Map.of());
+  }
+
+  DevCommand(Map<String, String> environment) {
+    this.environment = environment;
+  }
+
+  /**
+   * Refuses to found an empty store beside the members of this command: their keys would seem lost.
+   */
+  static void refuseItsDirectory(Setting dataDir) throws BadSettingException {
+    Path directory = dataDir.path();
+    if (hasMember(directory.resolve(name(0))) && !hasMember(directory)) {
+      throw BadSettingException.of(
+          dataDir.origin(),
+          dataDir.value(),
+          "has the data directories of several members, as balsa dev creates them: choose another one");
+    }
+  }
+
+  private static boolean hasMember(Path directory) {
+    return Files.exists(directory.resolve("member"));
+  }
 
   @Override
   public Integer call() throws Exception {
     List<Integer> clientPorts = clientPorts();
-    if (dataDir.isBlank()) {
-      throw BadSettingException.of("--data-dir", dataDir, "must be a path");
+    Settings settings = FlagOptions.settings(spec, environment);
+    Setting logLevel =
+        settings.given(Flag.LOG_LEVEL).orElse(new Setting("--log-level", "warn", false));
+    Setting directory = settings.get(Flag.DATA_DIR);
+    Path dataDir = directory.directory();
+    if (hasMember(dataDir) && !hasMember(dataDir.resolve(name(0)))) {
+      throw BadSettingException.of(
+          directory.origin(), directory.value(), "has the data of a server: choose another one");
     }
     String cluster =
         IntStream.range(0, MEMBERS)
@@ -69,7 +107,7 @@ final class DevCommand implements Callable<Integer> {
                           Flag.NAME,
                           name(i),
                           Flag.DATA_DIR,
-                          dataDir + "/" + name(i),
+                          dataDir.resolve(name(i)).toString(),
                           Flag.LISTEN_CLIENT_URLS,
                           URL + clientPorts.get(i),
                           Flag.LISTEN_PEER_URLS,
@@ -77,17 +115,16 @@ final class DevCommand implements Callable<Integer> {
                           Flag.INITIAL_CLUSTER,
                           cluster,
                           Flag.INITIAL_CLUSTER_TOKEN,
-                          "balsa-dev",
-                          Flag.LOG_LEVEL,
-                          logLevel),
+                          "balsa-dev"),
                       Map.of())
+                  .with(Flag.LOG_LEVEL, logLevel)
                   .sharingHeap(MEMBERS)));
     }
     return Launch.run(
         members,
         Launch.logger(members.get(0).process(), null),
         spec.commandLine().getErr(),
-        () -> greet(clientPorts));
+        () -> greet(clientPorts, dataDir));
   }
 
   private static String name(int i) {
@@ -118,17 +155,18 @@ final class DevCommand implements Callable<Integer> {
     return numbers;
   }
 
-  private void greet(List<Integer> clientPorts) {
+  private void greet(List<Integer> clientPorts, Path dataDir) {
     String first = URL + clientPorts.get(0);
     String last = URL + clientPorts.get(MEMBERS - 1);
     PrintWriter out = spec.commandLine().getOut();
     out.println("three members serve clients on 127.0.0.1, ports " + ports);
-    out.println("their data is kept in " + Path.of(dataDir));
+    out.println("their data is kept in " + dataDir);
+    out.println("the live page is at " + first + "/");
     out.println();
     out.println("  curl -X PUT --data-binary hello " + first + "/v1/kv/greeting");
     out.println("  curl " + last + "/v1/kv/greeting");
     out.println("  curl -N '" + last + "/v1/watch?prefix=greet'");
-    out.println("  java -jar balsa.jar status --endpoints " + first);
+    out.println("  " + ThisProgram.command() + " status --endpoints " + first);
     out.println();
     out.println("Ctrl-C stops them");
   }

@@ -1,15 +1,29 @@
 package io.balsa.cli;
 
+import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
+import io.balsa.config.Setting;
+import io.balsa.config.Settings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Gives a command the settings of a member as options. */
+/** Gives a command the settings of a member as options, and reads them from all sources. */
 final class FlagOptions {
+  static final String CONFIG_FILE = "--config-file";
+  static final String CONFIG_FILE_HELP = "YAML file of the server, for its data-dir.";
+  static final String DATA_DIR_DEFAULT =
+      " Default: that of the server's variables (BALSA_DATA_DIR) or file.";
+
   private FlagOptions() {}
 
   static void add(CommandSpec spec, List<Flag> flags) {
@@ -22,6 +36,76 @@ final class FlagOptions {
       flag.formerKey()
           .ifPresent(key -> spec.addOption(option("--" + key, false).hidden(true).build()));
     }
+  }
+
+  /** Lists the options of the help under the {@link Flag#heading headings} of their settings. */
+  static void groupHelp(CommandSpec spec) {
+    spec.usageMessage()
+        .sectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, FlagOptions::groupedList);
+  }
+
+  private static String groupedList(Help help) {
+    Map<String, List<OptionSpec>> groups = new LinkedHashMap<>();
+    for (Flag flag : Flag.values()) {
+      groups
+          .computeIfAbsent(flag.heading(), none -> new ArrayList<>())
+          .add(help.commandSpec().findOption(flag.option()));
+    }
+    groups.put(
+        "Other", help.commandSpec().options().stream().filter(OptionSpec::usageHelp).toList());
+    StringBuilder text = new StringBuilder();
+    groups.forEach(
+        (heading, options) -> {
+          Help.Layout layout = help.createDefaultLayout();
+          layout.addOptions(options, help.parameterLabelRenderer());
+          text.append(help.createHeading("%n%s:%n", heading)).append(layout);
+        });
+    return text.toString();
+  }
+
+  /** The settings of the command line, the variables and the file. */
+  static Settings settings(CommandSpec spec, Map<String, String> environment)
+      throws BadSettingException {
+    return Settings.of(values(spec), environment);
+  }
+
+  /** One line for each thing that was given and has no effect, but for those that only etcd has. */
+  static List<String> warnings(Settings settings) {
+    List<String> lines = new ArrayList<>();
+    settings.unknownVariables().stream()
+        .filter(name -> !ClusterOptions.VARIABLES.contains(name))
+        .forEach(name -> lines.add("unknown environment variable name=" + name));
+    lines.addAll(settings.warnings());
+    return lines;
+  }
+
+  /**
+   * The data directory that a command examines: its argument, or else that of the server's
+   * settings. The server's default does not count, because it depends on the working directory.
+   *
+   * @param argument null if it was not given
+   */
+  static Path dataDir(CommandSpec spec, Path argument, Map<String, String> environment)
+      throws BadSettingException {
+    String label = spec.positionalParameters().get(0).paramLabel();
+    String origin = label;
+    Path directory = argument;
+    if (argument == null) {
+      Setting setting =
+          settings(spec, environment)
+              .given(Flag.DATA_DIR)
+              .orElseThrow(
+                  () ->
+                      new BadSettingException(
+                          label + ": is missing, see " + spec.qualifiedName() + " --help"));
+      origin = setting.origin();
+      directory = setting.path();
+    }
+    if (!Files.isDirectory(directory)) {
+      throw BadSettingException.of(origin, directory.toString(), "must be a data directory");
+    }
+    return directory;
   }
 
   /**

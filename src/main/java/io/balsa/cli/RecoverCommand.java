@@ -13,11 +13,11 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,8 +38,17 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "DATA-DIR", description = "Data directory of the survivor.")
-  private Path directory;
+  @Parameters(
+      paramLabel = "DATA-DIR",
+      arity = "0..1",
+      description = "Data directory of the survivor." + FlagOptions.DATA_DIR_DEFAULT)
+  private Path argument;
+
+  @Option(
+      names = FlagOptions.CONFIG_FILE,
+      paramLabel = "FILE",
+      description = FlagOptions.CONFIG_FILE_HELP)
+  private Path configFile;
 
   @Option(names = "--yes", description = "Do not ask.")
   private boolean yes;
@@ -47,17 +56,21 @@ final class RecoverCommand implements Callable<Integer> {
   @Option(names = ProgressLines.OPTION, description = ProgressLines.HELP)
   private boolean progressWanted;
 
+  private final Map<String, String> environment;
   private final Streams streams;
 
   RecoverCommand(Streams streams) {
+    this(Map.of(), streams);
+  }
+
+  RecoverCommand(Map<String, String> environment, Streams streams) {
+    this.environment = environment;
     this.streams = streams;
   }
 
   @Override
   public Integer call() throws BadSettingException, StorageException, CommandException {
-    if (!Files.isDirectory(directory)) {
-      throw BadSettingException.of("DATA-DIR", directory.toString(), "must be a data directory");
-    }
+    Path directory = FlagOptions.dataDir(spec, argument, environment);
     PrintWriter out = spec.commandLine().getOut();
     ProgressLines progress = new ProgressLines(spec, streams, progressWanted, "reading the log");
     try (LostMajority lost = LostMajority.open(directory, progress)) {
@@ -67,7 +80,7 @@ final class RecoverCommand implements Callable<Integer> {
         out.printf(Locale.ROOT, "%s is the only voter of its cluster: start it%n", old);
         return BalsaCommand.OK;
       }
-      explain(out, old, contents);
+      explain(out, directory, old, contents);
       // The new cluster takes the value files as they are, and has nobody to repair them from.
       ValueInspector.inspect(new LocalFileSystem(), directory)
           .damage()
@@ -88,7 +101,7 @@ final class RecoverCommand implements Callable<Integer> {
     return BalsaCommand.OK;
   }
 
-  private void explain(PrintWriter out, Identity old, Contents contents) {
+  private static void explain(PrintWriter out, Path directory, Identity old, Contents contents) {
     long unsure = contents.lastIndex() - contents.committedIndex();
     out.println(old);
     out.printf(Locale.ROOT, "  voters: %s%n", String.join(", ", contents.voters()));

@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Each setting can be a flag (--data-dir), an environment variable (BALSA_DATA_DIR) or a key of",
-      "the YAML file (data-dir). Flags override variables, and variables override the file."
+      "the YAML file (data-dir). Flags override variables, and variables override the file. The",
+      "variables of etcd (ETCD_DATA_DIR) are read too, after all of these."
     })
 final class ServerCommand implements Callable<Integer> {
   private final Map<String, String> environment;
@@ -43,6 +44,7 @@ final class ServerCommand implements Callable<Integer> {
   static CommandSpec spec(Map<String, String> environment) {
     CommandSpec spec = CommandSpec.forAnnotatedObject(new ServerCommand(environment));
     FlagOptions.add(spec, List.of(Flag.values()));
+    FlagOptions.groupHelp(spec);
     for (String key : EtcdSettings.keys()) {
       spec.addOption(FlagOptions.option("--" + key, true).hidden(true).build());
     }
@@ -56,10 +58,12 @@ final class ServerCommand implements Callable<Integer> {
     List<String> ignored = new ArrayList<>(ignoredFlags());
     ignored.addAll(settings.ignoredKeys());
     MemberConfig config = named(MemberConfig.of(settings), flags, environment);
+    DevCommand.refuseItsDirectory(settings.get(Flag.DATA_DIR));
     Logger log = Launch.logger(config.process(), config.name());
-    settings.unknownVariables().stream()
-        .filter(name -> !ClusterOptions.VARIABLES.contains(name))
-        .forEach(name -> log.warn("unknown environment variable name={}", name));
+    if (!settings.etcdVariables().isEmpty()) {
+      log.info("using variables of etcd names={}", settings.etcdVariables());
+    }
+    FlagOptions.warnings(settings).forEach(line -> log.warn("{}", line));
     if (!ignored.isEmpty()) {
       log.warn("ignored settings that only etcd has names={}", ignored);
     }

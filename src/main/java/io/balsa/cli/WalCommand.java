@@ -10,12 +10,13 @@ import io.balsa.storage.file.FileSystem;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -26,10 +27,28 @@ final class WalCommand {
       "Exit code: 0 no damage, or only a torn tail of the log, which is normal after a crash; 1 durable"
           + " data is damaged; 2 the directory cannot be read.";
 
+  private static final String DIR = "Data directory." + FlagOptions.DATA_DIR_DEFAULT;
+
   @Spec private CommandSpec spec;
 
+  private final Map<String, String> environment;
+
+  WalCommand() {
+    this(Map.of());
+  }
+
+  WalCommand(Map<String, String> environment) {
+    this.environment = environment;
+  }
+
   @Command(description = "Print the contents of a data directory.", footer = EXIT_CODES)
-  int inspect(@Parameters(paramLabel = "DIR", description = "Data directory.") Path directory)
+  int inspect(
+      @Parameters(paramLabel = "DIR", arity = "0..1", description = DIR) Path directory,
+      @Option(
+              names = FlagOptions.CONFIG_FILE,
+              paramLabel = "FILE",
+              description = FlagOptions.CONFIG_FILE_HELP)
+          Path configFile)
       throws Exception {
     return report(directory, WalInspector::inspect, Report::lines);
   }
@@ -37,7 +56,13 @@ final class WalCommand {
   @Command(
       description = "Check every record and every value of a data directory.",
       footer = EXIT_CODES)
-  int verify(@Parameters(paramLabel = "DIR", description = "Data directory.") Path directory)
+  int verify(
+      @Parameters(paramLabel = "DIR", arity = "0..1", description = DIR) Path directory,
+      @Option(
+              names = FlagOptions.CONFIG_FILE,
+              paramLabel = "FILE",
+              description = FlagOptions.CONFIG_FILE_HELP)
+          Path configFile)
       throws Exception {
     return report(directory, ValueInspector::inspect, Report::findings);
   }
@@ -46,12 +71,11 @@ final class WalCommand {
     Report inspect(FileSystem files, Path directory) throws StorageException;
   }
 
-  private int report(Path directory, Inspector inspector, Function<Report, List<String>> choice)
+  private int report(Path argument, Inspector inspector, Function<Report, List<String>> choice)
       throws BadSettingException {
     PrintWriter out = spec.commandLine().getOut();
-    if (!Files.isDirectory(directory)) {
-      throw BadSettingException.of("DIR", directory.toString(), "must be a data directory");
-    }
+    CommandSpec command = spec.commandLine().getParseResult().subcommand().commandSpec();
+    Path directory = FlagOptions.dataDir(command, argument, environment);
     try {
       Report report = inspector.inspect(new LocalFileSystem(), directory);
       choice.apply(report).forEach(out::println);

@@ -152,7 +152,8 @@ public final class EtcdSettings {
     if (off == null) {
       return !value.isEmpty();
     }
-    if (value.isEmpty() || value.equalsIgnoreCase(off)) {
+    boolean isOff = off.equals("false") ? Setting.isFalse(value) : value.equalsIgnoreCase(off);
+    if (value.isEmpty() || isOff) {
       return false;
     }
     String instead = key.equals("force-new-cluster") ? ": use balsa recover" : "";

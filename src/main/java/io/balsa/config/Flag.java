@@ -18,6 +18,9 @@ public enum Flag {
   NAME("default", "NAME", "Name of this member, unique in its cluster"),
   /** {@link MemberConfig#dataDir}. */
   DATA_DIR("./balsa-data", "DIR", "Directory for all data of this member"),
+  /** The YAML file, which cannot name another file. */
+  CONFIG_FILE(
+      null, "FILE", "YAML file with these settings. Its keys are the flags without the dashes"),
   /** {@link MemberConfig#listenClientUrls}. */
   LISTEN_CLIENT_URLS("http://127.0.0.1:2379", "URLS", "URLs to serve clients on"),
   /** {@link MemberConfig#advertiseClientUrls}. */
@@ -34,8 +37,8 @@ public enum Flag {
   INITIAL_ADVERTISE_PEER_URLS(
       null,
       "URLS",
-      "URLs at which the other members reach this member, as in --initial-cluster."
-          + " Default: --listen-peer-urls"),
+      "URLs at which the other members reach this member, as in --initial-cluster. After member"
+          + " update they are ignored until they change. Default: --listen-peer-urls"),
   /** {@link MemberConfig#initialCluster}. */
   INITIAL_CLUSTER(
       null,
@@ -87,6 +90,12 @@ public enum Flag {
       "MS",
       "Milliseconds without a heartbeat before an election starts, at least 5 heartbeat"
           + " intervals"),
+  /** {@link MemberConfig#preVote}. */
+  PRE_VOTE(
+      "true",
+      "BOOL",
+      "Ask the other members before an election, so that a returning member does not"
+          + " disturb the leader"),
   /** {@link MemberConfig.Timing#requestMillis}. */
   REQUEST_TIMEOUT("7s", "DURATION", "How long a request waits for a majority of the members"),
   /** {@link MemberConfig.Timing#watchProgressMillis}. */
@@ -131,12 +140,6 @@ public enum Flag {
       "AMOUNT",
       "Age or number of the old revisions to keep: 30m, a number of hours, or a number of"
           + " revisions. 0: no automatic compaction"),
-  /** {@link MemberConfig#preVote}. */
-  PRE_VOTE(
-      "true",
-      "BOOL",
-      "Ask the other members before an election, so that a returning member does not"
-          + " disturb the leader"),
   /** {@link MemberConfig#clientTls}. */
   CERT_FILE(null, "FILE", "Certificate for https client URLs (PEM)"),
   /** {@link MemberConfig#clientTls}. */
@@ -198,10 +201,7 @@ public enum Flag {
       "Collector for traces (OTLP over HTTP), such as http://127.0.0.1:4318. Default: no tracing"),
   /** {@link ProcessConfig.Tracing#sampleRatio}. */
   TRACING_SAMPLE_RATIO(
-      "0", "RATIO", "Share of requests to trace, from 0 to 1, beside those that clients trace"),
-  /** The YAML file, which cannot name another file. */
-  CONFIG_FILE(
-      null, "FILE", "YAML file with these settings. Its keys are the flags without the dashes");
+      "0", "RATIO", "Share of requests to trace, from 0 to 1, beside those that clients trace");
 
   private static final String PREFIX = "BALSA_";
   private static final Map<String, Flag> BY_KEY = new HashMap<>();
@@ -271,6 +271,22 @@ public enum Flag {
   /** The help text, with the default. */
   public String help() {
     return help + (standard == null ? "." : ". Default: " + standard + ".");
+  }
+
+  /** The heading under which the help lists it. */
+  public String heading() {
+    return switch (this) {
+      case NAME -> "Member";
+      case INITIAL_ADVERTISE_PEER_URLS -> "Cluster";
+      case HAZELCAST_JOIN -> "Hazelcast";
+      case HEARTBEAT_INTERVAL -> "Elections and timeouts";
+      case SNAPSHOT_COUNT -> "Limits and compaction";
+      case CERT_FILE -> "TLS for clients";
+      case PEER_CERT_FILE -> "TLS between members";
+      case CORS -> "Access";
+      case LOG_LEVEL -> "Logging and tracing";
+      default -> values()[ordinal() - 1].heading();
+    };
   }
 
   /** Whether the bare flag means true. */

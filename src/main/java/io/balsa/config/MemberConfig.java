@@ -258,7 +258,7 @@ public record MemberConfig(
     return urls;
   }
 
-  private static List<String> advertised(Settings settings, Flag flag, Flag listening)
+  static List<String> advertised(Settings settings, Flag flag, Flag listening)
       throws BadSettingException {
     Optional<Setting> own = settings.find(flag);
     Setting setting = own.orElse(settings.get(listening));
@@ -352,7 +352,7 @@ public record MemberConfig(
     return setting.orElseThrow(() -> by.refused("needs " + flag.option()));
   }
 
-  private static InitialCluster initialCluster(
+  static InitialCluster initialCluster(
       Settings settings, Setting name, List<String> advertisePeerUrls) throws BadSettingException {
     String token = settings.get(Flag.INITIAL_CLUSTER_TOKEN).name();
     Optional<Setting> setting = settings.find(Flag.INITIAL_CLUSTER);

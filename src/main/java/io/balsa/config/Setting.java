@@ -36,6 +36,9 @@ import java.util.stream.Collectors;
  */
 public record Setting(String origin, String value, boolean given) {
   private static final int PEM_BYTES_MAX = 1 << 20;
+  private static final String UNENCODABLE =
+      "must be a path in the character set of the locale: set LC_ALL=C.UTF-8";
+  private static final String HOME = "~";
   private static final int PORT_MAX = 65_535;
   private static final int URLS_MAX = 16; // Members send their URLs in every handshake.
   // Go's strconv.ParseBool, which reads etcd's settings, and the words of YAML 1.1.
@@ -106,7 +109,7 @@ public record Setting(String origin, String value, boolean given) {
   }
 
   /** Milliseconds, from a duration such as {@code 1m30s} or a plain number of milliseconds. */
-  long millis(Duration min, Duration max) throws BadSettingException {
+  public long millis(Duration min, Duration max) throws BadSettingException {
     long millis = durationMillis(1);
     if (millis < min.toMillis() || millis > max.toMillis()) {
       throw refused(
@@ -147,6 +150,11 @@ public record Setting(String origin, String value, boolean given) {
       throw refused("must be a number from 0 to 1, such as 0.01");
     }
     return Double.parseDouble(value);
+  }
+
+  /** Whether it is a spelling of false. */
+  static boolean isFalse(String value) {
+    return FALSE.contains(value.toLowerCase(Locale.ROOT));
   }
 
   /** True or false. */
@@ -378,7 +386,7 @@ public record Setting(String origin, String value, boolean given) {
   }
 
   /** A directory that can be written, or created. */
-  Path directory() throws BadSettingException {
+  public Path directory() throws BadSettingException {
     Path directory = path();
     Path existing = directory.toAbsolutePath();
     while (!Files.exists(existing) && existing.getParent() != null) {
@@ -448,15 +456,30 @@ public record Setting(String origin, String value, boolean given) {
     throw refused("must be a readable PEM file with " + what);
   }
 
-  private Path path() throws BadSettingException {
-    if (value.isBlank() || value.indexOf('\uFFFD') >= 0) {
+  /** A path. A leading {@code ~} is the home directory. */
+  public Path path() throws BadSettingException {
+    if (value.isBlank()) {
       throw refused("must be a path");
+    }
+    if (value.indexOf('\uFFFD') >= 0) {
+      throw refused(UNENCODABLE);
     }
     try {
-      return Path.of(value);
+      Path path = Path.of(value);
+      // Releases up to 0.2.0 created a directory named ~, which may have a member's data.
+      return path.startsWith(HOME) && !Files.exists(path) ? inHome(path) : path;
     } catch (InvalidPathException e) {
-      throw refused("must be a path");
+      throw refused(
+          value.chars().anyMatch(c -> c > Byte.MAX_VALUE) ? UNENCODABLE : "must be a path");
     }
+  }
+
+  private Path inHome(Path path) throws BadSettingException {
+    Path home = Path.of(System.getProperty("user.home", ""));
+    if (!home.isAbsolute()) {
+      throw refused("must not begin with ~, because this user has no home directory");
+    }
+    return home.resolve(Path.of(HOME).relativize(path));
   }
 
   private static String text(Duration duration) {

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * All settings as text. The first source that has a setting counts: flags, environment, YAML file,
- * defaults.
+ * All settings as text. The first source that has a setting counts: flags, {@code BALSA_*}, YAML
+ * file, {@code ETCD_*}, defaults. The file overrides etcd's variables, as it does in etcd.
  */
 public final class Settings {
   // Three members in one JVM leave the application more than a quarter of its heap.
@@ -17,7 +18,9 @@ public final class Settings {
 
   private final Map<Flag, Setting> given = new EnumMap<>(Flag.class);
   private final Set<String> unknownVariables = new TreeSet<>();
-  private List<String> ignoredKeys = List.of();
+  private final List<String> ignoredKeys = new ArrayList<>();
+  private final List<String> etcdVariables = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private int heapParts = 1;
 
   private Settings() {}
@@ -46,20 +49,57 @@ public final class Settings {
         settings.given.put(flag, new Setting(flag.variable(), variable, true));
       }
     }
-    Setting file = settings.given.get(Flag.CONFIG_FILE);
-    if (file != null) {
+    EtcdVariables etcd = EtcdVariables.of(environment);
+    Setting file =
+        settings.given.getOrDefault(Flag.CONFIG_FILE, etcd.settings().get(Flag.CONFIG_FILE));
+    if (file == null) {
+      settings.add(etcd);
+    } else {
       YamlFile yaml = YamlFile.read(file);
       yaml.settings().forEach(settings.given::putIfAbsent);
-      settings.ignoredKeys = yaml.ignoredKeys();
+      settings.ignoredKeys.addAll(yaml.ignoredKeys());
+      settings.add(etcd);
+      settings.warnOfGaps(file, yaml);
     }
     return settings;
+  }
+
+  private void add(EtcdVariables etcd) {
+    unknownVariables.addAll(etcd.unknown());
+    ignoredKeys.addAll(etcd.ignored());
+    etcd.settings()
+        .forEach(
+            (flag, variable) -> {
+              Setting other = given.putIfAbsent(flag, variable);
+              if (other == null) {
+                etcdVariables.add(variable.origin());
+              } else if (!other.value().equals(variable.value())) {
+                warnings.add(
+                    "overridden environment variable name="
+                        + variable.origin()
+                        + " by="
+                        + other.origin());
+              }
+            });
+  }
+
+  /** A template that was not filled in leaves such gaps. So does etcd's sample file. */
+  private void warnOfGaps(Setting file, YamlFile yaml) {
+    List<String> keys =
+        yaml.emptyKeys().stream().filter(flag -> !given.containsKey(flag)).map(Flag::key).toList();
+    if (!keys.isEmpty()) {
+      warnings.add(
+          "keys without a value keep their defaults file=" + file.value() + " keys=" + keys);
+    } else if (yaml.settings().isEmpty()) {
+      warnings.add("the configuration file has no settings file=" + file.value());
+    }
   }
 
   /**
    * Removes quotes, which {@code docker --env-file} keeps, and the line break of secrets from
    * files.
    */
-  private static String unquoted(String variable) {
+  static String unquoted(String variable) {
     String value = variable.strip();
     return value.matches("(?s)\".*\"|'.*'") ? value.substring(1, value.length() - 1) : value;
   }
@@ -68,7 +108,7 @@ public final class Settings {
    * Whether Kubernetes set the variable: a service balsa-x adds {@code BALSA_X_PORT=tcp://...} to
    * each pod.
    */
-  private static boolean isOfService(String variable, String value) {
+  static boolean isOfService(String variable, String value) {
     return variable.endsWith("_PORT") && value.matches("(tcp|udp|sctp)://.*");
   }
 
@@ -83,6 +123,12 @@ public final class Settings {
   /** Makes the default memory budget one of so many equal parts of the heap. */
   public Settings sharingHeap(int parts) {
     heapParts = parts;
+    return this;
+  }
+
+  /** Replaces one setting. */
+  public Settings with(Flag flag, Setting setting) {
+    given.put(flag, setting);
     return this;
   }
 
@@ -105,25 +151,40 @@ public final class Settings {
         .filter(setting -> !setting.value().isEmpty());
   }
 
-  /** Variables that begin with {@code BALSA_} but are no setting, in alphabetical order. */
+  /** Variables {@code BALSA_*} and {@code ETCD_*} that are no setting, in alphabetical order. */
   public List<String> unknownVariables() {
     return List.copyOf(unknownVariables);
   }
 
-  /** Keys of the file that only etcd has, see {@link EtcdSettings}. */
+  /** Keys of the file and variables that only etcd has, see {@link EtcdSettings}. */
   public List<String> ignoredKeys() {
-    return ignoredKeys;
+    return List.copyOf(ignoredKeys);
+  }
+
+  /** The variables {@code ETCD_*} that are in effect. */
+  public List<String> etcdVariables() {
+    return List.copyOf(etcdVariables);
+  }
+
+  /** Lines for the log, about other things that were given and have no effect. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /** The setting, if one of the sources has it. */
+  public Optional<Setting> given(Flag flag) {
+    return Optional.ofNullable(given.get(flag));
   }
 
   /** The setting, or its default. */
-  Setting get(Flag flag) {
+  public Setting get(Flag flag) {
     return find(flag)
         .orElseThrow(() -> new IllegalArgumentException(flag + " has no default of its own"));
   }
 
   /** The setting or its default; empty if neither exists. */
   Optional<Setting> find(Flag flag) {
-    return Optional.ofNullable(given.get(flag)).or(() -> standard(flag));
+    return given(flag).or(() -> standard(flag));
   }
 
   /** The default; empty if it depends on other settings. */

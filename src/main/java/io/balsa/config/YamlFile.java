@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -62,6 +64,7 @@ final class YamlFile {
 
   private final Setting file;
   private final Map<Flag, Setting> settings = new EnumMap<>(Flag.class);
+  private final Set<Flag> emptyKeys = EnumSet.noneOf(Flag.class);
   private final List<String> ignoredKeys = new ArrayList<>();
   private final List<String> unknownKeys = new ArrayList<>();
 
@@ -79,6 +82,11 @@ final class YamlFile {
   /** The settings in the file. */
   Map<Flag, Setting> settings() {
     return settings;
+  }
+
+  /** The settings whose keys have no value. */
+  Set<Flag> emptyKeys() {
+    return emptyKeys;
   }
 
   /** Keys that only etcd has, see {@link EtcdSettings}. */
@@ -180,8 +188,9 @@ final class YamlFile {
       if (EtcdSettings.isIgnored(origin, key, value)) {
         ignoredKeys.add(key);
       }
-    } else if (!value.isEmpty()
-        && settings.put(flag.get(), new Setting(origin, value, true)) != null) {
+    } else if (value.isEmpty()) {
+      emptyKeys.add(flag.get());
+    } else if (settings.put(flag.get(), new Setting(origin, value, true)) != null) {
       throw BadSettingException.of(origin, value, "must be given once");
     }
   }

@@ -80,6 +80,98 @@ class SettingsTest {
     write("# nothing\n");
 
     assertThat(read().name()).isEqualTo("default");
+    assertThat(Settings.of(Map.of(Flag.CONFIG_FILE, file.toString()), Map.of()).warnings())
+        .containsExactly("the configuration file has no settings file=" + file);
+  }
+
+  @Test
+  void keysWithoutAValueAreReportedUnlessAnotherSourceHasThem() throws Exception {
+    write("name:\ndata-dir: ~\ntrusted-ca-file: ''\n");
+
+    Settings settings =
+        Settings.of(Map.of(Flag.CONFIG_FILE, file.toString()), Map.of("BALSA_DATA_DIR", "d"));
+
+    assertThat(settings.warnings())
+        .containsExactly(
+            "keys without a value keep their defaults file="
+                + file
+                + " keys=[name, trusted-ca-file]");
+  }
+
+  @Test
+  void aTildeIsTheHomeDirectory() throws Exception {
+    Path home = Path.of(System.getProperty("user.home"));
+
+    assertThat(new Setting("data-dir", "~/balsa/n1", true).path())
+        .isEqualTo(home.resolve("balsa/n1"));
+    assertThat(new Setting("--data-dir", "~", true).path()).isEqualTo(home);
+    assertThat(new Setting("data-dir", "~n1/~", true).path()).isEqualTo(Path.of("~n1/~"));
+  }
+
+  @Test
+  void variablesOfEtcdComeAfterAllOtherSources() throws Exception {
+    write("max-txn-ops: 3\n");
+
+    Settings settings =
+        Settings.of(
+            Map.of(Flag.NAME, "flag"),
+            Map.of(
+                "ETCD_CONFIG_FILE", file.toString(),
+                "ETCD_NAME", "flag",
+                "BALSA_SNAPSHOT_COUNT", "2",
+                "ETCD_SNAPSHOT_COUNT", "9",
+                "ETCD_MAX_TXN_OPS", "9",
+                "ETCD_INITIAL_CLUSTER_TOKEN", "\"mine\"",
+                "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL", "5s",
+                "ETCD_DATA_DIR", ""));
+    MemberConfig config = MemberConfig.of(settings);
+
+    assertThat(config.limits().snapshotCount()).isEqualTo(2);
+    assertThat(config.limits().txnOpsMax()).isEqualTo(3);
+    assertThat(config.initialCluster().token()).isEqualTo("mine");
+    assertThat(config.timing().watchProgressMillis()).isEqualTo(5_000);
+    assertThat(settings.etcdVariables())
+        .containsExactly(
+            "ETCD_CONFIG_FILE",
+            "ETCD_INITIAL_CLUSTER_TOKEN",
+            "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL");
+    assertThat(settings.warnings())
+        .containsExactly(
+            "overridden environment variable name=ETCD_SNAPSHOT_COUNT by=BALSA_SNAPSHOT_COUNT",
+            "overridden environment variable name=ETCD_MAX_TXN_OPS by=" + file + ":1: max-txn-ops");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ETCD_CLIENT_CERT_AUTH", "ETCD_PEER_CLIENT_CERT_AUTH", "ETCD_AUTO_TLS",
+        "ETCD_CLIENT_CRL_FILE", "ETCD_FORCE_NEW_CLUSTER", "ETCD_DISCOVERY"
+      })
+  void noGuardAmongTheVariablesOfEtcdIsDropped(String variable) {
+    assertThatThrownBy(() -> MemberConfig.of(Settings.of(Map.of(), Map.of(variable, "true"))))
+        .isInstanceOf(BadSettingException.class)
+        .hasMessageStartingWith(variable + " \"true\": ");
+  }
+
+  @Test
+  void variablesOfEtcdWithoutEffectAreReportedButForThoseOfAService() throws Exception {
+    Settings settings =
+        Settings.of(
+            Map.of(),
+            Map.of(
+                "ETCD_MAX_WALS", "5",
+                "ETCD_AUTO_TLS", "0",
+                "ETCD_DATADIR", "d",
+                "ETCDCTL_API", "3",
+                "ETCD_PORT", "tcp://10.0.0.1:2379",
+                "ETCD_HAZELCAST_PORT", "tcp://10.0.0.1:5701",
+                "ETCD_PORT_2379_TCP_ADDR", "10.0.0.1",
+                "ETCD_SERVICE_HOST", "10.0.0.1",
+                "ETCD_CLIENT_SERVICE_PORT_METRICS", "2381"));
+
+    assertThat(MemberConfig.of(settings).hazelcast()).isEmpty();
+    assertThat(settings.ignoredKeys()).containsExactly("ETCD_MAX_WALS");
+    assertThat(settings.unknownVariables()).containsExactly("ETCD_DATADIR");
   }
 
   @Test
