@@ -33,6 +33,8 @@ public final class DataDir implements AutoCloseable {
   /** The new data of a {@link #replaceBy} that the next {@link #open} completes. */
   public static final String NEXT = "member.next";
 
+  private static final String SEGMENT = "[0-9a-f]{16}\\.wal";
+  private static final String ETCD_SEGMENT = "[0-9a-f]{16}-" + SEGMENT;
   private static final int IDENTITY_BYTES_MAX = 64 << 10;
 
   private final FileSystem files;
@@ -49,11 +51,13 @@ public final class DataDir implements AutoCloseable {
    * Takes the directory, creating it if it is not there. Completes a {@link #replaceBy} that a
    * crash interrupted.
    *
-   * @throws StorageException if another process holds it
+   * @throws StorageException if another process holds it, or it has the data of another program;
+   *     then nothing is written
    */
   public static DataDir open(FileSystem files, Path root) throws StorageException {
     try {
       Path absolute = root.toAbsolutePath().normalize();
+      refuseForeign(files, absolute);
       createDurably(files, absolute);
       Closeable lock = files.lock(absolute.resolve("lock"));
       try {
@@ -101,6 +105,38 @@ public final class DataDir implements AutoCloseable {
       files.renameDurably(member, root.resolve(REPLACED));
     }
     files.renameDurably(next, member);
+  }
+
+  /**
+   * Refuses a directory whose {@code member} is not known to be Balsa's. It must not pass for a
+   * corrupt one, because the cure for that discards the data.
+   */
+  public static void refuseForeign(FileSystem files, Path root)
+      throws IOException, StorageException {
+    Path member = root.resolve("member");
+    if (!files.exists(member) || files.exists(member.resolve("identity"))) {
+      return;
+    }
+    if (files.exists(snapshots(root).resolve("db")) || hasLogFile(files, root, ETCD_SEGMENT)) {
+      throw new StorageException(
+          Text.format(
+              "storage: %s has the data of etcd, which Balsa leaves unchanged: save a backup with"
+                  + " etcdctl, and create another directory from it with \"balsa snapshot restore\"",
+              root));
+    }
+    if (!hasLogFile(files, root, SEGMENT)) {
+      throw new StorageException(
+          Text.format(
+              "storage: %s has neither the identity nor the log of a Balsa member: choose another"
+                  + " data directory",
+              member));
+    }
+  }
+
+  private static boolean hasLogFile(FileSystem files, Path root, String pattern)
+      throws IOException {
+    return files.exists(wal(root))
+        && files.list(wal(root)).stream().anyMatch(name -> name.matches(pattern));
   }
 
   /** Whether a directory has the data of a member. */
@@ -181,7 +217,7 @@ public final class DataDir implements AutoCloseable {
    *
    * @throws DamagedException if the identity file is missing beside data, or is not as written
    * @throws StorageException if it is in another version of its format, or cannot be read, or a
-   *     restore into the directory was not finished
+   *     restore into the directory was not finished, or it has the data of another program
    */
   public Optional<Identity> identity() throws StorageException {
     return identity(files, root);
@@ -202,6 +238,7 @@ public final class DataDir implements AutoCloseable {
         return Optional.empty();
       }
       if (!files.exists(path)) {
+        refuseForeign(files, root);
         throw new DamagedException("storage: no identity file in " + member, "identity", 0);
       }
       try (StoreFile file = files.openForRead(path)) {

@@ -20,6 +20,8 @@ final class Replacement {
   private static String steps(MemberConfig config) {
     String name = config.name();
     boolean joinsByItself = config.hazelcast().isPresent();
+    // The directory may have other files, and the corrupt data may yet be the best copy.
+    String ownFiles = joinsByItself ? "\"member\", \"entry\" and \"addresses\"" : "\"member\"";
     String add =
         Text.format(
             "curl http://OTHER/v1/members -d '{\"name\":\"%s\",\"peerUrls\":[\"%s\"],\"learner\":true}'",
@@ -27,7 +29,7 @@ final class Replacement {
     return Text.format("%s does not start with damaged data; to get its data from the others", name)
         + " (OTHER is the client address of one):"
         + Text.format(" 1. remove it: curl -X DELETE http://OTHER/v1/members/%s", name)
-        + Text.format(" 2. empty %s", config.dataDir())
+        + Text.format(" 2. move %s out of %s", ownFiles, config.dataDir())
         + (joinsByItself
             ? " 3. start it again: it joins as a new member"
             : Text.format(" 3. add it: %s 4. start it with --initial-cluster-state existing", add)

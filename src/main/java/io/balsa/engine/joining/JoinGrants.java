@@ -131,7 +131,7 @@ public final class JoinGrants {
           callee,
           Text.format(
               "another process already claimed member %s: started twice, or data directory deleted?"
-                  + " if the cluster is not founded yet, empty the data directories of all founders",
+                  + " if the cluster is not founded yet, move the data directories of all founders aside",
               text(request)));
     }
     return answer(callee, Verdict.GRANTED, "");
