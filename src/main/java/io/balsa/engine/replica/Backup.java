@@ -31,6 +31,8 @@ public record Backup(Origin origin, StateMachine state) {
    */
   public static final long REVISIONS_LEFT_OUT = 1_000_000_000;
 
+  private static final long EPOCH_MILLIS = 1_735_689_600_000L;
+  private static final long REVISIONS_PER_MILLI = 1_000;
   private static final int PART_BYTES = 256 * 1024;
 
   /**
@@ -72,6 +74,14 @@ public record Backup(Origin origin, StateMachine state) {
       progress.reached(at, length);
     }
     return frames.finish();
+  }
+
+  /**
+   * Where a restored history begins at this time of day: the microseconds since 2025. That is above
+   * all that earlier restores have given out, and below 2^53, where JSON numbers stop being exact.
+   */
+  public static long revisionAt(long clockMillis) {
+    return (clockMillis - EPOCH_MILLIS) * REVISIONS_PER_MILLI;
   }
 
   /** The store's revision. */

@@ -15,11 +15,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterDuties {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterDuties.class);
-  // A restored history begins at the microsecond of its restore, counted from 2025. So it lies
-  // above
-  // all that earlier restores have given out, and below 2^53, where JSON numbers stop being exact.
-  private static final long EPOCH_MILLIS = 1_735_689_600_000L;
-  private static final long REVISIONS_PER_MILLI = 1_000;
 
   private record Reported(int version, long term) {}
 
@@ -88,7 +83,7 @@ final class ClusterDuties {
 
   private long firstRevision() {
     long restored = state.machine.store().revision();
-    long byClock = (state.surroundings.clockMillis() - EPOCH_MILLIS) * REVISIONS_PER_MILLI;
+    long byClock = Backup.revisionAt(state.surroundings.clockMillis());
     return byClock > restored ? byClock : restored + random.nextLong(Backup.REVISIONS_LEFT_OUT);
   }
 }

@@ -31,8 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
-  private static final long NANOS_PER_MILLI = 1_000_000;
-  private static final long PUBLISH_RETRY_NANOS = 2_000 * NANOS_PER_MILLI;
   private static final int SWEEP_VERSIONS = 2_000;
 
   private final ReplicaOptions options;
@@ -53,13 +51,11 @@ public final class Replica {
   private final Hashes hashes;
   private final Backups backups;
   private final ClusterDuties cluster;
+  private final Publication publication;
   private final StoredValues values;
 
   private final AnswerQueue unanswered;
 
-  private long publishedNanos;
-  private boolean published; // In the present term.
-  private boolean introduced; // In this run: what the log says otherwise since is meant so.
   private boolean stopped;
   private boolean diverged;
   private boolean sweeping;
@@ -92,6 +88,7 @@ public final class Replica {
     OpenAnswers open = new OpenAnswers(state.answerMemory);
     this.unanswered = new AnswerQueue(state, values, open);
     this.cluster = new ClusterDuties(state, random);
+    this.publication = new Publication(state);
     long proposedBytes = LogMemory.of(options.budget.logBytes()).proposedBytes();
     long keptBytes = values.options().keptBytesMax();
     this.proposals = new Proposals(self, firstNumber, proposedBytes, keptBytes, random);
@@ -161,6 +158,9 @@ public final class Replica {
     unanswered.step();
     requests.serveReads();
     if (!stopped) {
+      if (!publication.isDone()) { // Readiness waits for it, so it does not wait for a tick.
+        publication.propose(this::proposeOwn);
+      }
       propose();
     }
     if (!applier.isWithinBatch() && !state.machine.cluster().awaitsHistory()) {
@@ -301,7 +301,6 @@ public final class Replica {
         || newer.term() != older.term()
         || newer.transferring() != older.transferring()) {
       proposals.leaderChanged();
-      published = false;
     }
     if (newer.leader() != older.leader() || newer.term() != older.term()) {
       out.leadership(leadership());
@@ -389,7 +388,7 @@ public final class Replica {
       for (Command command : duties.due(state.machine.store(), now)) {
         proposeOwn(new Envelope.KeyValueCommand(command));
       }
-      publish();
+      publication.propose(this::proposeOwn);
       if (state.knowsLeader()) {
         cluster.propose(this::proposeOwn);
         state.checks.propose(this::proposeOwn);
@@ -405,30 +404,6 @@ public final class Replica {
     return state.knowsLeader()
         ? "the leader did not answer in time: is it connected to a majority of the voters?"
         : "no leader is known: is a majority of the voters running and connected?";
-  }
-
-  /** Publishes this member's name and addresses if the log has other ones. */
-  private void publish() {
-    MemberInfo known = state.machine.membership().members().get(self);
-    if (known == null || !state.knowsLeader()) {
-      return;
-    }
-    MemberInfo own = options.self;
-    if (known.equals(own)) {
-      // Only with the whole log behind it: it may say something else later on.
-      introduced |= state.machine.applied().term() == state.view.term();
-      return;
-    }
-    if (introduced
-        && known.name().equals(own.name())
-        && known.clientUrls().equals(own.clientUrls())) {
-      return; // It was given other peer URLs, for its next start.
-    }
-    if (!published || state.nowNanos - publishedNanos >= PUBLISH_RETRY_NANOS) {
-      published = true;
-      publishedNanos = state.nowNanos;
-      proposeOwn(new Envelope.Publish(options.self));
-    }
   }
 
   private void stop() {

@@ -16,6 +16,8 @@ public final class ReplicaOptions {
 
   int release = ClusterVersion.LATEST; // The highest cluster version that it reports.
 
+  boolean peerUrlsChanged = true; // Whether those of self replace the ones in the log.
+
   // Of what waits at once; more is refused.
   int pendingMax = 40_000; // Proposals of clients. A client that is alone may use half of it.
   long pendingBytesMax = 64L << 20; // One more proposal is taken while they hold less.
@@ -90,6 +92,12 @@ public final class ReplicaOptions {
     this.snapshotLogBytes = snapshotLogBytes;
     this.leaseTtlSecondsMin = (electionMillis * 3 + 1999) / 2000;
     this.autoCompaction = autoCompaction;
+    return this;
+  }
+
+  /** Sets what {@link AdvertisedUrls#haveChanged} has found. */
+  public ReplicaOptions withPeerUrlsChanged(boolean changed) {
+    peerUrlsChanged = changed;
     return this;
   }
 

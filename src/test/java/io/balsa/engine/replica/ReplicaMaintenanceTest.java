@@ -5,12 +5,15 @@ import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Refusal;
+import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.EntryType;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -212,6 +215,42 @@ class ReplicaMaintenanceTest {
     solo.commitProposed();
     solo.ticks(50);
     assertThat(solo.proposed()).isEmpty();
+  }
+
+  /** It was moved while it was down, so the update is in the part of the log that it lacks. */
+  @Test
+  void unchangedSettingsPublishClientUrlsButDoNotUndoAnUpdate() throws Exception {
+    MemberInfo before = new MemberInfo(1, "m1", List.of("http://peer1"), List.of("http://old"));
+    MemberInfo updated = new MemberInfo(1, "m1", List.of("http://moved"), List.of("http://old"));
+    SoloReplica.Settings settings = new SoloReplica.Settings();
+    settings.self = new MemberInfo(1, "m1", List.of("http://peer1"), List.of("http://new"));
+    SoloReplica restarted = new SoloReplica(settings.build().withPeerUrlsChanged(false));
+    restarted.commitAtStart = 3;
+    commitPublished(restarted, before);
+    restarted.leader(2, 1);
+    restarted.ticks(30);
+    assertThat(restarted.proposed()).isEmpty();
+
+    commitPublished(restarted, updated);
+
+    List<Entry> proposed = restarted.proposed();
+    assertThat(Envelope.decode(proposed.get(0).data()).payload())
+        .isEqualTo(
+            new Envelope.Publish(
+                new MemberInfo(1, "m1", List.of("http://moved"), List.of("http://new"))));
+    restarted.commit(1, proposed);
+    restarted.ticks(30);
+    assertThat(restarted.proposed()).isEmpty();
+  }
+
+  private static void commitPublished(SoloReplica replica, MemberInfo member) {
+    long index = ++replica.index;
+    replica.commit(
+        new Entry(
+            1,
+            index,
+            EntryType.NORMAL,
+            Envelope.seal(2, index, Envelope.encode(new Envelope.Publish(member)))));
   }
 
   @Test
