@@ -82,6 +82,9 @@ final class SnapshotCommand {
     if (!Files.exists(file)) {
       throw BadSettingException.of("FILE", file.toString(), "there is no such file");
     }
+    if (!Files.isRegularFile(file)) { // To open a pipe would wait for its writer.
+      throw BadSettingException.of("FILE", file.toString(), "must be a regular file");
+    }
   }
 
   /** Prints one line about a snapshot. */

@@ -141,12 +141,12 @@ abstract class EtcdCall extends InboundCall {
 
   /** Asks the replica. A refusal is a reply like others. The reply is dropped if the call ended. */
   final void ask(Request asked, Consumer<Reply> then) {
-    ask(asked, credentials(), then);
+    ask(asked, credentials(), timeoutMillis(), then);
   }
 
   /** Asks the replica for something that any caller may know. */
   final void askOpen(Request asked, Consumer<Reply> then) {
-    ask(asked, Credentials.TRUSTED, then);
+    ask(asked, Credentials.TRUSTED, timeoutMillis(), then);
   }
 
   /** Asks the replica. A refusal ends the call. */
@@ -159,8 +159,8 @@ abstract class EtcdCall extends InboundCall {
     return askReplica(asked, timeoutMillis(), credentials());
   }
 
-  private void ask(Request asked, Credentials by, Consumer<Reply> then) {
-    askReplica(asked, timeoutMillis(), by)
+  final void ask(Request asked, Credentials by, long timeoutMillis, Consumer<Reply> then) {
+    askReplica(asked, timeoutMillis, by)
         .onSuccess(
             reply -> {
               if (!isClosed()) {

@@ -140,7 +140,7 @@ final class MaintenanceService {
   }
 
   private void hash(UnaryCall call, HashRequest request) {
-    call.askRoot(
+    call.askRootEvenWithoutLeader(
         () ->
             ask(
                 call,
@@ -153,7 +153,7 @@ final class MaintenanceService {
   }
 
   private void hashKv(UnaryCall call, HashKVRequest request) {
-    call.askRoot(() -> hashKv(call, request.getRevision()));
+    call.askRootEvenWithoutLeader(() -> hashKv(call, request.getRevision()));
   }
 
   private static void hashKv(UnaryCall call, long revision) {

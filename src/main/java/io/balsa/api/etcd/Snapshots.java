@@ -34,7 +34,7 @@ final class Snapshots {
 
   static void serve(UnaryCall call, byte[] request) {
     call.whenOver(() -> {}); // Notices a client that disconnects.
-    call.askRoot(() -> new Snapshots(call).ask(new Request.BackupOpen()));
+    call.askRootEvenWithoutLeader(() -> new Snapshots(call).ask(new Request.BackupOpen()));
   }
 
   /** Asks for a part, and takes it even if the call has ended: the backup must be closed then. */

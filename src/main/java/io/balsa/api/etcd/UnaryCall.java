@@ -9,6 +9,7 @@ import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.AuthQuery;
+import io.balsa.mvcc.command.Refusal;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -106,6 +107,37 @@ abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
   /** Continues if the caller has the role root, or if users are not enforced. */
   final void askRoot(Runnable then) {
     ask(new Request.AuthLook(new AuthQuery.Admin()), Reply.Auth.class, root -> then.run());
+  }
+
+  /**
+   * The same for what operators need most when the majority is lost. With a leader, this member is
+   * up to date when the call continues. If none comes within half of the timeout, the member's own
+   * state counts, unless the client {@link #needsLeader}.
+   */
+  final void askRootEvenWithoutLeader(Runnable then) {
+    Request root = new Request.AuthLook(new AuthQuery.Admin());
+    ask(
+        root,
+        credentials(),
+        (timeoutMillis() + 1) / 2,
+        reply -> {
+          if (reply instanceof Reply.Refused refused && refused.refusal() == Refusal.NO_LEADER) {
+            askOpen(new Request.MemberList(), members -> askRootAgain(members, then));
+          } else {
+            Errors.expect(Reply.Auth.class, reply);
+            then.run();
+          }
+        });
+  }
+
+  private void askRootAgain(Reply members, Runnable then) {
+    if (Errors.expect(Reply.Members.class, members).leader() != 0) {
+      askRoot(then); // This member is catching up.
+    } else if (needsLeader()) {
+      throw Errors.noLeader();
+    } else {
+      ask(new Request.RootCheck(), Reply.Permitted.class, root -> then.run());
+    }
   }
 
   @Override
