@@ -56,6 +56,8 @@ public final class StatusJson {
     json.number("heapBytes", status.surroundings().heapBytes());
     budget(json, status.memory());
     json.endObject();
+    json.number("watches", status.counters().watches());
+    json.number("requestsFailed", status.counters().requestsFailed());
     surroundings(json, status.surroundings());
     json.array("warnings");
     for (Reply.Warning warning : status.warnings()) {
@@ -131,6 +133,7 @@ public final class StatusJson {
       json.flag("connected", link.connected());
       json.text("trouble", link.trouble());
       json.number("clockAheadMillis", link.clockAheadMillis());
+      json.number("downSinceMillis", link.downSinceMillis());
       json.endObject();
     }
     json.endArray();

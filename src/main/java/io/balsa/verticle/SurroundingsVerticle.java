@@ -32,6 +32,7 @@ final class SurroundingsVerticle extends VerticleBase {
       ProcessHandle.current().info().startInstant().orElseGet(Instant::now).toEpochMilli();
   private final long firstClocksMillis;
   private final Map<Long, Long> clocksAheadMillis = new HashMap<>();
+  private List<Reply.Link> links = List.of(); // As of the last look.
 
   SurroundingsVerticle(
       Addresses addresses,
@@ -67,7 +68,8 @@ final class SurroundingsVerticle extends VerticleBase {
   }
 
   private void look() {
-    List<Reply.Link> links =
+    long nowMillis = System.currentTimeMillis();
+    links =
         peers.get().stream()
             .map(
                 peer ->
@@ -76,20 +78,29 @@ final class SurroundingsVerticle extends VerticleBase {
                         peer.url(),
                         peer.connected(),
                         peer.trouble(),
-                        clocksAheadMillis.getOrDefault(peer.member(), 0L)))
+                        clocksAheadMillis.getOrDefault(peer.member(), 0L),
+                        peer.connected() ? 0 : downSinceMillis(peer.member(), nowMillis)))
             .toList();
     Addresses.send(
         vertx,
         addresses.replica(),
         new ReplicaInput.Looked(
             new Reply.Surroundings(
-                System.currentTimeMillis(),
+                nowMillis,
                 startedMillis,
                 Runtime.getRuntime().maxMemory(),
                 dataDir,
                 peerUrl,
                 certificates.get(),
                 links)));
+  }
+
+  private long downSinceMillis(long member, long nowMillis) {
+    return links.stream()
+        .filter(link -> link.member() == member && !link.connected())
+        .mapToLong(Reply.Link::downSinceMillis)
+        .findFirst()
+        .orElse(nowMillis);
   }
 
   private void compareClocks() {

@@ -66,7 +66,12 @@ class SurroundingsVerticleTest {
     assertThat(first.certificates()).containsExactly(CERTIFICATE);
     assertThat(first.links())
         .containsExactly(
-            new Reply.Link(0xa2, "http://n2:2380", true, "", 0),
-            new Reply.Link(0xa3, "http://n3:2380", false, "connect failed", 0));
+            new Reply.Link(0xa2, "http://n2:2380", true, "", 0, 0),
+            new Reply.Link(
+                0xa3, "http://n3:2380", false, "connect failed", 0, first.clockMillis()));
+    assertThat(told)
+        .as("later looks keep the time")
+        .isNotEmpty()
+        .allMatch(later -> later.links().get(1).downSinceMillis() == first.clockMillis());
   }
 }

@@ -56,6 +56,7 @@ final class HistoryResource {
     json.id("leader", sample.leader());
     json.number("revision", sample.revision());
     json.number("reads", sample.reads());
+    json.number("requestsFailed", sample.requestsFailed());
     json.number("writeMicrosP50", sample.writeMicrosP50());
     json.number("writeMicrosP99", sample.writeMicrosP99());
     json.number("fsyncs", sample.fsyncs());

@@ -7,17 +7,35 @@ import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.Refusal;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Collects the answers and events of one turn: one message for each address. */
 final class AnswerBatches {
   private record Batch(List<Answers.Answer> answers, List<WatchEvent> events) {}
 
+  // The refusals that are the cluster's fault, not the client's.
+  private static final Set<Refusal> FAILURES =
+      EnumSet.of(
+          Refusal.TOO_MANY_REQUESTS,
+          Refusal.SPACE_EXCEEDED,
+          Refusal.DISK_FULL,
+          Refusal.VALUE_CORRUPT,
+          Refusal.DIVERGED,
+          Refusal.NO_LEADER,
+          Refusal.TIMEOUT,
+          Refusal.STOPPING);
+
   private final Map<String, Batch> batches = new LinkedHashMap<>();
+  private long failures;
 
   void answer(Caller caller, Reply reply) {
+    if (reply instanceof Reply.Refused refused && FAILURES.contains(refused.refusal())) {
+      failures++;
+    }
     batch(caller.address()).answers().add(new Answers.Answer(caller.number(), reply));
   }
 
@@ -50,6 +68,11 @@ final class AnswerBatches {
                   address, new Answers(header, batch.answers(), batch.events(), writeShare)));
       batches.clear();
     }
+  }
+
+  /** See {@link Reply.Counters#requestsFailed}. */
+  long failures() {
+    return failures;
   }
 
   void forget(String address) {

@@ -46,6 +46,7 @@ final class SampleHistory {
         status.leader() == null ? 0 : status.leader().id(),
         status.revision(),
         status.counters().readsServed(),
+        status.counters().requestsFailed(),
         writes.getValueAtPercentile(50),
         writes.getValueAtPercentile(99),
         status.wal().fsyncs(),

@@ -73,6 +73,7 @@ final class StatusReport {
             state.counts.proposalsApplied,
             state.counts.proposalsFailed,
             state.counts.readsServed,
+            state.answers.failures(),
             watches.size(),
             watches.cutOff(),
             store.leaseCount(),

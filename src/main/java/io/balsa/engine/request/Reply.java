@@ -426,8 +426,16 @@ public sealed interface Reply {
    * @param url where; empty before the first attempt
    * @param trouble why the last attempt failed; empty while connected
    * @param clockAheadMillis how far the other clock is ahead of this one; 0 if it is not known
+   * @param downSinceMillis by this member's clock, since when there has been no connection; 0 while
+   *     connected. Never before this member's start
    */
-  record Link(long member, String url, boolean connected, String trouble, long clockAheadMillis) {}
+  record Link(
+      long member,
+      String url,
+      boolean connected,
+      String trouble,
+      long clockAheadMillis,
+      long downSinceMillis) {}
 
   /**
    * A problem that a member sees itself.
@@ -470,6 +478,7 @@ public sealed interface Reply {
    * @param leader 0 for none known
    * @param revision of the store
    * @param reads served
+   * @param requestsFailed as in {@link Counters}
    * @param writeMicrosP50 the median of the writes that this member answered in the second before
    * @param writeMicrosP99 99 of 100 took no longer
    * @param fsyncs of the log
@@ -485,6 +494,7 @@ public sealed interface Reply {
       long leader,
       long revision,
       long reads,
+      long requestsFailed,
       long writeMicrosP50,
       long writeMicrosP99,
       long fsyncs,
@@ -494,13 +504,19 @@ public sealed interface Reply {
       long diskBytes,
       long memoryBytes) {}
 
-  /** Counts since start, for metrics. */
+  /**
+   * Counts since start, for metrics.
+   *
+   * @param requestsFailed requests that the replica could not serve, for example without a leader,
+   *     in time or within the quota; not those that were wrong or not permitted
+   */
   record Counters(
       long leaderChanges,
       long proposalsPending,
       long proposalsApplied,
       long proposalsFailed,
       long readsServed,
+      long requestsFailed,
       long watches,
       long watchesCutOff,
       long leases,

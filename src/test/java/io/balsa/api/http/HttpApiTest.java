@@ -138,11 +138,13 @@ class HttpApiTest {
                 + "\"memory\":{\"indexBytes\":50,\"valueBytes\":60,\"heapBytes\":4000,"
                 + "\"budgetBytes\":3900,\"indexLimitBytes\":900,\"shares\":{"
                 + "\"index\":{\"limitBytes\":1000,\"usedBytes\":70},\"answers\":{\"limitBytes\":300}}},"
+                + "\"watches\":0,\"requestsFailed\":5,"
                 + "\"clockMillis\":1800000000000,\"startedMillis\":1700000000000,"
                 + "\"dataDir\":\"/data/n1\",\"listenPeerUrl\":\"http://0.0.0.0:2380\","
                 + "\"certificates\":[{\"port\":\"client\",\"endsMillis\":1900000000000}],"
                 + "\"links\":[{\"id\":\"a2\",\"url\":\"http://n2:2380\",\"connected\":false,"
-                + "\"trouble\":\"connect failed\",\"clockAheadMillis\":1500}],"
+                + "\"trouble\":\"connect failed\",\"clockAheadMillis\":1500,"
+                + "\"downSinceMillis\":1750000000000}],"
                 + "\"warnings\":[{\"name\":\"near-quota\",\"detail\":\"85% of the quota are used\"}],"
                 + "\"version\":\"1.2.3\"}");
   }

@@ -69,6 +69,7 @@ class PageResourceTest {
   void historyGoesOnFromWhereTheLastOneEnded() {
     String newest =
         "{\"atMillis\":4000,\"term\":4,\"leader\":\"a1\",\"revision\":2,\"reads\":3,"
+            + "\"requestsFailed\":1,"
             + "\"writeMicrosP50\":100,\"writeMicrosP99\":200,\"fsyncs\":5,\"fsyncMicros\":600,"
             + "\"liveBytes\":70,\"inUseBytes\":80,\"diskBytes\":90,\"memoryBytes\":100}]}";
 

@@ -241,8 +241,8 @@ public final class StandInReplica extends VerticleBase {
       return new Reply.History(
           5_000,
           List.of(
-              new Reply.Sample(3_000, 3, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0),
-              new Reply.Sample(4_000, 4, 0xa1, 2, 3, 100, 200, 5, 600, 70, 80, 90, 100)));
+              new Reply.Sample(3_000, 3, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
+              new Reply.Sample(4_000, 4, 0xa1, 2, 3, 1, 100, 200, 5, 600, 70, 80, 90, 100)));
     }
     return request instanceof Request.Status ? status() : leasesOrMembers(request);
   }
@@ -318,7 +318,7 @@ public final class StandInReplica extends VerticleBase {
                 50,
                 900,
                 indexFull),
-            new Reply.Counters(2, 1, 30, 4, 50, watches.size(), 6, store.leaseCount(), 7, 8, 9),
+            new Reply.Counters(2, 1, 30, 4, 50, 5, watches.size(), 6, store.leaseCount(), 7, 8, 9),
             new Reply.Surroundings(
                 1_800_000_000_000L,
                 1_700_000_000_000L,
@@ -326,7 +326,14 @@ public final class StandInReplica extends VerticleBase {
                 "/data/n1",
                 "http://0.0.0.0:2380",
                 List.of(new Reply.Certificate("client", 1_900_000_000_000L)),
-                List.of(new Reply.Link(0xa2, "http://n2:2380", false, "connect failed", 1_500))),
+                List.of(
+                    new Reply.Link(
+                        0xa2,
+                        "http://n2:2380",
+                        false,
+                        "connect failed",
+                        1_500,
+                        1_750_000_000_000L))),
             List.of(new Reply.Warning("near-quota", "85% of the quota are used")),
             List.of(),
             Stream.concat(agreement.corruptionOf(SELF.id()).stream(), notReady.stream()).toList()));

@@ -161,6 +161,19 @@ class ReplicaWritesTest {
   }
 
   @Test
+  void requestsCountAsFailedOnlyIfTheClusterIsAtFault() {
+    solo.ask(write("a", "1"), 200);
+    solo.ask(SoloReplica.get("a", false), 200);
+    solo.ticks(2);
+    solo.leader(2, 1);
+    long wrong = solo.ask(new Request.Change(new Command.LeaseRevoke(7)));
+    solo.commitProposed();
+
+    solo.assertRefused(wrong, Refusal.LEASE_NOT_FOUND, false);
+    assertThat(solo.status().counters().requestsFailed()).isEqualTo(2);
+  }
+
+  @Test
   void whileLeadershipMovesAWriteWaits() {
     solo.leader(1, 1);
     solo.transferring = true;

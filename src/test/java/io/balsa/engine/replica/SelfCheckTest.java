@@ -136,7 +136,7 @@ class SelfCheckTest {
   }
 
   private static Reply.Link ahead(long millis) {
-    return new Reply.Link(7, "http://n7:2380", true, "", millis);
+    return new Reply.Link(7, "http://n7:2380", true, "", millis, 0);
   }
 
   private static Surroundings around() {
