@@ -27,14 +27,22 @@ public final class TypedArguments {
     }
   }
 
-  private static String[] last(String[] decoded, String commandLine) {
-    String[] all = commandLine.split("\0", -1); // The last part is empty.
-    int first = all.length - 1 - decoded.length;
-    String[] typed = new String[decoded.length];
-    for (int i = 0; i < typed.length; i++) {
-      typed[i] =
-          new String(all[first + i].getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+  /** Arguments from an {@code @file} are not on the command line: those stay as they are. */
+  static String[] last(String[] decoded, String commandLine) {
+    String[] words = commandLine.split("\0", -1); // The last part is empty.
+    int first = words.length - 1 - decoded.length;
+    String[] typed = decoded.clone();
+    for (int i = typed.length - 1; i >= 0 && first + i >= 0; i--) {
+      String word = words[first + i];
+      if (!asciiOf(word).equals(asciiOf(decoded[i]))) {
+        break;
+      }
+      typed[i] = new String(word.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
     return typed;
+  }
+
+  private static String asciiOf(String word) {
+    return word.replaceAll("\\P{ASCII}+", "");
   }
 }
