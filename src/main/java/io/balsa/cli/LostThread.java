@@ -1,9 +1,7 @@
 package io.balsa.cli;
 
 import io.balsa.data.Text;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.IOException;
+import io.balsa.logging.ServerLog;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 
@@ -13,8 +11,7 @@ import org.slf4j.Logger;
  */
 final class LostThread implements Thread.UncaughtExceptionHandler {
   private final Logger log;
-  private final FileOutputStream err = new FileOutputStream(FileDescriptor.err);
-  // Created in advance and written without System.err, because no memory may be left for that.
+  // Created in advance, because no memory may be left for that.
   private final byte[] outOfMemory =
       ("balsa: out of memory: raise -Xmx, or lower --quota-backend-bytes and --history-bytes"
               + System.lineSeparator())
@@ -41,13 +38,12 @@ final class LostThread implements Thread.UncaughtExceptionHandler {
   @Override
   public void uncaughtException(Thread thread, Throwable failure) {
     try {
-      err.write(
+      System.err.writeBytes(
           failure instanceof OutOfMemoryError
               ? outOfMemory
               : Text.format("balsa: thread %s ended: %s%n", thread.getName(), failure)
                   .getBytes(StandardCharsets.UTF_8));
-    } catch (IOException nobodyListens) {
-      // The exit code still reports the failure.
+      ServerLog.drain();
     } finally {
       if (failure instanceof Error) {
         Runtime.getRuntime().halt(BalsaCommand.FAILED);

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.logging.ServerLog;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -35,6 +36,13 @@ public record Streams(
         new FileOutputStream(FileDescriptor.err),
         isTerminal(1),
         isTerminal(2));
+  }
+
+  /** Those of a process that runs members, which must not wait for a reader of their log. */
+  public static Streams ofServer() {
+    ServerLog.queueStandardError();
+    Streams plain = ofProcess();
+    return new Streams(plain.in, plain.out, System.err, plain.outIsTerminal, plain.errIsTerminal);
   }
 
   /** Writes text as UTF-8, and flushes after each line. */
