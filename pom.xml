@@ -241,10 +241,23 @@
       <version>4.7.7</version>
     </dependency>
     <dependency>
-      <!-- For one system call, when balsa.jar starts. Applications that embed a member do without. -->
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-      <version>5.18.1</version>
+      <!-- Only for the server's jar: the datagram that tells systemd that a member serves. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -815,7 +828,7 @@
                     <Implementation-Version>${project.version}</Implementation-Version>
                     <!-- For Hazelcast, which otherwise warns at every start. -->
                     <Add-Exports>java.base/jdk.internal.ref</Add-Exports>
-                    <!-- For JNA, about which newer JVMs warn otherwise. -->
+                    <!-- For Netty's native library, about which newer JVMs warn otherwise. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Add-Opens>java.base/java.lang java.base/sun.nio.ch java.management/sun.management jdk.management/com.sun.management.internal</Add-Opens>
                   </manifestEntries>
@@ -864,7 +877,26 @@
             </configuration>
           </execution>
           <execution>
-            <!-- After the shade plugin, which stands above. The jar works without it. -->
+            <!-- After the shade plugin, which stands above. -->
+            <id>launcher</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy file="src/main/sh/balsa" todir="${project.build.directory}" overwrite="true"/>
+                <chmod file="${project.build.directory}/balsa" perm="755"/>
+                <tar destfile="${project.build.directory}/balsa-${project.version}.tar.gz" compression="gzip">
+                  <tarfileset file="${project.build.directory}/balsa" prefix="balsa-${project.version}" filemode="755"/>
+                  <tarfileset file="${project.build.directory}/balsa.jar" prefix="balsa-${project.version}"/>
+                  <tarfileset file="LICENSE" prefix="balsa-${project.version}"/>
+                </tar>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The jar works without it. -->
             <id>class-archive</id>
             <phase>package</phase>
             <goals>

@@ -6,7 +6,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 probe=$here/../docker/probe.sh
 usage="usage: three-members.sh [OPTION]...
   --static             List the members with --initial-cluster instead of using Hazelcast.
-  --jar FILE           Default: target/balsa.jar.
+  --jar FILE           Run this jar in place of target/balsa.
   --data DIR           Directory for data and logs. Default: ./balsa-data.
   --ports A,B,C        Ports for clients. The next ports are for peers. Default: 2379,22379,32379.
   --hazelcast-ports A,B,C
@@ -14,7 +14,7 @@ usage="usage: three-members.sh [OPTION]...
   --wait SECONDS       How long to wait until all are ready. Default: 60."
 
 static=false
-jar=$here/../../target/balsa.jar
+balsa=("$here/../../target/balsa")
 data=./balsa-data
 ports=2379,22379,32379
 hazelcast_ports=5701,5702,5703
@@ -29,7 +29,7 @@ while [[ $# -gt 0 ]]; do
     exit 2
   fi
   case $1 in
-    --jar) jar=$2 ;;
+    --jar) balsa=(java -jar "$2") ;;
     --data) data=$2 ;;
     --ports) ports=$2 ;;
     --hazelcast-ports) hazelcast_ports=$2 ;;
@@ -47,8 +47,9 @@ if [[ ! $wait_seconds =~ ^[0-9]{1,4}$ ]]; then
   echo "--wait must be a number of seconds: $wait_seconds" >&2
   exit 2
 fi
-if [[ ! -f $jar ]]; then
-  echo "no $jar: run mvn -B -ntp -q -Dmaven.test.skip package first" >&2
+program=${balsa[${#balsa[@]} - 1]}
+if [[ ! -f $program ]]; then
+  echo "no $program: run mvn -B -ntp -q -Dmaven.test.skip package first" >&2
   exit 2
 fi
 IFS=, read -r -a client <<<"$ports"
@@ -91,7 +92,7 @@ for i in 0 1 2; do
       --hazelcast-interface 127.0.0.1 --hazelcast-port "${hazelcast[i]}"
     )
   fi
-  java -jar "$jar" server "${flags[@]}" >>"$data/$name.log" 2>&1 &
+  "${balsa[@]}" server "${flags[@]}" >>"$data/$name.log" 2>&1 &
   pids[i]=$!
 done
 

@@ -6,7 +6,7 @@
     src/test/bench/compare-etcd.py --in-flight 1000 --rounds 3 --seconds 8
     src/test/bench/compare-etcd.py --only etcd          # one side alone: balsa or etcd
 
-Needs etcd-server and nghttp2-client (h2load) of Debian, python3 3.8 or later, and target/balsa.jar.
+Needs etcd-server and nghttp2-client (h2load) of Debian, python3 3.8 or later, and target/balsa.
 
 Both clusters run at the same time, on loopback addresses, with their data in --work (on the same
 disk; fsync is on in both). Only one is under load at a time: in every round each has its turn, and
@@ -133,14 +133,14 @@ class Balsa(Cluster):
 
     def __init__(self, work, value, args):
         super().__init__(work)
-        self.options = args.java_options.split()
-        self.jar = args.jar
+        self.options = args.java_options
+        self.launcher = args.launcher
         self.body = os.path.join(work, "balsa.put")
         with open(self.body, "wb") as body:
             body.write(value)
 
     def command(self):
-        return ["java"] + self.options + ["-jar", self.jar, "server"]
+        return ["env", "JAVA_OPTS=" + self.options, self.launcher, "server"]
 
     def status(self, i):
         return call(self.url(i) + "/v1/status")
@@ -231,7 +231,7 @@ def main():
     parser.add_argument("--jit", type=int, default=15, help="seconds of load on each at first")
     parser.add_argument("--value-bytes", type=int, default=256)
     parser.add_argument("--only", choices=["balsa", "etcd"])
-    parser.add_argument("--jar", default=os.path.join(ROOT, "target", "balsa.jar"))
+    parser.add_argument("--launcher", default=os.path.join(ROOT, "target", "balsa"))
     parser.add_argument("--java-options", default="-Xmx1g")
     parser.add_argument("--work", default=os.path.join(ROOT, "target", "bench"))
     args = parser.parse_args()
@@ -241,8 +241,8 @@ def main():
     for program, package in needed.items():
         if not shutil.which(program):
             parser.error("no %s: install the package %s" % (program, package))
-    if args.only != "etcd" and not os.path.isfile(args.jar):
-        parser.error("no %s: run mvn package first" % args.jar)
+    if args.only != "etcd" and not os.path.isfile(args.launcher):
+        parser.error("no %s: run mvn package first" % args.launcher)
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     os.makedirs(args.work, exist_ok=True)

@@ -1,7 +1,6 @@
 package io.balsa;
 
 import io.balsa.cli.BalsaCommand;
-import io.balsa.cli.FastStart;
 import io.balsa.cli.Streams;
 import io.balsa.cli.TypedArguments;
 import java.security.Security;
@@ -27,7 +26,7 @@ public final class Main {
 
   /** Runs one command. That of a server ends when the server stops. */
   public static void main(String[] arguments) {
-    FastStart.apply(arguments, System.getenv());
+
     setUnlessSet(LOGGING_PROPERTY, LOGGING);
     setUnlessSet(RECORDING_PROPERTY, "false");
     if (BalsaCommand.isShort(arguments)) {

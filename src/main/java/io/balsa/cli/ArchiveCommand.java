@@ -34,6 +34,7 @@ final class ArchiveCommand implements Callable<Integer> {
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final String LOOPBACK = "127.0.0.1";
+  private static final String SETTINGS = "(BALSA|ETCD)_.*|.*JAVA.*_OPTIONS|NOTIFY_SOCKET";
   private static final String SERVING = " serving ";
   private static final long STOP_SECONDS_MAX = 60;
 
@@ -72,14 +73,12 @@ final class ArchiveCommand implements Callable<Integer> {
   private static void dump(Path jar, Path classes, Path archive)
       throws IOException, CommandException, InterruptedException {
     Process dump =
-        new ProcessBuilder(
-                JAVA,
+        java(
                 "-Xshare:dump",
                 "-XX:SharedClassListFile=" + classes,
                 "-XX:SharedArchiveFile=" + archive,
                 "-cp",
                 jar.toString())
-            .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
     try {
@@ -94,9 +93,8 @@ final class ArchiveCommand implements Callable<Integer> {
   private static void listClasses(Path jar, Path classes, Path directory)
       throws IOException, CommandException, InterruptedException {
     String clients = "http://" + LOOPBACK + ":" + freePort();
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                JAVA,
+    Process member =
+        java(
                 "-Xshare:off",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:DumpLoadedClassList=" + classes,
@@ -110,9 +108,7 @@ final class ArchiveCommand implements Callable<Integer> {
                 clients,
                 "--listen-peer-urls",
                 "http://" + LOOPBACK + ":" + freePort())
-            .redirectErrorStream(true);
-    builder.environment().keySet().removeIf(name -> name.startsWith("BALSA_"));
-    Process member = builder.start();
+            .start();
     try (BufferedReader log =
         new BufferedReader(
             new InputStreamReader(member.getInputStream(), StandardCharsets.UTF_8))) {
@@ -130,6 +126,14 @@ final class ArchiveCommand implements Callable<Integer> {
     } finally {
       member.destroyForcibly();
     }
+  }
+
+  /** A JVM without the settings of the operator's member, whose ports and files may be in use. */
+  private static ProcessBuilder java(String... arguments) {
+    ProcessBuilder builder = new ProcessBuilder(JAVA).redirectErrorStream(true);
+    builder.command().addAll(List.of(arguments));
+    builder.environment().keySet().removeIf(name -> name.matches(SETTINGS));
+    return builder;
   }
 
   private static boolean load(String workload, String clients) {

@@ -4,6 +4,7 @@ import io.balsa.data.Text;
 import io.balsa.doctor.Commands;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.AutoComplete;
@@ -21,21 +22,14 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "  java -jar balsa.jar completion > ~/.balsa-completion",
+      "  balsa completion > ~/.balsa-completion",
       "  echo 'source ~/.balsa-completion' >> ~/.bashrc"
     })
 final class CompletionCommand implements Callable<Integer> {
-  // The short commands end before the second compiler and a parallel collector pay off.
   private static final String FUNCTION =
       """
       if ! command -v balsa > /dev/null; then
-        balsa() {
-          case "$1" in
-            %1$s)
-              java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar %2$s "$@" ;;
-            *) java -jar %2$s "$@" ;;
-          esac
-        }
+        balsa() { %s "$@"; }
       fi
       """;
 
@@ -51,14 +45,16 @@ final class CompletionCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
-    ThisProgram.jar().ifPresent(jar -> out.print(function(jar)));
+    ThisProgram.jar().ifPresent(jar -> out.print(function(jar, ThisProgram.launcher())));
     out.println(AutoComplete.bash("balsa", all.get()));
     return BalsaCommand.OK;
   }
 
-  /** The shell function that runs the jar. */
-  static String function(Path jar) {
+  /** The shell function that runs the launcher, or the jar if it has none. */
+  static String function(Path jar, Optional<Path> launcher) {
     return Text.format(
-        FUNCTION, String.join(" | ", BalsaCommand.SHORT_COMMANDS), Commands.word(jar.toString()));
+        FUNCTION,
+        (launcher.isPresent() ? "" : "java -jar ")
+            + Commands.word(launcher.orElse(jar).toString()));
   }
 }

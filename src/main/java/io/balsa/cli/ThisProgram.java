@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.doctor.Commands;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -20,8 +21,20 @@ final class ThisProgram {
     }
   }
 
+  /** The launcher beside the jar, if there is one. */
+  static Optional<Path> launcher() {
+    return jar()
+        .map(jar -> jar.resolveSibling("balsa"))
+        .filter(Files::isRegularFile)
+        .filter(Files::isExecutable);
+  }
+
   /** The first words of a shell command that starts it in the working directory. */
   static String command() {
+    String launcher = System.getProperty("balsa.launcher"); // As it was typed.
+    if (launcher != null) {
+      return Commands.word(launcher);
+    }
     Path here = Path.of("").toAbsolutePath();
     return jar()
         .map(jar -> jar.startsWith(here) ? here.relativize(jar) : jar)

@@ -7,6 +7,7 @@ import io.balsa.deploy.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,8 +20,10 @@ class CompletionCommandTest {
   static void writeScript() throws IOException {
     assumeTrue(Command.exists("bash"), "bash");
     Files.writeString(dir.resolve("completion"), Console.run("completion").out());
+    Path jar = Path.of("/opt/it's here/balsa.jar");
+    Files.writeString(dir.resolve("function"), CompletionCommand.function(jar, Optional.empty()));
     Files.writeString(
-        dir.resolve("function"), CompletionCommand.function(Path.of("/opt/it's here/balsa.jar")));
+        dir.resolve("launched"), CompletionCommand.function(jar, Optional.of(dir.resolve("java"))));
     Files.writeString(dir.resolve("java"), "#!/bin/sh\nprintf '<%s>' \"$@\"\n");
     assertThat(dir.resolve("java").toFile().setExecutable(true)).isTrue();
   }
@@ -51,9 +54,7 @@ class CompletionCommandTest {
 
   @Test
   void definesTheCommandUnlessThereIsOne() {
-    assertThat(bash("source function; balsa get 'a b'"))
-        .isEqualTo(
-            "<-XX:TieredStopAtLevel=1><-XX:+UseSerialGC><-jar></opt/it's here/balsa.jar><get><a b>");
+    assertThat(bash("source launched; balsa get 'a b'")).isEqualTo("<get><a b>");
     assertThat(bash("source function; balsa server"))
         .isEqualTo("<-jar></opt/it's here/balsa.jar><server>");
     assertThat(bash("balsa() { echo own; }; source function; balsa get")).isEqualTo("own\n");

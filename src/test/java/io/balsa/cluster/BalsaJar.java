@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs the packaged jar. Whatever it started ends with this JVM at the latest. */
 final class BalsaJar {
   /** Starts fast and leaves the two cores to the other members. */
-  private static final List<String> JVM_OPTIONS =
+  static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx256m",
           "-XX:MetaspaceSize=64m", // Or it collects to find room for classes.

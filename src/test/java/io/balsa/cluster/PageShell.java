@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  */
 final class PageShell implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(120);
-  private static final String START = "java -jar target/balsa.jar dev";
+  private static final String START = "target/balsa dev";
 
   /** In every refusal of {@code /v1}. */
   private static final String PROBLEM = "urn:balsa:problem:";
@@ -55,6 +55,8 @@ final class PageShell implements AutoCloseable {
               .redirectOutput(directory.resolve("shell.log").toFile());
       Map<String, String> environment = builder.environment();
       environment.put("PATH", directory.resolve("bin") + ":" + environment.get("PATH"));
+      environment.put("JAVA_HOME", System.getProperty("java.home"));
+      environment.put("JAVA_OPTS", String.join(" ", BalsaJar.JVM_OPTIONS) + " -Djava.io.tmpdir=.");
       environment.put("CURL_HOME", directory.toString());
       // Where a command goes by itself.
       String first = "127.0.0.1:" + ports.get("2379");
@@ -70,7 +72,7 @@ final class PageShell implements AutoCloseable {
 
   private void prepareDirectory() throws IOException {
     Files.createDirectories(directory.resolve("target"));
-    for (String path : List.of("target/balsa.jar", "src", "deploy")) {
+    for (String path : List.of("target/balsa", "target/balsa.jar", "src", "deploy")) {
       Files.createSymbolicLink(directory.resolve(path), Path.of(path).toAbsolutePath());
     }
     Files.writeString(directory.resolve(".curlrc"), "silent\nshow-error\n");
