@@ -138,9 +138,12 @@ public final class Collector {
     return watch;
   }
 
-  /** Gives up its turn. Call it when the replica's client is closed. */
+  /**
+   * Ends the calls under way and gives up its turn. Call it when the replica's client is closed.
+   */
   public void close() {
     isClosed = true;
+    replica.abandon();
     endTurn.run();
   }
 

@@ -10,6 +10,7 @@ import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.Refusal;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -51,6 +52,7 @@ public final class ReplicaClient {
   private Answers.Header header;
   private int writeShare = Answers.ANY_NUMBER;
   private long nextNumber;
+  private boolean isAbandoned;
 
   /**
    * A client whose requests are those of nobody in particular, where they do not say whose they
@@ -96,6 +98,9 @@ public final class ReplicaClient {
    * @param client a number of its own for each
    */
   public Future<Reply> call(Request request, long timeoutMillis, Credentials by, long client) {
+    if (isAbandoned) {
+      return Future.succeededFuture(new Reply.Refused(Refusal.STOPPING, "the client is closed"));
+    }
     Promise<Reply> promise = Promise.promise();
     long number = ++nextNumber;
     waiting.put(number, promise);
@@ -166,6 +171,17 @@ public final class ReplicaClient {
   /** The {@link Answers#writeShare} of the newest replies. */
   public int writeShare() {
     return writeShare;
+  }
+
+  /** Answers all calls under way with an unknown outcome, and refuses later ones. */
+  void abandon() {
+    isAbandoned = true;
+    List<Promise<Reply>> unanswered = List.copyOf(waiting.values());
+    waiting.clear();
+    Reply lost =
+        new Reply.Refused(
+            Refusal.STOPPING, true, "the client was closed before the member answered");
+    unanswered.forEach(promise -> promise.complete(lost));
   }
 
   /** Tells the replica that nobody waits here any more. */
