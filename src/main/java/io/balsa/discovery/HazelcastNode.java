@@ -145,7 +145,7 @@ public final class HazelcastNode implements Discovery {
             ? Config.loadFromFile(options.configFile().get().toFile())
             : new Config();
     config.setClusterName(options.clusterName());
-    PROPERTIES.forEach(config::setProperty);
+    PROPERTIES.forEach(config.getProperties()::putIfAbsent);
     config
         .getMultiMapConfig("__vertx.subs") // As the cluster manager needs it.
         .setBackupCount(1)
@@ -165,7 +165,10 @@ public final class HazelcastNode implements Discovery {
       serialization.setJavaSerializationFilterConfig(filter);
     }
     NetworkConfig network = config.getNetworkConfig();
-    network.setPort(options.port()).setPortAutoIncrement(false);
+    if (options.port() != HazelcastOptions.PORT_OF_FILE) {
+      network.setPort(options.port());
+    }
+    network.setPortAutoIncrement(false);
     options
         .listenAddress()
         .ifPresent(
@@ -173,7 +176,7 @@ public final class HazelcastNode implements Discovery {
               config.setProperty("hazelcast.socket.bind.any", "false");
               network.getInterfaces().clear().addInterface(address).setEnabled(true);
             });
-    options.join().ifPresent(join -> join(network.getJoin(), join, options.port()));
+    options.join().ifPresent(join -> join(network.getJoin(), join, network.getPort()));
     return config;
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The address of this Hazelcast member, and how it finds the others.
  *
  * @param clusterName keeps Hazelcast clusters apart
- * @param port the only port that is tried
+ * @param port the only port that is tried, or {@link #PORT_OF_FILE}
  * @param listenAddress empty for all addresses of the machine
  * @param configFile Hazelcast's own XML or YAML file; these options override it
  * @param join empty if {@code configFile} configures it
@@ -20,6 +20,8 @@ public record HazelcastOptions(
     Optional<String> listenAddress,
     Optional<Path> configFile,
     Optional<Join> join) {
+  /** As the port: that of {@code configFile}. */
+  public static final int PORT_OF_FILE = 0;
 
   /**
    * The same with the listen address of {@code listenPeerUrl}, unless it is a name or a wildcard,
