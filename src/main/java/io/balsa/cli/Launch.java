@@ -107,6 +107,7 @@ final class Launch {
               if (inTime) {
                 log.info("stopped");
               }
+              ServerLog.drain();
               // The JVM would exit with 143, which service managers take for a failure.
               Runtime.getRuntime().halt(inTime ? BalsaCommand.OK : BalsaCommand.FAILED);
             },
@@ -114,7 +115,12 @@ final class Launch {
     Runtime.getRuntime().addShutdownHook(hook);
     try {
       HeapKeeper.start(vertx);
-      launch.await(configs, serving);
+      launch.await(
+          configs,
+          () -> {
+            serving.run();
+            Systemd.notifyReady(System.getenv(), log);
+          });
     } finally {
       withdraw(hook);
       traces.close();

@@ -16,6 +16,7 @@ import io.balsa.engine.PeerInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.joining.JoinGrants;
+import io.balsa.engine.replica.AdvertisedUrls;
 import io.balsa.engine.replica.Recovery;
 import io.balsa.net.ListenAddresses;
 import io.balsa.storage.DataDir;
@@ -227,7 +228,8 @@ public final class Member {
    *
    * @param discovered null if the configuration lists the members
    */
-  private record Data(MemberStore store, Recovery recovery, Discovered discovered) {}
+  private record Data(
+      MemberStore store, Recovery recovery, Discovered discovered, boolean peerUrlsChanged) {}
 
   /** What the data directory keeps about members that are discovered. */
   private record Discovered(JoinGrants grants, AddressBook addresses) {
@@ -310,7 +312,12 @@ public final class Member {
           recovery.recovered().snapshot().last().index(),
           recovery.replayed().state().last().index(),
           recovery.recovered().entries().size());
-      return new Data(store, recovery, discovered);
+      return new Data(
+          store,
+          recovery,
+          discovered,
+          AdvertisedUrls.haveChanged(
+              directory, recovery, identity.memberId(), config.advertisePeerUrls()));
     } catch (StorageException | RuntimeException e) {
       store.close();
       throw e;
@@ -359,7 +366,12 @@ public final class Member {
             done -> verticles.deployPeers(options.peers(tls), discovered.map(Discovered::grants)))
         .onSuccess(done -> tls.useForPeers(verticles.peers()::renew))
         .compose(done -> introduceMembers(data.recovery()))
-        .compose(done -> verticles.deployEngine(data.recovery(), options.replica(), options.raft()))
+        .compose(
+            done ->
+                verticles.deployEngine(
+                    data.recovery(),
+                    options.replica().withPeerUrlsChanged(data.peerUrlsChanged()),
+                    options.raft()))
         .compose(
             done ->
                 verticles.deploy(
