@@ -12,17 +12,20 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * Sends each request to one member that is ready, and tells what became of it. Repeats nothing: a
- * write that was repeated could meet its own effect.
+ * Sends each request to one member that is ready, and tells what became of it. Repeats nothing that
+ * may have been applied: a write that was repeated could meet its own effect.
  */
 final class ClusterClient {
   private static final Duration PROBE_MAX = Duration.ofSeconds(3);
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
-  private static final String WAIT = "timeoutMs=7000"; // Then the member answers what it knows.
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(30); // Within a long answer.
+  private static final int WAIT_PERCENT =
+      70; // Of the timeout. Then the member answers what it knows.
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
   private static final int SERVER_ERROR = 500;
@@ -34,6 +37,7 @@ final class ClusterClient {
   private final Connection connection;
   private final MemberClient client;
   private Endpoint member; // Null until a member was found.
+  private Duration answerMax = ANSWER_MAX;
 
   ClusterClient(Connection connection) {
     this.connection = connection;
@@ -50,8 +54,22 @@ final class ClusterClient {
 
   /** Looks for a member anew, and logs in anew, for the next request. */
   void reconnect() {
-    member = null;
+    leaveMember();
     client.forgetToken();
+  }
+
+  /** Looks for a member anew for the next request. */
+  void leaveMember() {
+    member = null;
+  }
+
+  /** Gives up on later reads and writes after this time, if that is earlier than by default. */
+  void limitAnswers(Duration limit) {
+    answerMax = shorter(limit, ANSWER_MAX);
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
   }
 
   /** Finds a member before anything is sent, since a member that hangs still takes connections. */
@@ -64,7 +82,7 @@ final class ClusterClient {
   }
 
   private Endpoint probe(Endpoint url, boolean mustBeReady) throws CommandException {
-    HttpRequest.Builder request = HttpRequest.newBuilder().timeout(PROBE_MAX);
+    HttpRequest.Builder request = HttpRequest.newBuilder().timeout(shorter(PROBE_MAX, answerMax));
     HttpResponse<Void> answer =
         client.sendAnonymously(url, READY, request, BodyHandlers.discarding());
     if (mustBeReady && answer.statusCode() != OK) {
@@ -75,12 +93,7 @@ final class ClusterClient {
 
   /** Sends a request that changes nothing. */
   JsonObject read(String path) throws CommandException, InterruptedException {
-    HttpResponse<InputStream> answer =
-        client.send(
-            member(),
-            withWait(path),
-            HttpRequest.newBuilder().timeout(ANSWER_MAX),
-            BodyHandlers.ofInputStream());
+    HttpResponse<InputStream> answer = send(withWait(path), request(answerMax), false);
     if (answer.statusCode() != OK) {
       throw refusal(answer, false);
     }
@@ -93,12 +106,21 @@ final class ClusterClient {
    * @param body JSON; null for a GET request
    */
   InputStream stream(String path, JsonObject body) throws CommandException, InterruptedException {
-    HttpRequest.Builder request = HttpRequest.newBuilder().timeout(ANSWER_MAX);
+    return stream(path, body, SILENCE_MAX);
+  }
+
+  /**
+   * The same, with the longest wait for the answer's begin and for each further part.
+   *
+   * @param headers names and values in turn
+   */
+  InputStream stream(String path, JsonObject body, Duration silenceMax, String... headers)
+      throws CommandException, InterruptedException {
+    HttpRequest.Builder request = request(silenceMax, headers);
     if (body != null) {
       request.POST(BodyPublishers.ofString(body.encode()));
     }
-    HttpResponse<InputStream> answer =
-        client.send(member(), path, request, BodyHandlers.ofInputStream());
+    HttpResponse<InputStream> answer = send(path, request, false);
     if (answer.statusCode() != OK) {
       throw refusal(answer, false);
     }
@@ -113,9 +135,9 @@ final class ClusterClient {
   void read(JsonObject range, RangeReader reader, RangeReader.Sink sink)
       throws CommandException, InterruptedException {
     try {
-      reader.read(stream("/v3/kv/range", range), sink);
+      reader.read(stream("/v3/kv/range", range, answerMax), sink);
     } catch (IOException e) {
-      throw new CommandException("the answer of " + member() + " broke off");
+      throw brokeOff(e);
     }
   }
 
@@ -127,25 +149,8 @@ final class ClusterClient {
    */
   JsonObject write(String method, String path, BodyPublisher body, String... headers)
       throws CommandException, InterruptedException {
-    Endpoint to;
-    try {
-      to = member();
-      client.token(to); // A login that fails changes nothing.
-    } catch (CommandException e) {
-      throw CommandException.refused(e.getMessage());
-    }
-    HttpRequest.Builder request = HttpRequest.newBuilder().timeout(ANSWER_MAX).method(method, body);
-    for (int i = 0; i < headers.length; i += 2) {
-      request.header(headers[i], headers[i + 1]);
-    }
-    HttpResponse<InputStream> answer;
-    try {
-      answer = client.send(to, withWait(path), request, BodyHandlers.ofInputStream());
-    } catch (CommandException e) {
-      throw e.getCause() instanceof ConnectException
-          ? CommandException.refused(e.getMessage())
-          : CommandException.unknown(e.getMessage());
-    }
+    HttpRequest.Builder request = request(answerMax, headers).method(method, body);
+    HttpResponse<InputStream> answer = send(withWait(path), request, true);
     if (answer.statusCode() != OK) {
       throw refusal(answer, true);
     }
@@ -156,16 +161,70 @@ final class ClusterClient {
     }
   }
 
-  private static String withWait(String path) {
-    return path + (path.contains("?") ? "&" : "?") + WAIT;
+  /**
+   * Sends a request. If its token has expired, which changes nothing, logs in and sends it again.
+   */
+  private HttpResponse<InputStream> send(String path, HttpRequest.Builder request, boolean isWrite)
+      throws CommandException, InterruptedException {
+    HttpResponse<InputStream> answer = sendOnce(path, request, isWrite);
+    if (answer.statusCode() != UNAUTHORIZED || connection.user().equals(User.NOBODY)) {
+      return answer;
+    }
+    try {
+      answer.body().close();
+    } catch (IOException e) {
+      // Nothing more is needed of it.
+    }
+    client.forgetToken();
+    return sendOnce(path, request, isWrite);
+  }
+
+  private HttpResponse<InputStream> sendOnce(
+      String path, HttpRequest.Builder request, boolean isWrite)
+      throws CommandException, InterruptedException {
+    try {
+      client.token(member()); // A login that fails changes nothing.
+    } catch (CommandException e) {
+      throw isWrite ? e.asRefusal() : e;
+    }
+    try {
+      return client.send(member, path, request, BodyHandlers.ofInputStream());
+    } catch (CommandException e) {
+      if (!isWrite) {
+        throw e;
+      }
+      throw e.getCause() instanceof ConnectException
+          ? e.asRefusal()
+          : CommandException.unknown(e.getMessage());
+    }
+  }
+
+  private static HttpRequest.Builder request(Duration timeout, String... headers) {
+    HttpRequest.Builder request = HttpRequest.newBuilder().timeout(timeout);
+    return headers.length == 0 ? request : request.headers(headers);
+  }
+
+  private String withWait(String path) {
+    long millis = answerMax.toMillis() * WAIT_PERCENT / 100;
+    return path + (path.contains("?") ? "&" : "?") + "timeoutMs=" + millis;
   }
 
   private JsonObject json(HttpResponse<InputStream> answer) throws CommandException {
     try (InputStream body = answer.body()) {
       return new JsonObject(new String(body.readAllBytes(), StandardCharsets.UTF_8));
-    } catch (IOException | DecodeException | ClassCastException e) {
+    } catch (IOException e) {
+      throw brokeOff(e);
+    } catch (DecodeException | ClassCastException e) {
       throw MemberClient.notBalsa(member.toString());
     }
+  }
+
+  private CommandException brokeOff(IOException failure) {
+    String reason =
+        failure.getCause() instanceof HttpTimeoutException silence
+            ? ": " + silence.getMessage()
+            : "";
+    return new CommandException("the answer of " + member + " broke off" + reason);
   }
 
   /** Reads a problem document of {@code /v1}, or an error of etcd's gateway. */

@@ -7,7 +7,7 @@ final class CommandException extends Exception {
   private static final long serialVersionUID = 1L;
   private static final String UNREACHED = "";
   private static final Set<String> TEMPORARY =
-      Set.of(UNREACHED, "no-leader", "stopping", "too-many-requests", "timeout");
+      Set.of(UNREACHED, "no-leader", "stopping", "diverged", "too-many-requests", "timeout");
 
   private final int exitCode;
   private final String kind;
@@ -31,9 +31,14 @@ final class CommandException extends Exception {
     return new CommandException(BalsaCommand.FAILED, line, "login-refused", null);
   }
 
-  /** Nothing has changed and nothing will, because no member took the request. */
-  static CommandException refused(String reason) {
-    return refused(reason, UNREACHED);
+  /** This failure, of a change that no member took: nothing has changed and nothing will. */
+  CommandException asRefusal() {
+    return refused(getMessage(), kind);
+  }
+
+  /** This failure, with what follows from it behind its reason. */
+  CommandException with(String consequence) {
+    return new CommandException(exitCode, getMessage() + "; " + consequence, kind, null);
   }
 
   /**

@@ -8,8 +8,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,8 +28,6 @@ final class LeaseCommand {
   private static final String ID_HELP = "Id of the lease.";
   private static final String JSON = "--json";
   private static final String JSON_HELP = "Print JSON.";
-  private static final int RENEWALS_PER_TTL = 3;
-  private static final long RETRY_MILLIS = 1_000;
 
   @Spec private CommandSpec spec;
 
@@ -114,27 +110,15 @@ final class LeaseCommand {
       @Option(names = "--once", description = "Renew it once.") boolean once,
       @Option(names = JSON, description = "Print JSON, a line for each renewal.") boolean json)
       throws Exception {
-    ClusterClient client = client();
     PrintWriter out = spec.commandLine().getOut();
-    AtomicLong endNanos = new AtomicLong(System.nanoTime());
     Attempts.run(
-        () -> {
-          try {
-            JsonObject lease =
-                client.write("POST", path(id) + "/keepalive", BodyPublishers.noBody());
-            Outcomes.print(spec, json, lease, text(lease));
-            long ttlMillis = TimeUnit.SECONDS.toMillis(lease.getLong("ttlSeconds"));
-            endNanos.set(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ttlMillis));
-            return once || out.checkError() ? Attempts.DONE : ttlMillis / RENEWALS_PER_TTL;
-          } catch (CommandException e) {
-            // To renew a lease twice does no harm, so that an unknown outcome is no end either.
-            if (!e.isTemporary() || System.nanoTime() - endNanos.get() >= 0) {
-              throw e;
-            }
-            client.reconnect();
-            return RETRY_MILLIS;
-          }
-        });
+        new Renewals(
+            client(),
+            path(id) + "/keepalive",
+            lease -> {
+              Outcomes.print(spec, json, lease, text(lease));
+              return !once && !out.checkError();
+            }));
     return BalsaCommand.OK;
   }
 

@@ -30,6 +30,7 @@ import java.util.concurrent.Future;
 final class MemberClient {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
   private static final Duration LOGIN_MAX = Duration.ofSeconds(10);
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(30); // If a request has no timeout.
   private static final int OK = 200;
   private static final int NOT_ENABLED =
       9; // etcd's "authentication is not enabled" has this code alone.
@@ -108,7 +109,8 @@ final class MemberClient {
   /**
    * Sends a request with the user's token, and logs in first if there is none yet.
    *
-   * @param request to {@code path} at this member
+   * @param request to {@code path} at this member. Its timeout limits the wait for the headers, and
+   *     then each wait for a part of the body
    * @throws CommandException naming the member and what is wrong
    */
   <T> HttpResponse<T> send(
@@ -116,7 +118,7 @@ final class MemberClient {
       throws CommandException {
     String shown = token(member);
     if (shown != null) {
-      request.header("Authorization", shown);
+      request.setHeader("Authorization", shown);
     }
     return sendAnonymously(member, path, request, body);
   }
@@ -164,8 +166,10 @@ final class MemberClient {
 
   private <T> HttpResponse<T> send(
       Endpoint member, HttpRequest.Builder request, BodyHandler<T> body) throws CommandException {
+    HttpRequest built = request.build();
+    Duration limit = built.timeout().orElse(ANSWER_MAX);
     try {
-      return http.send(request.build(), body);
+      return http.send(request.timeout(limit).build(), SilenceLimit.of(body, limit));
     } catch (IOException e) {
       throw new CommandException(member + " " + ConnectFailure.phrase(e, member.tls()), e);
     } catch (InterruptedException e) {

@@ -16,6 +16,8 @@ import io.vertx.core.Vertx;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -124,8 +126,8 @@ final class MigrationCommands {
                     found.missing(),
                     found.different(),
                     found.extra(),
-                    found.extra() > 0 && !deleteExtra ? " and kept (--delete-extra)" : ""));
-            return found.extra() > 0 && !deleteExtra ? BalsaCommand.FAILED : BalsaCommand.OK;
+                    found.kept() > 0 ? " and kept (--delete-extra)" : ""));
+            return found.kept() > 0 ? BalsaCommand.FAILED : BalsaCommand.OK;
           });
     }
 
@@ -133,22 +135,26 @@ final class MigrationCommands {
         EtcdStore from, EtcdStore to, Extra onExtra, PrintWriter out, ProgressLines lines)
         throws MigrationException {
       AtomicBoolean stop = new AtomicBoolean();
-      Thread main = Thread.currentThread();
+      CountDownLatch ended = new CountDownLatch(1);
       Runtime.getRuntime()
           .addShutdownHook(
               new Thread(
                   () -> {
                     stop.set(true);
                     try {
-                      main.join(5_000); // Until the current batch is copied.
+                      ended.await(5, TimeUnit.SECONDS); // Until the current batch is copied.
                     } catch (InterruptedException e) {
                       Thread.currentThread().interrupt();
                     }
                   }));
-      long last =
-          Follower.run(
-              from, to, ByteString.copyFromUtf8(prefix), onExtra, report(out, lines), stop::get);
-      say(out, "stopped at revision " + last);
+      try {
+        long last =
+            Follower.run(
+                from, to, ByteString.copyFromUtf8(prefix), onExtra, report(out, lines), stop::get);
+        say(out, "stopped at revision " + last);
+      } finally {
+        ended.countDown();
+      }
     }
   }
 

@@ -20,6 +20,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.data.Endpoint;
 import io.balsa.data.Text;
 import io.balsa.net.ConnectFailure;
+import io.balsa.net.ForeignText;
 import io.balsa.net.Http2Client;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -32,10 +33,10 @@ import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 
 /**
  * A store with etcd's v3 API. Each call tries one endpoint after the other until one answers. All
@@ -45,39 +46,47 @@ public final class EtcdStore implements AutoCloseable {
   static final int UNAVAILABLE = GrpcStatus.UNAVAILABLE.code;
   static final int RESOURCE_EXHAUSTED = GrpcStatus.RESOURCE_EXHAUSTED.code;
   static final int FAILED_PRECONDITION = GrpcStatus.FAILED_PRECONDITION.code;
+  private static final String REMAINING_SECONDS = "balsa-remaining-seconds";
   private static final String NO_TOKEN = ""; // The store has no users.
 
-  private static final long ANSWER_SECONDS_MAX = 30;
+  private static final long ANSWER_SECONDS_MAX = 30; // For calls with many keys.
+  private static final long SMALL_ANSWER_SECONDS_MAX = 5;
+  private static final long LOGIN_SECONDS_MAX = 10;
   private static final int ROUNDS_MAX = 3;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
+  private final Vertx vertx;
   private final StoreOptions options;
-  private final GrpcClient plain;
-  private final GrpcClient secure;
   private int endpoint;
+  private GrpcClient client; // For the current endpoint; null before its first call.
   private String token;
+  private Watch watch; // Null unless one is open.
+
+  private record Call<Q, R>(
+      ServiceMethod<R, Q> method, Q message, Map<String, String> metadata, long secondsMax) {}
+
+  private record Watch(
+      Changes changes, Future<GrpcClientRequest<WatchRequest, WatchResponse>> request) {}
 
   /** A store; connects at the first call. */
   public EtcdStore(Vertx vertx, StoreOptions options) {
+    this.vertx = vertx;
     this.options = options;
-    plain = client(vertx, http());
-    secure = client(vertx, http().setSsl(true));
   }
 
-  private HttpClientOptions http() {
-    return Http2Client.options(options.keys(), options.trust()).setConnectTimeout(5_000);
-  }
-
-  private static GrpcClient client(Vertx vertx, HttpClientOptions http) {
-    return GrpcClient.builder(vertx)
-        .with(http)
-        .with(new GrpcClientOptions().setMaxMessageSize(MESSAGE_BYTES_MAX))
-        .build();
-  }
-
-  /** The client for the current endpoint. */
   private GrpcClient client() {
-    return url().tls() ? secure : plain;
+    if (client == null) {
+      HttpClientOptions http =
+          Http2Client.options(options.keys(), options.trust())
+              .setConnectTimeout(5_000)
+              .setSsl(url().tls());
+      client =
+          GrpcClient.builder(vertx)
+              .with(http)
+              .with(new GrpcClientOptions().setMaxMessageSize(MESSAGE_BYTES_MAX))
+              .build();
+    }
+    return client;
   }
 
   /** The name of the store in messages. */
@@ -115,6 +124,18 @@ public final class EtcdStore implements AutoCloseable {
             .build());
   }
 
+  /**
+   * The revision of the store, by a linearizable read. Tries each endpoint once.
+   *
+   * @param key one that the user may read
+   */
+  long revision(ByteString key) throws MigrationException {
+    RangeRequest request = RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
+    return call(new Call<>(KVGrpcClient.Range, request, Map.of(), SMALL_ANSWER_SECONDS_MAX), 1)
+        .getHeader()
+        .getRevision();
+  }
+
   /** Runs all operations in one transaction; returns its revision. */
   long apply(List<RequestOp> operations) throws MigrationException {
     return call(KVGrpcClient.Txn, TxnRequest.newBuilder().addAllSuccess(operations).build())
@@ -123,81 +144,153 @@ public final class EtcdStore implements AutoCloseable {
   }
 
   LeaseTimeToLiveResponse timeToLive(long lease) throws MigrationException {
-    return call(
+    return smallCall(
         LeaseGrpcClient.LeaseTimeToLive, LeaseTimeToLiveRequest.newBuilder().setID(lease).build());
   }
 
-  void grant(long lease, long ttlSeconds) throws MigrationException {
+  /**
+   * Grants a lease.
+   *
+   * @param leftSeconds until it ends unless it is renewed. Only Balsa heeds this
+   */
+  void grant(long lease, long ttlSeconds, long leftSeconds) throws MigrationException {
+    LeaseGrantRequest request =
+        LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttlSeconds).build();
+    Map<String, String> metadata = Map.of(REMAINING_SECONDS, Long.toString(leftSeconds));
     call(
-        LeaseGrpcClient.LeaseGrant,
-        LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttlSeconds).build());
+        new Call<>(LeaseGrpcClient.LeaseGrant, request, metadata, SMALL_ANSWER_SECONDS_MAX),
+        ROUNDS_MAX);
   }
 
-  /** Renews a lease. */
-  void keepAlive(long lease) throws MigrationException {
-    call(LeaseGrpcClient.LeaseKeepAlive, LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+  /** Renews a lease; false if the store does not have it. */
+  boolean keepAlive(long lease) throws MigrationException {
+    LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    return smallCall(LeaseGrpcClient.LeaseKeepAlive, request).getTTL() > 0;
   }
 
   /**
-   * Watches keys until the stream ends.
+   * Watches keys at the member that answered the last call, until {@link #cancelWatch}. The watch
+   * fails when that member has no leader, or when a later call leaves it.
    *
    * @param from the first revision wanted
-   * @param to receives each response, on an event loop
-   * @return fails when the stream breaks
    */
-  Future<Void> watch(ByteString key, ByteString end, long from, Consumer<WatchResponse> to) {
+  Changes watch(KeySpan span, long from) {
     WatchRequest create =
         WatchRequest.newBuilder()
             .setCreateRequest(
                 WatchCreateRequest.newBuilder()
-                    .setKey(key)
-                    .setRangeEnd(end)
+                    .setKey(span.key())
+                    .setRangeEnd(span.end())
                     .setStartRevision(from)
                     .setProgressNotify(true))
             .build();
-    return client()
-        .request(address(), WatchGrpcClient.Watch)
+    Endpoint member = url();
+    String shown = token;
+    Changes changes = new Changes();
+    watch = new Watch(changes, client().request(address(), WatchGrpcClient.Watch));
+    watch
+        .request()
         .compose(
             request -> {
-              authorize(request);
+              authorize(request, shown);
+              request.headers().set("hasleader", "true");
               request.write(create);
               return request.response();
             })
         .compose(
             response -> {
-              response.handler(to::accept);
-              return response.end();
-            });
+              response.handler(each -> take(each, changes, member));
+              return response
+                  .end()
+                  .transform(ended -> Future.succeededFuture(response.statusMessage()));
+            })
+        .onComplete(
+            (message, failure) ->
+                changes.fail(
+                    endOfWatch(
+                        member,
+                        failure == null ? message : ConnectFailure.phrase(failure, member.tls()))));
+    return changes;
+  }
+
+  private void take(WatchResponse response, Changes changes, Endpoint member) {
+    if (response.getCanceled() && response.getCompactRevision() == 0) {
+      changes.fail(endOfWatch(member, response.getCancelReason()));
+    } else {
+      changes.add(response);
+    }
+  }
+
+  /** A cancelled watch has a reason in words, and no status. */
+  private MigrationException endOfWatch(Endpoint member, String reason) {
+    String text = reason == null || reason.isEmpty() ? "connection lost" : ForeignText.of(reason);
+    return new MigrationException(
+        text.endsWith("permission denied") ? GrpcStatus.PERMISSION_DENIED.code : UNAVAILABLE,
+        Text.format("%s: the watch at %s has ended: %s", name(), member, text));
+  }
+
+  /** Ends the watch, if there is one. If it has broken, the next call goes to another member. */
+  void cancelWatch() {
+    if (watch != null) {
+      Watch ended = watch;
+      watch = null;
+      if (ended.changes().isBroken()) {
+        leave();
+      } else {
+        ended.request().onSuccess(GrpcClientRequest::cancel);
+      }
+    }
+  }
+
+  /** Goes on to the next endpoint. A connection that has failed is never used again. */
+  private void leave() {
+    close();
+    token = null;
+    endpoint = (endpoint + 1) % options.endpoints().size();
   }
 
   @Override
   public void close() {
-    plain.close();
-    secure.close();
+    if (client != null) {
+      client.close();
+      client = null;
+    }
   }
 
   private <Q, R> R call(ServiceMethod<R, Q> method, Q message) throws MigrationException {
-    MigrationException last = null;
+    return call(new Call<>(method, message, Map.of(), ANSWER_SECONDS_MAX), ROUNDS_MAX);
+  }
+
+  private <Q, R> R smallCall(ServiceMethod<R, Q> method, Q message) throws MigrationException {
+    return call(new Call<>(method, message, Map.of(), SMALL_ANSWER_SECONDS_MAX), ROUNDS_MAX);
+  }
+
+  private <Q, R> R call(Call<Q, R> call, int rounds) throws MigrationException {
+    int attemptsLeft = rounds * options.endpoints().size();
     boolean isRenewed = options.user().isEmpty();
-    for (int i = 0; i < ROUNDS_MAX * options.endpoints().size(); i++) {
+    while (true) {
       try {
         logIn();
-        return ask(method, message);
+        return ask(call);
       } catch (MigrationException e) {
-        last = e;
-        if (e.isOfToken() && !isRenewed) { // It expired because it was not used.
+        if (e.isOfToken() && !isRenewed) { // It has expired.
           isRenewed = true;
           token = null;
           continue;
         }
-        if (!e.is(UNAVAILABLE)) {
+        if (!e.isOfMember()) {
           throw e;
         }
-        token = null;
-        endpoint = (endpoint + 1) % options.endpoints().size();
+        if (watch != null) {
+          watch.changes().fail(e);
+          watch = null;
+        }
+        leave();
+        if (--attemptsLeft == 0) {
+          throw e;
+        }
       }
     }
-    throw last;
   }
 
   private void logIn() throws MigrationException {
@@ -208,7 +301,9 @@ public final class EtcdStore implements AutoCloseable {
               .setPassword(options.password())
               .build();
       try {
-        token = ask(AuthGrpcClient.Authenticate, request).getToken();
+        token =
+            ask(new Call<>(AuthGrpcClient.Authenticate, request, Map.of(), LOGIN_SECONDS_MAX))
+                .getToken();
       } catch (MigrationException e) {
         if (!e.is(FAILED_PRECONDITION)) {
           throw e;
@@ -218,14 +313,16 @@ public final class EtcdStore implements AutoCloseable {
     }
   }
 
-  private <Q, R> R ask(ServiceMethod<R, Q> method, Q message) throws MigrationException {
+  private <Q, R> R ask(Call<Q, R> call) throws MigrationException {
+    String shown = token;
     Future<R> answer =
         client()
-            .request(address(), method)
+            .request(address(), call.method())
             .compose(
                 request -> {
-                  authorize(request);
-                  request.end(message);
+                  authorize(request, shown);
+                  request.headers().addAll(call.metadata());
+                  request.end(call.message());
                   return request.response();
                 })
             .compose(this::result);
@@ -233,7 +330,7 @@ public final class EtcdStore implements AutoCloseable {
       return answer
           .toCompletionStage()
           .toCompletableFuture()
-          .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+          .get(call.secondsMax(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof MigrationException told) {
         throw told;
@@ -245,7 +342,7 @@ public final class EtcdStore implements AutoCloseable {
     } catch (TimeoutException e) {
       throw new MigrationException(
           UNAVAILABLE,
-          Text.format("%s: %s does not answer within %d s", name(), url(), ANSWER_SECONDS_MAX));
+          Text.format("%s: %s does not answer within %d s", name(), url(), call.secondsMax()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MigrationException(name() + ": interrupted");
@@ -277,7 +374,7 @@ public final class EtcdStore implements AutoCloseable {
             Text.format("%s: %s: %s", name(), url(), response.statusMessage())));
   }
 
-  private void authorize(GrpcClientRequest<?, ?> request) {
+  private static void authorize(GrpcClientRequest<?, ?> request, String token) {
     if (token != null && !token.equals(NO_TOKEN)) {
       request.headers().set("token", token);
     }

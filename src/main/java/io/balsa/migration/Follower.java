@@ -5,12 +5,10 @@ import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.mvccpb.Event;
 import io.balsa.data.Text;
-import io.vertx.core.Future;
+import io.balsa.migration.Reconciliation.Extra;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -20,105 +18,191 @@ import java.util.function.BooleanSupplier;
  */
 public final class Follower {
   private static final int OPERATIONS_MAX = 100;
-  private static final int RESPONSES_MAX = 1_000;
   private static final long POLL_MILLIS = 500;
+  private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final EtcdStore from;
   private final EtcdStore to;
+  private final ByteString prefix;
   private final KeySpan span;
+  private final Extra onExtra;
   private final Report report;
+  private final BooleanSupplier mustStop;
   private final LeaseCopy leases;
-  private final BlockingQueue<WatchResponse> responses = new ArrayBlockingQueue<>(RESPONSES_MAX);
-  private volatile boolean overrun;
-  private long followed;
+  private final SourceKeys keys = new SourceKeys();
+  private long followed; // All changes up to this revision are copied.
+  private long present; // The revision of the source at the last probe.
   private long changes;
+  private boolean mustCompare = true;
+  private boolean isRetrying;
+  private long probedNanos;
   private long toldNanos = System.nanoTime();
 
   private Follower(
-      EtcdStore from, EtcdStore to, ByteString prefix, Report report, LeaseCopy leases) {
+      EtcdStore from,
+      EtcdStore to,
+      ByteString prefix,
+      Extra onExtra,
+      Report report,
+      BooleanSupplier mustStop) {
     this.from = from;
     this.to = to;
+    this.prefix = prefix;
     this.span = KeySpan.of(prefix);
+    this.onExtra = onExtra;
     this.report = report;
-    this.leases = leases;
+    this.mustStop = mustStop;
+    this.leases = new LeaseCopy(from, to);
   }
 
   /**
-   * Copies all keys, then each change, until it must stop. If it misses changes, because a stream
-   * broke or revisions were compacted, it compares both stores again.
+   * Copies all keys, then each change, until it must stop. It outlasts an outage of either store,
+   * and resumes after the last revision that it copied. If that is compacted, it compares both
+   * stores again, and deletes the keys that the source has lost meanwhile.
    *
+   * @param onExtra for keys that the source never had while this ran
    * @param report receives lines for people
    * @param mustStop called twice a second
    * @return the last revision of the first store that was copied
+   * @throws MigrationException if a store does not answer at the start, refuses for good, or the
+   *     source has gone back to an earlier revision
    */
   public static long run(
       EtcdStore from,
       EtcdStore to,
       ByteString prefix,
-      Reconciliation.Extra onExtra,
+      Extra onExtra,
       Report report,
       BooleanSupplier mustStop)
       throws MigrationException {
-    LeaseCopy leases = new LeaseCopy(from, to);
-    long last = 0;
-    while (!mustStop.getAsBoolean()) {
-      Reconciliation.Summary summary =
-          new Reconciliation(from, to, prefix, report, leases).run(onExtra);
-      report.result("all keys copied as of revision " + summary.revision());
-      Follower follower = new Follower(from, to, prefix, report, leases);
-      follower.followed = summary.revision();
-      follower.follow(mustStop);
-      last = follower.followed;
-    }
-    return last;
-  }
-
-  private void follow(BooleanSupplier mustStop) throws MigrationException {
-    Future<Void> stream =
-        from.watch(
-            span.key(),
-            span.end(),
-            followed + 1,
-            response -> overrun |= !responses.offer(response));
     try {
-      while (!mustStop.getAsBoolean() && !overrun) {
-        WatchResponse response = responses.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
-        if (response == null && stream.isComplete()) {
-          report.result("the stream of changes broke: comparing both stores again");
-          return;
-        }
-        if (response != null && response.getCanceled()) {
-          report.result("the stream of changes was cancelled: " + response.getCancelReason());
-          return;
-        }
-        if (response != null) {
-          apply(response);
-        }
-        leases.renew();
-        tell();
-      }
+      return new Follower(from, to, prefix, onExtra, report, mustStop).run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MigrationException("interrupted");
     }
   }
 
-  private void apply(WatchResponse response) throws MigrationException {
+  private long run() throws MigrationException, InterruptedException {
+    from.revision(span.key()); // A wrong URL is no outage.
+    to.revision(span.key());
+    while (!mustStop.getAsBoolean()) {
+      try {
+        probe();
+        if (mustCompare || leases.hasLostCopy()) {
+          compare();
+        }
+        follow();
+      } catch (MigrationException e) {
+        recover(e);
+      }
+    }
+    return followed;
+  }
+
+  private void recover(MigrationException failure) throws MigrationException, InterruptedException {
+    if (failure.isOfLease()) {
+      leases.findLostCopy();
+    } else if (!failure.isTemporary()) {
+      throw failure;
+    }
+    long now = System.nanoTime();
+    if (!isRetrying || now - toldNanos >= TELL_NANOS) {
+      report.result(
+          Text.format("copied up to revision %d, retrying: %s", followed, failure.getMessage()));
+      toldNanos = now;
+    }
+    isRetrying = true;
+    leases.renewUnchecked();
+    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+  }
+
+  private void compare() throws MigrationException {
+    mustCompare = true; // Until it is complete.
+    leases.clearLostCopy();
+    Reconciliation.Summary found =
+        new Reconciliation(from, to, prefix, report, leases, keys).run(onExtra);
+    followed = found.revision();
+    mustCompare = false;
+    report.result(
+        "all keys copied as of revision "
+            + followed
+            + (found.kept() > 0
+                ? Text.format("; %d extra and kept (--delete-extra)", found.kept())
+                : ""));
+  }
+
+  /** Copies the changes of one watch. */
+  private void follow() throws MigrationException, InterruptedException {
+    // One revision early: some releases of etcd omit a deletion at the very revision of a
+    // compaction, in place of cancelling the watch.
+    long copied = followed;
+    Changes watch = from.watch(span, copied);
+    try {
+      while (!mustStop.getAsBoolean() && !watch.isOverrun()) {
+        WatchResponse response = watch.poll(POLL_MILLIS);
+        if (response != null && response.getCompactRevision() > 0) {
+          report.result(
+              Text.format(
+                  "revisions up to %d are compacted: comparing both stores again",
+                  response.getCompactRevision()));
+          mustCompare = true;
+          return;
+        }
+        if (response != null) {
+          apply(response, copied);
+        }
+        leases.renew();
+        if (leases.hasLostCopy()) {
+          report.result("the copy of a lease has expired: comparing both stores again");
+          return;
+        }
+        if (System.nanoTime() - probedNanos >= PROBE_NANOS) {
+          probe();
+          tell();
+        }
+      }
+    } finally {
+      from.cancelWatch();
+    }
+  }
+
+  /** A watch at a frozen member is only quiet. A read finds that out, and leaves the member. */
+  private void probe() throws MigrationException {
+    present = from.revision(span.key());
+    probedNanos = System.nanoTime();
+    if (present < followed) { // To compare again could delete the only copy of the lost keys.
+      throw new MigrationException(
+          Text.format(
+              "%s: is at revision %d, but revision %d was copied: if it was restored on purpose, run import again with --delete-extra",
+              from.name(), present, followed));
+    }
+  }
+
+  /** Copies the events after revision {@code copied}. A response has whole revisions. */
+  private void apply(WatchResponse response, long copied) throws MigrationException {
     // If a revision changed a key twice, the last change counts.
     Map<ByteString, RequestOp> operations = new LinkedHashMap<>();
     long revision = 0;
     for (Event event : response.getEventsList()) {
+      if (event.getKv().getModRevision() <= copied) {
+        continue;
+      }
       if (event.getKv().getModRevision() != revision) {
         flush(operations);
+        followed = Math.max(followed, revision);
         revision = event.getKv().getModRevision();
       }
       if (operations.size() >= OPERATIONS_MAX) {
         flush(operations);
       }
+      ByteString key = event.getKv().getKey();
       if (event.getType() == Event.EventType.DELETE) {
-        operations.put(event.getKv().getKey(), Reconciliation.delete(event.getKv().getKey()));
+        operations.put(key, Reconciliation.delete(key));
       } else if (leases.copy(event.getKv().getLease())) {
-        operations.put(event.getKv().getKey(), Reconciliation.put(event.getKv()));
+        keys.add(key);
+        operations.put(key, Reconciliation.put(event.getKv()));
       }
       changes++;
     }
@@ -134,16 +218,18 @@ public final class Follower {
 
   private void flush(Map<ByteString, RequestOp> operations) throws MigrationException {
     if (!operations.isEmpty()) {
-      to.apply(List.copyOf(operations.values()));
+      List<RequestOp> batch = List.copyOf(operations.values());
+      to.apply(batch);
+      keys.removeDeleted(batch);
       operations.clear();
     }
   }
 
-  private void tell() throws MigrationException {
+  private void tell() {
     long now = System.nanoTime();
-    if (now - toldNanos >= 5_000_000_000L) {
+    if (isRetrying || now - toldNanos >= TELL_NANOS) {
       toldNanos = now;
-      long present = from.count(span.key(), span.end(), 0).getHeader().getRevision();
+      isRetrying = false;
       report.result(
           Text.format(
               "copied up to revision %d of %d, %d changes, %d leases",

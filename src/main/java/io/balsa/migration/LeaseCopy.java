@@ -7,28 +7,50 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies leases from one store to another, with the same ids and times, and renews each copy while
- * its original lives. One thread.
+ * Copies leases from one store to another, with the same ids and times, and renews a copy when it
+ * would end before its original. One thread.
  */
 final class LeaseCopy {
-  private static final int RENEWALS_PER_TTL = 3;
+  private static final int CHECKS_PER_TTL = 3;
+  // A copy ends later than its original, which may be renewed at the last moment.
+  private static final long LEAD_SECONDS = 5;
+  private static final long LEAD_SECONDS_MIN = 3; // Less by what rounding takes.
 
   private static final class Copy {
-    private final long ttlNanos;
-    private long renewedNanos = System.nanoTime();
+    private final long ttlSeconds;
+    private long leftSeconds; // As of knownNanos.
+    private long knownNanos;
+    private long checkNanos;
 
-    Copy(long ttlSeconds) {
-      this.ttlNanos = TimeUnit.SECONDS.toNanos(ttlSeconds);
+    Copy(long ttlSeconds, long leftSeconds) {
+      this.ttlSeconds = ttlSeconds;
+      has(leftSeconds);
     }
 
-    boolean isDue(long now) {
-      return now - renewedNanos >= ttlNanos / RENEWALS_PER_TTL;
+    void has(long seconds) {
+      leftSeconds = seconds;
+      knownNanos = System.nanoTime();
+      planCheck();
+    }
+
+    void planCheck() {
+      checkNanos = System.nanoTime() + leftNanos() / CHECKS_PER_TTL;
+    }
+
+    long leftNanos() {
+      return TimeUnit.SECONDS.toNanos(leftSeconds) - (System.nanoTime() - knownNanos);
+    }
+
+    boolean endsTooEarly(long originalSeconds) {
+      long neededSeconds = Math.min(ttlSeconds, originalSeconds + LEAD_SECONDS_MIN);
+      return leftNanos() < TimeUnit.SECONDS.toNanos(neededSeconds);
     }
   }
 
   private final EtcdStore from;
   private final EtcdStore to;
   private final Map<Long, Copy> copies = new HashMap<>();
+  private boolean hasLostCopy;
 
   LeaseCopy(EtcdStore from, EtcdStore to) {
     this.from = from;
@@ -40,20 +62,24 @@ final class LeaseCopy {
     if (lease == 0 || copies.containsKey(lease)) {
       return true;
     }
-    LeaseTimeToLiveResponse state = from.timeToLive(lease);
-    if (state.getTTL() < 0) {
+    LeaseTimeToLiveResponse original = from.timeToLive(lease);
+    if (original.getTTL() < 0) {
       return false;
     }
-    long ttlSeconds = state.getGrantedTTL();
+    long ttlSeconds = original.getGrantedTTL();
+    Copy copy = new Copy(ttlSeconds, Math.min(ttlSeconds, original.getTTL() + LEAD_SECONDS));
     try {
-      to.grant(lease, ttlSeconds);
+      to.grant(lease, ttlSeconds, copy.leftSeconds);
     } catch (MigrationException e) {
       if (!e.is(EtcdStore.FAILED_PRECONDITION)) { // It exists.
         throw e;
       }
-      to.keepAlive(lease);
+      copy.has(to.timeToLive(lease).getTTL());
+      if (copy.endsTooEarly(original.getTTL()) && to.keepAlive(lease)) {
+        copy.has(ttlSeconds);
+      }
     }
-    copies.put(lease, new Copy(ttlSeconds));
+    copies.put(lease, copy);
     return true;
   }
 
@@ -62,19 +88,55 @@ final class LeaseCopy {
     return copies.size();
   }
 
+  /** Whether a copy has expired before its original, and taken its keys along. */
+  boolean hasLostCopy() {
+    return hasLostCopy;
+  }
+
+  /** The keys of the expired copies are being written again. */
+  void clearLostCopy() {
+    hasLostCopy = false;
+  }
+
+  /** Some copy has expired: makes all due, so that the next renewal finds it. */
+  void findLostCopy() {
+    copies.values().forEach(copy -> copy.has(0));
+    hasLostCopy = true;
+  }
+
   /** Renews the copies that are due. Call this about every second. */
   void renew() throws MigrationException {
+    renew(true);
+  }
+
+  /** The same while a store is away: the originals are taken to be renewed. */
+  void renewUnchecked() {
+    try {
+      renew(false);
+    } catch (MigrationException e) {
+      // The copies stay due.
+    }
+  }
+
+  private void renew(boolean asksOriginals) throws MigrationException {
     long now = System.nanoTime();
     for (Iterator<Map.Entry<Long, Copy>> it = copies.entrySet().iterator(); it.hasNext(); ) {
       Map.Entry<Long, Copy> entry = it.next();
-      if (!entry.getValue().isDue(now)) {
+      Copy copy = entry.getValue();
+      if (now - copy.checkNanos < 0) {
         continue;
       }
-      if (from.timeToLive(entry.getKey()).getTTL() < 0) {
+      long originalSeconds =
+          asksOriginals ? from.timeToLive(entry.getKey()).getTTL() : copy.ttlSeconds;
+      if (originalSeconds < 0) {
         it.remove(); // Its copy expires.
+      } else if (!copy.endsTooEarly(originalSeconds)) {
+        copy.planCheck();
+      } else if (to.keepAlive(entry.getKey())) {
+        copy.has(copy.ttlSeconds);
       } else {
-        to.keepAlive(entry.getKey());
-        entry.getValue().renewedNanos = now;
+        it.remove();
+        hasLostCopy = true;
       }
     }
   }

@@ -24,6 +24,27 @@ public final class MigrationException extends Exception {
         || getMessage().endsWith(": user name is empty");
   }
 
+  /** Whether the member or the way to it has failed, so that another member may succeed. */
+  boolean isOfMember() {
+    return is(GrpcStatus.UNAVAILABLE.code)
+        || is(GrpcStatus.DEADLINE_EXCEEDED.code)
+        || is(GrpcStatus.CANCELLED.code)
+        || is(GrpcStatus.UNKNOWN.code); // What etcd says while it stops.
+  }
+
+  /** Whether a key was written with a lease that the store does not have. */
+  boolean isOfLease() {
+    return is(GrpcStatus.NOT_FOUND.code);
+  }
+
+  /** Whether the same work may succeed later, without anybody's help. */
+  boolean isTemporary() {
+    return isOfMember()
+        || isOfToken()
+        || getMessage().endsWith(": too many requests")
+        || getMessage().endsWith(": required revision has been compacted");
+  }
+
   /** Whether the store answered with this gRPC status. */
   boolean is(int code) {
     return status == code;

@@ -35,6 +35,7 @@ public final class Reconciliation {
    * @param missing keys that only the first store has
    * @param different keys with another value or lease
    * @param extra keys that only the second store has
+   * @param kept those of them that were not deleted
    * @param sha256 of the keys, values and leases of the first store
    * @param otherSha256 the same of the second store before the import
    */
@@ -46,6 +47,7 @@ public final class Reconciliation {
       long missing,
       long different,
       long extra,
+      long kept,
       String sha256,
       String otherSha256) {
     /** Whether both stores had the same data. */
@@ -59,12 +61,14 @@ public final class Reconciliation {
   private final KeySpan span;
   private final Report report;
   private final LeaseCopy leases;
+  private final SourceKeys sourceKeys; // Null unless a follower compares.
   private final List<RequestOp> batch = new ArrayList<>();
   private long batchBytes;
   private long written; // The revision of the last write to the second store.
   private long missing;
   private long different;
   private long extra;
+  private long kept;
   private long toldNanos = System.nanoTime();
 
   /**
@@ -72,15 +76,22 @@ public final class Reconciliation {
    * @param report receives each difference of a comparison, and how far it is
    */
   public Reconciliation(EtcdStore from, EtcdStore to, ByteString prefix, Report report) {
-    this(from, to, prefix, report, new LeaseCopy(from, to));
+    this(from, to, prefix, report, new LeaseCopy(from, to), null);
   }
 
-  Reconciliation(EtcdStore from, EtcdStore to, ByteString prefix, Report report, LeaseCopy leases) {
+  Reconciliation(
+      EtcdStore from,
+      EtcdStore to,
+      ByteString prefix,
+      Report report,
+      LeaseCopy leases,
+      SourceKeys sourceKeys) {
     this.from = from;
     this.to = to;
     this.span = KeySpan.of(prefix);
     this.report = report;
     this.leases = leases;
+    this.sourceKeys = sourceKeys;
   }
 
   /**
@@ -113,12 +124,14 @@ public final class Reconciliation {
             : toRevision;
     written = otherRevision;
     Walk ours = new Walk(from, span, revision);
-    // An import writes only keys that were read before, so it can read the newest revision, which
-    // is
-    // never compacted.
+    // An import writes only keys that were read before, so it can read the newest revision,
+    // which is never compacted.
     Walk theirs = new Walk(to, span, onExtra == null ? otherRevision : 0);
     while (ours.peek() != null || theirs.peek() != null) {
       int order = order(ours.peek(), theirs.peek());
+      if (order <= 0 && sourceKeys != null) {
+        sourceKeys.add(ours.peek().getKey());
+      }
       if (order < 0) {
         KeyValue pair = ours.next();
         missing++;
@@ -136,6 +149,8 @@ public final class Reconciliation {
           different++;
           differs("different", pair.getKey(), onExtra);
           put(pair, onExtra);
+        } else if (sourceKeys != null) {
+          leases.copy(pair.getLease()); // An earlier run has copied it, and nobody renews it.
         }
       }
       tell(ours, all.getCount());
@@ -149,6 +164,7 @@ public final class Reconciliation {
         missing,
         different,
         extra,
+        kept,
         ours.sha256(),
         theirs.sha256());
   }
@@ -173,8 +189,10 @@ public final class Reconciliation {
   }
 
   private void delete(KeyValue pair, Extra onExtra) throws MigrationException {
-    if (onExtra == Extra.DELETE) {
+    if (onExtra == Extra.DELETE || sourceKeys != null && sourceKeys.contains(pair.getKey())) {
       add(delete(pair.getKey()), pair.getKey().size());
+    } else {
+      kept++;
     }
   }
 
@@ -206,6 +224,9 @@ public final class Reconciliation {
   private void flush() throws MigrationException {
     if (!batch.isEmpty()) {
       written = to.apply(batch);
+      if (sourceKeys != null) {
+        sourceKeys.removeDeleted(batch);
+      }
       batch.clear();
       batchBytes = 0;
     }

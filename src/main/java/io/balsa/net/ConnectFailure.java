@@ -31,7 +31,10 @@ public final class ConnectFailure {
     if (is(failure, ConnectException.class) && !is(failure, HttpTimeoutException.class)) {
       return "does not answer: cannot connect";
     }
-    return "does not answer: " + ForeignText.of(failure);
+    // The stream of a body says only "closed", and has the timeout as its cause.
+    Throwable told =
+        causes(failure).filter(HttpTimeoutException.class::isInstance).findFirst().orElse(failure);
+    return "does not answer: " + ForeignText.of(told);
   }
 
   private static Stream<Throwable> causes(Throwable failure) {

@@ -97,7 +97,7 @@ class MigrationTest {
     from.apply(List.of(put(ByteString.copyFromUtf8("large"), value(1_000_000), 0)));
     from.apply(
         List.of(put(ByteString.copyFrom(new byte[] {0, (byte) 0xff}), "bytes".getBytes(), 0)));
-    from.grant(LEASE, 600);
+    from.grant(LEASE, 600, 600);
     from.apply(List.of(put(ByteString.copyFromUtf8("leased"), value(10), LEASE)));
   }
 

@@ -1,0 +1,65 @@
+package io.balsa.migration;
+
+import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Hands the responses of one watch from an event loop to the thread that copies them. There is no
+ * gap: after the first response that does not fit, it takes no more.
+ */
+final class Changes {
+  private static final int RESPONSES_MAX = 10_000;
+  private static final long BYTES_MAX = 64 << 20;
+
+  private final Deque<WatchResponse> responses = new ArrayDeque<>();
+  private long bytes;
+  private boolean isOver;
+  private MigrationException failure; // Null unless the watch broke.
+
+  synchronized void add(WatchResponse response) {
+    isOver |= responses.size() >= RESPONSES_MAX || bytes >= BYTES_MAX;
+    if (!isOver) {
+      responses.add(response);
+      bytes += response.getSerializedSize();
+    }
+    notifyAll();
+  }
+
+  /** Ends the watch, unless it has ended before. What has arrived can still be taken. */
+  synchronized void fail(MigrationException reason) {
+    if (!isOver) {
+      isOver = true;
+      failure = reason;
+      notifyAll();
+    }
+  }
+
+  synchronized boolean isBroken() {
+    return failure != null;
+  }
+
+  /** Whether all is taken of a watch that got too far ahead of its reader. */
+  synchronized boolean isOverrun() {
+    return isOver && failure == null && responses.isEmpty();
+  }
+
+  /**
+   * The next response; null if none arrives in this time.
+   *
+   * @throws MigrationException if the watch broke, and all before that is taken
+   */
+  synchronized WatchResponse poll(long millis) throws MigrationException, InterruptedException {
+    if (responses.isEmpty() && !isOver) {
+      TimeUnit.MILLISECONDS.timedWait(this, millis);
+    }
+    WatchResponse response = responses.poll();
+    if (response != null) {
+      bytes -= response.getSerializedSize();
+    } else if (failure != null) {
+      throw failure;
+    }
+    return response;
+  }
+}
