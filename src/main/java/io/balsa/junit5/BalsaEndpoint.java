@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
  * 128 MiB.
  */
 @SuppressWarnings("deprecation") // JUnit closes an AutoCloseable from 5.13 on only.
-public final class BalsaEndpoint implements Store.CloseableResource {
+public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResource {
   private static final String HOST = "127.0.0.1";
   private static final long QUOTA_BYTES = 128 << 20; // The less, the sooner the log is laid out.
   private static final long HEARTBEAT_MILLIS = 20; // It leads at the first.
@@ -33,6 +33,7 @@ public final class BalsaEndpoint implements Store.CloseableResource {
 
   private final Path directory;
   private final Balsa member;
+  private boolean isClosed;
 
   private BalsaEndpoint(Path directory, Balsa member) {
     this.directory = directory;
@@ -83,9 +84,16 @@ public final class BalsaEndpoint implements Store.CloseableResource {
     return member.client();
   }
 
-  /** Stops it and removes its data; the extension does so at the end of the test. */
+  /**
+   * Stops it and removes its data. The extension does so at the end of the test; a test may do so
+   * earlier, to see an outage. A second call does nothing.
+   */
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
     try {
       await(member.stop());
     } finally {

@@ -57,7 +57,7 @@ public final class BalsaExtension implements ParameterResolver {
 
   /** One for all tests of a run: it takes most of the time of a first start. */
   @SuppressWarnings("deprecation") // JUnit closes an AutoCloseable from 5.13 on only.
-  private static final class SharedVertx implements Store.CloseableResource {
+  private static final class SharedVertx implements AutoCloseable, Store.CloseableResource {
     private final Vertx vertx = Vertx.vertx();
 
     @Override
