@@ -30,13 +30,17 @@ import io.vertx.core.streams.ReadStream;
  * balsa/latch/NAME}, {@code balsa/service/NAME/ID}. Such names have 1 to 128 characters without
  * spaces, control characters, commas, slashes and equals signs.
  *
+ * <p>A client of {@link #create} or {@link #onEventBus} is closed with the verticle that created
+ * it, or else with the Vert.x, and gives its leases, locks and registrations back. That end waits
+ * up to 2 s for the cluster. A stream also ends with the verticle that opened it.
+ *
  * <p>Once it is closed, a client refuses everything as {@code client-closed}.
  */
 @VertxGen
 public interface BalsaClient {
   /** A client over the network, HTTP to any of several endpoints. Connects when it is used. */
   static BalsaClient create(Vertx vertx, BalsaClientOptions options) {
-    return StandardClient.over(vertx, new HttpLink(vertx, options));
+    return StandardClient.ofCaller(vertx, () -> new HttpLink(vertx, options));
   }
 
   /**
@@ -46,7 +50,7 @@ public interface BalsaClient {
    * @param requestTimeoutMillis how long a request waits for its answer
    */
   static BalsaClient onEventBus(Vertx vertx, long requestTimeoutMillis) {
-    return StandardClient.over(vertx, new EventBusLink(vertx, requestTimeoutMillis));
+    return StandardClient.ofCaller(vertx, () -> new EventBusLink(vertx, requestTimeoutMillis));
   }
 
   /** Writes a key. Done when a quorum has it on disk. */

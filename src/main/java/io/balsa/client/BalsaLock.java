@@ -14,7 +14,7 @@ import io.vertx.core.Future;
  */
 @VertxGen
 public interface BalsaLock {
-  /** The key that stands for this holder. */
+  /** The key that stands for this holder. Its value is {@link LockOptions#setHolder}. */
   String key();
 
   /** The revision at which the lock was asked for: larger for each later holder. */

@@ -11,6 +11,7 @@ public class LockOptions {
 
   private long ttlSeconds = TTL_SECONDS;
   private long waitMillis;
+  private String holder;
 
   /** The defaults. */
   public LockOptions() {}
@@ -19,12 +20,14 @@ public class LockOptions {
   public LockOptions(LockOptions other) {
     ttlSeconds = other.ttlSeconds;
     waitMillis = other.waitMillis;
+    holder = other.holder;
   }
 
   /** Reads what {@link #toJson} wrote. */
   public LockOptions(JsonObject json) {
     ttlSeconds = json.getLong("ttlSeconds", TTL_SECONDS);
     waitMillis = json.getLong("waitMillis", 0L);
+    holder = json.getString("holder");
   }
 
   /** How long the lock outlives a holder that stops responding, in seconds. */
@@ -52,8 +55,24 @@ public class LockOptions {
     return this;
   }
 
-  /** All fields. */
+  /** The value of the lock's key; null for the host and the id of this process. */
+  public String getHolder() {
+    return holder;
+  }
+
+  /**
+   * The value of the lock's key, which tells people who holds the lock or waits for it. By default,
+   * and for null, the host and the id of this process: {@code web-1 pid 4711}. It has no effect on
+   * who gets the lock. An election ignores it: its keys have the candidates' values.
+   */
+  public LockOptions setHolder(String holder) {
+    this.holder = holder;
+    return this;
+  }
+
+  /** All fields that are set. */
   public JsonObject toJson() {
-    return new JsonObject().put("ttlSeconds", ttlSeconds).put("waitMillis", waitMillis);
+    JsonObject json = new JsonObject().put("ttlSeconds", ttlSeconds).put("waitMillis", waitMillis);
+    return holder == null ? json : json.put("holder", holder);
   }
 }

@@ -24,7 +24,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   private final Promise<T> outcome = Promise.promise();
   private HttpClientRequest request; // Null as long as nothing was sent.
   private boolean whole; // The answer is there, up to its end.
-  private long timer = -1;
+  private java.util.concurrent.Future<?> timer;
   private boolean settled;
 
   Attempt(Vertx vertx, Endpoint endpoint, long limitMillis) {
@@ -38,7 +38,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
 
   /** Sends the request when there is a connection for it. */
   final Attempt<T> start(Future<HttpClientRequest> connected, Buffer body) {
-    timer = vertx.setTimer(limitMillis, none -> late());
+    timer = CallTimer.after(vertx, limitMillis, this::late);
     connected.onComplete(result -> connected(result, body));
     return this;
   }
@@ -86,7 +86,6 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   }
 
   private void late() {
-    timer = -1;
     String limit = " within " + limitMillis + " ms";
     fail(
         request == null
@@ -154,9 +153,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
       return false;
     }
     settled = true;
-    if (timer >= 0) {
-      vertx.cancelTimer(timer);
-    }
+    timer.cancel(false);
     return true;
   }
 

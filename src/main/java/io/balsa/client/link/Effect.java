@@ -9,7 +9,9 @@ public enum Effect {
   /** It is done once: it has a {@link OnceKey}. */
   WRITE_ONCE(true),
   /** What it changes is the same as if it were done once, or goes away by itself. */
-  LEASE(true);
+  LEASE(true),
+  /** As {@link #LEASE}, and a lease is lost if it is late: it waits behind no other request. */
+  RENEWAL(true);
 
   private final boolean repeatable;
 

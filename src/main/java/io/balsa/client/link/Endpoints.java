@@ -52,6 +52,11 @@ final class Endpoints {
     }
   }
 
+  /** Makes this one the current one. */
+  synchronized void use(Endpoint endpoint) {
+    current = all.indexOf(endpoint);
+  }
+
   @Override
   public String toString() {
     return all.toString();

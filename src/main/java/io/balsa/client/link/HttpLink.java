@@ -164,6 +164,12 @@ public final class HttpLink extends RemoteLink {
   }
 
   @Override
+  public Runnable failover() {
+    Endpoint asked = endpoints.current();
+    return () -> endpoints.leave(asked);
+  }
+
+  @Override
   public Future<Void> close() {
     return super.close().eventually(connections::close);
   }
@@ -195,6 +201,10 @@ public final class HttpLink extends RemoteLink {
                       endpoints.leave(endpoint);
                     }
                   });
+          if (effect == Effect.RENEWAL) {
+            // It was only slow, as during an election: a failover may have led to a silent one.
+            attempt.outcome().onSuccess(renewed -> endpoints.use(endpoint));
+          }
           return attempt;
         });
   }

@@ -26,10 +26,10 @@ import io.vertx.core.json.JsonObject;
  * fail with a {@link io.balsa.client.BalsaException} and complete on the context of the caller.
  *
  * <p>A link repeats what is safe to repeat: reads, writes that were refused before they reached a
- * log, writes with a {@link OnceKey}, renewals and grants of leases, of which one that nobody
- * learnt of expires. Where it repeats a write of which an attempt may have been done, a refusal
- * that tells only of the last attempt, such as one for want of a leader or of the session, is an
- * {@link io.balsa.client.OutcomeUnknownException}: refused means that none was or will be done. Any
+ * log, writes with a {@link OnceKey}, and all requests for leases, of which one that nobody learnt
+ * of expires. Where it repeats a write of which an attempt may have been done, a refusal that tells
+ * only of the last attempt, such as one for want of a leader or of the session, is an {@link
+ * io.balsa.client.OutcomeUnknownException}: refused means that none was or will be done. Any
  * thread, unless a method says otherwise.
  */
 public interface Link {
@@ -90,13 +90,22 @@ public interface Link {
   /** Starts the time of a lease anew. */
   default Future<LeaseInfo> keepAlive(String leaseId) {
     JsonObject document = new JsonObject().put("id", leaseId);
-    return call(RequestKind.LEASE_KEEP_ALIVE, document, Effect.LEASE, null).map(LeaseInfo::new);
+    return call(RequestKind.LEASE_KEEP_ALIVE, document, Effect.RENEWAL, null).map(LeaseInfo::new);
   }
 
-  /** Ends a lease. */
+  /**
+   * Returns an action for a request that is sent now and stays unanswered. It makes later requests
+   * go to another member, and leaves those in flight alone. It does nothing if the link has moved
+   * on by then, or cannot choose the member.
+   */
+  default Runnable failover() {
+    return () -> {};
+  }
+
+  /** Ends a lease; refused as {@code lease-not-found} also if an earlier attempt has ended it. */
   default Future<Void> revokeLease(String leaseId) {
     JsonObject document = new JsonObject().put("id", leaseId);
-    return call(RequestKind.LEASE_REVOKE, document, Effect.WRITE, null).mapEmpty();
+    return call(RequestKind.LEASE_REVOKE, document, Effect.LEASE, null).mapEmpty();
   }
 
   /** Asks as whom the member knows this client. */

@@ -25,6 +25,7 @@ final class Login {
   private final Connections connections;
   private final Ask ask;
   private Future<String> token; // Null while there is none; has null where none is needed.
+  private Endpoint asked; // For that token.
 
   private Login(Vertx vertx, Connections connections, Ask ask) {
     this.vertx = vertx;
@@ -59,7 +60,9 @@ final class Login {
   Future<String> token(Endpoint endpoint, long limitMillis) {
     Future<String> present;
     synchronized (this) {
-      if (token == null) {
+      // A request that has failed over must not wait for the endpoint that it left.
+      if (token == null || !token.isComplete() && !endpoint.equals(asked)) {
+        asked = endpoint;
         token = get(endpoint, limitMillis);
       }
       present = token;

@@ -40,7 +40,11 @@ abstract class RemoteLink implements Link {
         new RepeatedCall<>(
             vertx, context, new Repetition(effect, endpoints, renewsToken, deadlineNanos), starter);
     calls.add(call);
-    if (!flight.enter(() -> begin(call))) {
+    // A silent member may hold every place in flight. The number of leases bounds renewals.
+    boolean isCounted = effect != Effect.RENEWAL;
+    if (!isCounted) {
+      begin(call);
+    } else if (!flight.enter(() -> begin(call))) {
       calls.remove(call);
       call.refuse(
           Fault.tooMany(
@@ -57,7 +61,9 @@ abstract class RemoteLink implements Link {
         .onComplete(
             done -> {
               calls.remove(call);
-              flight.leave();
+              if (isCounted) {
+                flight.leave();
+              }
             });
   }
 

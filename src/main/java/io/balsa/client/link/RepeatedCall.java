@@ -112,7 +112,7 @@ final class RepeatedCall<T> {
     } else if (step.delayMillis() == 0) {
       attempt();
     } else {
-      vertx.setTimer(step.delayMillis(), none -> attempt());
+      CallTimer.after(vertx, step.delayMillis(), this::attempt);
     }
   }
 

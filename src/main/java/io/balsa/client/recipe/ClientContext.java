@@ -1,5 +1,6 @@
 package io.balsa.client.recipe;
 
+import io.balsa.client.RefusedException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -17,6 +18,7 @@ final class ClientContext {
   private final Vertx vertx;
   private final ContextInternal context;
   private volatile boolean closed; // Written on the context, read by any thread.
+  private volatile RefusedException failure; // Likewise.
 
   private ClientContext(Vertx vertx, ContextInternal context) {
     this.vertx = vertx;
@@ -41,6 +43,22 @@ final class ClientContext {
     closed = true;
   }
 
+  /** Closes the client because it cannot go on. */
+  void fail(RefusedException why) {
+    failure = why;
+    closed = true;
+  }
+
+  /** Why the client was aborted; null while it is open, and after an ordinary close. */
+  RefusedException failure() {
+    return failure;
+  }
+
+  /** The refusal of a client that is closed. */
+  RefusedException closedError() {
+    return failure == null ? ClientErrors.closed() : failure;
+  }
+
   /** Runs an action on this context; immediately if the caller is on it. */
   void run(Runnable action) {
     if (context.isRunningOnContext()) {
@@ -56,9 +74,9 @@ final class ClientContext {
     run(
         () ->
             Future.<Void>succeededFuture()
-                .compose(none -> closed ? Future.failedFuture(ClientErrors.closed()) : work.get())
+                .compose(none -> closed ? Future.failedFuture(closedError()) : work.get())
                 .onComplete(promise));
-    return promise.future();
+    return CallSite.mark(promise.future());
   }
 
   /** A promise whose future completes on the caller's context, if the caller has one. */
@@ -71,7 +89,7 @@ final class ClientContext {
   static <T> Future<T> toCaller(Future<T> future) {
     Promise<T> promise = promise();
     future.onComplete(promise);
-    return promise.future();
+    return CallSite.mark(promise.future());
   }
 
   /** The context on which streams deliver to the caller: its own, or this one if it has none. */

@@ -17,6 +17,7 @@ final class ClientErrors {
 
   private static final int INVALID = 400;
   private static final int UNAUTHENTICATED = 401;
+  private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
   private static final int GONE = 410;
@@ -31,8 +32,15 @@ final class ClientErrors {
     return new RefusedException(CONFLICT, "client-closed", "the client is closed");
   }
 
+  static RefusedException closed(String reason) {
+    return new RefusedException(CONFLICT, "client-closed", "the client is closed: " + reason);
+  }
+
+  /** With a stack trace: it is a mistake of the caller, and often thrown. */
   static RefusedException invalid(String detail) {
-    return new RefusedException(INVALID, INVALID_KIND, detail);
+    RefusedException invalid = new RefusedException(INVALID, INVALID_KIND, detail);
+    invalid.setStackTrace(new Throwable().getStackTrace());
+    return invalid;
   }
 
   static RefusedException tooMany(String detail) {
@@ -68,6 +76,13 @@ final class ClientErrors {
     return new RefusedException(CONFLICT, "deregistered", key + " is not registered any more");
   }
 
+  static RefusedException replaced(String key) {
+    return new RefusedException(
+        CONFLICT,
+        "replaced",
+        key + " was registered again by another client: deregister this instance");
+  }
+
   static RefusedException lockTimeout(long waitMillis) {
     return new RefusedException(
         LOCKED, "lock-timeout", "not acquired within " + waitMillis + " ms");
@@ -97,6 +112,10 @@ final class ClientErrors {
 
   static boolean isLeaseNotFound(Throwable failure) {
     return failure instanceof RefusedException refused && refused.kind().equals(LEASE_NOT_FOUND);
+  }
+
+  static boolean isDenied(Throwable failure) {
+    return failure instanceof RefusedException refused && refused.status() == FORBIDDEN;
   }
 
   static boolean isCompacted(Throwable failure) {

@@ -35,7 +35,7 @@ final class DiscoveryRecords implements ServiceDiscoveryBackend {
   @Override
   public void init(Vertx vertx, JsonObject config) {
     ttlSeconds = config.getLong("ttlSeconds", LockOptions.TTL_SECONDS);
-    client = StandardClient.create(vertx, new HttpLink(vertx, new BalsaClientOptions(config)));
+    client = StandardClient.over(vertx, new HttpLink(vertx, new BalsaClientOptions(config)));
   }
 
   private static Buffer value(Record record) {

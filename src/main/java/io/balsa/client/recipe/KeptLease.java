@@ -14,23 +14,31 @@ import java.util.function.Consumer;
  * A lease that is renewed every third of its time to live.
  *
  * <p>The cluster starts the time to live when a renewal arrives, this class when it is sent. So the
- * lease ends here before it ends in the cluster. Confined to the client context, except for the
- * methods of {@link Lease}.
+ * lease ends here before it ends in the cluster.
+ *
+ * <p>Renewals are hedged: after a tenth of the time to live without an answer, another one goes to
+ * the next member. The earlier ones stay in flight, for their member may only be slow. So neither a
+ * silent member nor the request timeout decides whether the lease lives.
+ *
+ * <p>Confined to the client context, except for the methods of {@link Lease}.
  */
 final class KeptLease implements Lease {
   private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
   private static final int RENEWALS_PER_LIFE = 3;
+  private static final int HEDGES_PER_LIFE = 10;
+  private static final long HEDGE_MILLIS_MIN = 250;
 
   private final ClientContext clientContext;
   private final Link link;
   private final LeaseInfo info;
   private final Consumer<KeptLease> over;
   private final long ttlNanos;
+  private final Promise<KeptLease> usable = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
   private final Backoff backoff = Backoff.ofFailures();
   private Future<Void> revoked; // Null until it is requested.
   private long askedNanos; // When the last answered renewal was sent.
-  private long renewal; // The timer of the next renewal.
+  private long renewal = -1; // The timer of the next renewal.
   private long deadline; // The timer that ends the lease without an answered renewal.
 
   /**
@@ -51,12 +59,28 @@ final class KeptLease implements Lease {
     this.over = over;
     this.ttlNanos = TimeUnit.SECONDS.toNanos(info.ttlSeconds());
     this.askedNanos = askedNanos;
-    this.renewal = clientContext.after(periodMillis(), this::renew);
+    boolean isLate = System.nanoTime() - askedNanos > ttlNanos / 2;
+    if (isLate) {
+      // The grant waited for a silent member first. The lease began at some time before now.
+      this.askedNanos = System.nanoTime();
+    } else {
+      usable.complete(this);
+    }
     this.deadline = clientContext.after(remainingMillis(), this::expire);
+    schedule(isLate ? 0 : dueMillis(), this::renew);
   }
 
-  private long periodMillis() {
-    return ttlNanos / NANOS_PER_MILLI / RENEWALS_PER_LIFE;
+  /** Completes as soon as the lease is known to have time left; fails if it ends before. */
+  Future<KeptLease> usable() {
+    return usable.future();
+  }
+
+  private long dueMillis() {
+    return (askedNanos + ttlNanos / RENEWALS_PER_LIFE - System.nanoTime()) / NANOS_PER_MILLI;
+  }
+
+  private long hedgeMillis() {
+    return Math.max(HEDGE_MILLIS_MIN, ttlNanos / NANOS_PER_MILLI / HEDGES_PER_LIFE);
   }
 
   private long remainingMillis() {
@@ -67,18 +91,25 @@ final class KeptLease implements Lease {
     return revoked != null || ended.future().isComplete();
   }
 
+  private void schedule(long millis, Runnable next) {
+    clientContext.cancel(renewal);
+    renewal = clientContext.after(millis, next);
+  }
+
   private void renew() {
-    // Scheduled first: a renewal without an answer must not delay the next one.
-    renewal = clientContext.after(periodMillis(), this::renew);
+    Runnable failover = link.failover();
+    schedule(
+        hedgeMillis(),
+        () -> {
+          failover.run();
+          renew();
+        });
     long mine = renewal;
     confirm()
         .onFailure(
             failure -> {
               if (!isOver() && mine == renewal) {
-                clientContext.cancel(renewal);
-                renewal =
-                    clientContext.after(
-                        Math.min(backoff.nextMillis(), periodMillis()), this::renew);
+                schedule(Math.min(backoff.nextMillis(), hedgeMillis()), this::renew);
               }
             });
   }
@@ -108,6 +139,8 @@ final class KeptLease implements Lease {
       askedNanos = asked;
       clientContext.cancel(deadline);
       deadline = clientContext.after(remainingMillis(), this::expire);
+      schedule(dueMillis(), this::renew);
+      usable.tryComplete(this);
     }
   }
 
@@ -122,9 +155,11 @@ final class KeptLease implements Lease {
     link.revokeLease(info.id()); // So that others need not wait until it expires.
   }
 
-  private void lose(Throwable failure) {
+  /** Ends the lease here without asking the cluster. */
+  void lose(Throwable failure) {
     if (!isOver()) {
       stop();
+      usable.tryFail(failure);
       ended.fail(failure);
       over.accept(this);
     }
@@ -145,6 +180,7 @@ final class KeptLease implements Lease {
 
   private Future<Void> requestEnd() {
     stop();
+    usable.tryFail(clientContext.closedError());
     Promise<Void> asked = Promise.promise();
     clientContext
         .<Void>retry(() -> link.revokeLease(info.id()), () -> remainingMillis() > 0)
@@ -181,6 +217,6 @@ final class KeptLease implements Lease {
   public Future<Void> revoke() {
     Promise<Void> promise = ClientContext.promise();
     clientContext.run(() -> end().onComplete(promise));
-    return promise.future();
+    return CallSite.mark(promise.future());
   }
 }

@@ -115,7 +115,10 @@ final class QueuedLock implements BalsaLock, Leadership {
         .ended()
         .onComplete(
             none ->
-                giveUp(clientContext.isClosed() ? ClientErrors.closed() : ClientErrors.lockLost()));
+                giveUp(
+                    clientContext.isClosed()
+                        ? clientContext.closedError()
+                        : ClientErrors.lockLost()));
     Txn create =
         new Txn()
             .when(Condition.missing(key))

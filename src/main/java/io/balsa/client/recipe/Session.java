@@ -61,7 +61,9 @@ final class Session implements WriteSender {
   }
 
   private BalsaException over() {
-    return clientContext.isClosed() ? ClientErrors.closed() : ClientErrors.sessionEnded(lease.id());
+    return clientContext.isClosed()
+        ? clientContext.closedError()
+        : ClientErrors.sessionEnded(lease.id());
   }
 
   private void refuseWaiting() {

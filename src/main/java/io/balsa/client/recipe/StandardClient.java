@@ -17,6 +17,7 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
+import io.balsa.client.RefusedException;
 import io.balsa.client.Service;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
@@ -24,6 +25,7 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.OnceKey;
+import io.vertx.core.Closeable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -53,7 +55,8 @@ public final class StandardClient implements BalsaClient {
   private final Link link;
   private final WriteSender writer;
   private final Supplier<Future<Void>> release; // Called last by close.
-  private final Set<ResumingWatch> watches = ConcurrentHashMap.newKeySet();
+  // Each with the hook that ends it with the verticle that reads it.
+  private final Map<ResumingWatch, Closeable> watches = new ConcurrentHashMap<>();
   // Used on the client context only.
   private final Set<KeptLease> leases = new LinkedHashSet<>();
   private final Set<StandardClient> sessions = new LinkedHashSet<>();
@@ -70,12 +73,21 @@ public final class StandardClient implements BalsaClient {
   }
 
   /** A client that closes this link when it is closed. Any thread. */
-  public static BalsaClient over(Vertx vertx, Link link) {
-    return create(vertx, link);
+  public static StandardClient over(Vertx vertx, Link link) {
+    return create(vertx, link, link::close);
   }
 
-  static StandardClient create(Vertx vertx, Link link) {
-    return new StandardClient(ClientContext.create(vertx), link, WriteSender.PLAIN, link::close);
+  /**
+   * A client that is closed with the calling verticle, or else with the Vert.x. Any thread.
+   *
+   * @param link opens the link, before this method returns
+   */
+  public static StandardClient ofCaller(Vertx vertx, Supplier<Link> link) {
+    return Ownership.create(vertx, link);
+  }
+
+  static StandardClient create(Vertx vertx, Link link, Supplier<Future<Void>> release) {
+    return new StandardClient(ClientContext.create(vertx), link, WriteSender.PLAIN, release);
   }
 
   ClientContext context() {
@@ -125,16 +137,16 @@ public final class StandardClient implements BalsaClient {
   }
 
   private <T> Future<T> read(Supplier<Future<T>> request) {
-    return clientContext.isClosed() ? refusedAsClosed() : request.get();
+    return CallSite.mark(clientContext.isClosed() ? refusedAsClosed() : request.get());
   }
 
   private <T> Future<T> write(Function<OnceKey, Future<T>> request) {
-    return clientContext.isClosed() ? refusedAsClosed() : writer.send(request);
+    return CallSite.mark(clientContext.isClosed() ? refusedAsClosed() : writer.send(request));
   }
 
-  private static <T> Future<T> refusedAsClosed() {
+  private <T> Future<T> refusedAsClosed() {
     Promise<T> promise = ClientContext.promise();
-    promise.fail(ClientErrors.closed());
+    promise.fail(clientContext.closedError());
     return promise.future();
   }
 
@@ -144,15 +156,36 @@ public final class StandardClient implements BalsaClient {
   public Future<WatchStream> watch(WatchOptions options) {
     ContextInternal context = clientContext.contextOfCaller();
     WatchOptions copy = new WatchOptions(options);
-    ResumingWatch watch = new ResumingWatch(clientContext, context, link, copy, watches::remove);
+    ResumingWatch watch =
+        new ResumingWatch(clientContext, context, link, copy, over -> forget(over, context));
     Promise<WatchStream> placed = ClientContext.promise();
-    watches.add(watch);
+    Closeable hook =
+        done -> {
+          watch.cut();
+          done.succeed();
+        };
+    if (context.isDeployment()) { // Its timers end with the verticle, so it could not resume.
+      try {
+        context.closeFuture().add(hook);
+      } catch (IllegalStateException undeployed) {
+        placed.fail(ClientErrors.streamClosed());
+        return placed.future();
+      }
+    }
+    watches.put(watch, hook);
     if (context.isRunningOnContext()) {
       open(watch, copy, placed);
     } else {
       context.runOnContext(none -> open(watch, copy, placed));
     }
-    return placed.future();
+    return CallSite.mark(placed.future());
+  }
+
+  private void forget(ResumingWatch watch, ContextInternal context) {
+    Closeable hook = watches.remove(watch);
+    if (hook != null && context.isDeployment()) {
+      context.closeFuture().remove(hook);
+    }
   }
 
   @Override
@@ -175,7 +208,7 @@ public final class StandardClient implements BalsaClient {
         .compose(
             first ->
                 clientContext.isClosed()
-                    ? Future.failedFuture(ClientErrors.closed())
+                    ? Future.failedFuture(clientContext.closedError())
                     : watch.open(first))
         .onFailure(failure -> watch.cut())
         .onComplete(placed);
@@ -185,7 +218,11 @@ public final class StandardClient implements BalsaClient {
 
   @Override
   public Future<Lease> lease(long ttlSeconds) {
-    return clientContext.call(() -> grant(clientContext, ttlSeconds).map(lease -> lease));
+    return keptLease(ttlSeconds).map(lease -> lease);
+  }
+
+  Future<KeptLease> keptLease(long ttlSeconds) {
+    return clientContext.call(() -> grant(clientContext, ttlSeconds));
   }
 
   /** Grants a lease to this client or to one of its sessions. */
@@ -194,8 +231,9 @@ public final class StandardClient implements BalsaClient {
     Promise<KeptLease> granted = Promise.promise();
     Future<KeptLease> future = granted.future();
     granting.add(future);
+    // The lambda holds this client: while it has a lease, its owner can close it.
     link.grantLease(ttlSeconds)
-        .map(info -> new KeptLease(owner, link, info, asked, leases::remove))
+        .map(info -> new KeptLease(owner, link, info, asked, over -> leases.remove(over)))
         .onComplete(
             answer -> {
               granting.remove(future);
@@ -204,12 +242,12 @@ public final class StandardClient implements BalsaClient {
               }
               if (answer.succeeded() && clientContext.isClosed()) {
                 // The close method waits for this lease and revokes it.
-                granted.fail(ClientErrors.closed());
+                granted.fail(clientContext.closedError());
               } else {
                 granted.handle(answer);
               }
             });
-    return future;
+    return future.compose(KeptLease::usable);
   }
 
   @Override
@@ -232,9 +270,16 @@ public final class StandardClient implements BalsaClient {
   public Future<BalsaLock> lock(String name, LockOptions options) {
     LockOptions copy = new LockOptions(options);
     return clientContext.call(
-        () ->
-            QueuedLock.acquire(this, RecipeKeys.lock(name), Buffer.buffer(), copy)
-                .map(lock -> lock));
+        () -> {
+          String prefix = RecipeKeys.lock(name);
+          Future<String> holder =
+              copy.getHolder() == null
+                  ? ProcessName.get()
+                  : Future.succeededFuture(copy.getHolder());
+          return holder
+              .compose(text -> QueuedLock.acquire(this, prefix, Buffer.buffer(text), copy))
+              .map(lock -> lock);
+        });
   }
 
   @Override
@@ -278,15 +323,51 @@ public final class StandardClient implements BalsaClient {
     return promise.future();
   }
 
+  /**
+   * Closes the client because its link is gone for good. Requests, streams and leases fail with the
+   * reason; no lease is revoked. Any thread.
+   */
+  public Future<Void> abort(String reason) {
+    clientContext.run(
+        () -> {
+          if (closed == null) {
+            RefusedException why = ClientErrors.closed(reason);
+            fail(why);
+            lose(why);
+          }
+        });
+    return close();
+  }
+
+  private void fail(RefusedException why) {
+    clientContext.fail(why);
+    sessions.forEach(session -> session.fail(why));
+  }
+
+  private void lose(RefusedException why) {
+    // A session leaves the set when its lease is lost, so it is closed here.
+    List<StandardClient> open = List.copyOf(sessions);
+    List.copyOf(leases).forEach(lease -> lease.lose(why));
+    for (StandardClient session : open) {
+      session.lose(why);
+      session.close();
+    }
+  }
+
+  /** Closes the link now, so that a close which waits for the cluster ends. */
+  Future<Void> release() {
+    return release.get();
+  }
+
   private Future<Void> end() {
     clientContext.close();
     List<Future<?>> ending = new ArrayList<>();
-    watches.forEach(watch -> ending.add(watch.cut()));
+    watches.keySet().forEach(watch -> ending.add(watch.cut()));
     List.copyOf(sessions).forEach(session -> ending.add(session.close()));
     ending.addAll(granting);
     return settled(ending)
         .compose(none -> settled(List.copyOf(leases).stream().map(KeptLease::end).toList()))
-        .compose(none -> release.get())
+        .compose(none -> release())
         .otherwiseEmpty();
   }
 

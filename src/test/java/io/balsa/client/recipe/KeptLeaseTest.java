@@ -30,6 +30,7 @@ class KeptLeaseTest {
   @BeforeAll
   static void start() throws Exception {
     member = new TestMember(directory);
+    await(member.client().get("warm")); // A grant that waits for the election is a late one.
   }
 
   @AfterAll
@@ -102,11 +103,11 @@ class KeptLeaseTest {
   @Test
   void countsFromWhenItWasAskedFor() throws Exception {
     FaultyLink link = member.faultyLink();
-    link.grantMillis = 700;
+    link.grantMillis = 400;
     link.renewals = FaultyLink.Fault.NOT_SENT;
     BalsaClient client = member.client(link);
-    Lease lease = await(client.lease(1));
-    Future<?> itsTimeFromTheAnswer = member.vertx.timer(1_000);
+    Lease lease = await(client.lease(2));
+    Future<?> itsTimeFromTheAnswer = member.vertx.timer(2_000);
 
     failure(lease.ended());
 
