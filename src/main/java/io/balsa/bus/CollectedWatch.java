@@ -15,7 +15,8 @@ import java.util.concurrent.Executor;
 
 /**
  * A watch of a {@link Collector}. It asks for the turn to collect a large revision only when its
- * consumer has taken all before, so a slow consumer holds one such revision at most.
+ * consumer has taken all before, so a slow consumer holds one such revision at most. It ends when
+ * the member is cut off from its cluster.
  */
 public final class CollectedWatch {
   private static final long WINDOW_BYTES = 256 << 10;
@@ -63,6 +64,7 @@ public final class CollectedWatch {
                 previous,
                 WINDOW_BYTES,
                 CollectedWatch::changeBytes,
+                true,
                 by,
                 this::take);
   }

@@ -19,6 +19,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class ReplicaClient {
   private List<Call> turn = new ArrayList<>();
   private Answers.Header header;
   private int writeShare = Answers.ANY_NUMBER;
+  private Future<Reply> ping; // Null before the first.
   private long nextNumber;
   private boolean isAbandoned;
 
@@ -122,13 +124,14 @@ public final class ReplicaClient {
       long creditBytes,
       Credentials by,
       Handler<WatchEvent> handler) {
-    return watch(keys, startRevision, previous, creditBytes, null, by, handler);
+    return watch(keys, startRevision, previous, creditBytes, null, false, by, handler);
   }
 
   /**
    * The same for a handler that takes a large revision as {@link WatchEvent.Part}s.
    *
    * @param parts measures such a revision; null for a watch of one key
+   * @param needsLeader see {@link Request.WatchOpen}
    */
   public Watch watch(
       KeyRange keys,
@@ -136,6 +139,7 @@ public final class ReplicaClient {
       boolean previous,
       long creditBytes,
       ChangeBytes parts,
+      boolean needsLeader,
       Credentials by,
       Handler<WatchEvent> handler) {
     long number = ++nextNumber;
@@ -144,9 +148,18 @@ public final class ReplicaClient {
         new Call(
             number,
             0,
-            new Request.WatchOpen(number, keys, startRevision, previous, creditBytes, parts),
+            new Request.WatchOpen(
+                number, keys, startRevision, previous, creditBytes, parts, needsLeader),
             by));
     return new Watch(number);
+  }
+
+  /** Completes when the replica has shown that it runs. Callers share the question under way. */
+  public Future<?> ping() {
+    if (ping == null || ping.isComplete()) {
+      ping = call(new Request.RootCheck(), 0, Credentials.TRUSTED);
+    }
+    return ping;
   }
 
   /**
@@ -209,16 +222,38 @@ public final class ReplicaClient {
     for (Answers.Answer answer : batch.answers()) {
       Promise<Reply> promise = waiting.remove(answer.number());
       if (promise != null) {
-        promise.complete(answer.reply());
+        try {
+          promise.complete(answer.reply());
+        } catch (RuntimeException | Error e) { // The rest of the batch is for other callers.
+          report(e);
+        }
       }
     }
     for (WatchEvent event : batch.events()) {
       Handler<WatchEvent> handler =
           event.isLast() ? watches.remove(event.watch()) : watches.get(event.watch());
       if (handler != null) {
-        handler.handle(event);
+        deliver(event, handler);
       }
     }
+  }
+
+  /** A watch whose handler fails has missed an event, so it must not go on. */
+  private void deliver(WatchEvent event, Handler<WatchEvent> handler) {
+    try {
+      handler.handle(event);
+    } catch (RuntimeException | Error e) {
+      report(e);
+      if (watches.containsKey(event.watch())) {
+        new Watch(event.watch()).close();
+        String reason = "the member failed to deliver an event: " + e.getClass().getName();
+        deliver(new WatchEvent.Ended(event.watch(), reason), handler);
+      }
+    }
+  }
+
+  private void report(Throwable failure) {
+    ((ContextInternal) context).reportException(failure);
   }
 
   /** An open watch. */

@@ -107,6 +107,11 @@ public record Problem(int status, String kind, String title, String detail, bool
     return of(Refusal.STOPPING, unknown, "the member is stopping");
   }
 
+  /** This member cannot serve a watch now; another may. */
+  public static Problem unavailable(String detail) {
+    return refused(503, "unavailable", "watch unavailable", detail);
+  }
+
   /** A fault of our own before the replica was asked; what it was stands in the log. */
   public static Problem internal() {
     return refused(500, "internal", "internal error", "the member failed to handle the request");

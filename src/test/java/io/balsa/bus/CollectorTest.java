@@ -189,6 +189,7 @@ class CollectorTest {
                     true,
                     1,
                     ChangeBytes.NONE,
+                    false,
                     Credentials.TRUSTED,
                     event -> {
                       if (event.isLast()) {
@@ -204,5 +205,33 @@ class CollectorTest {
         .hasSize(KEYS)
         .allMatch(change -> change.previous().value().length() == 100_000);
     assertThat(((WatchEvent.Changed) events.take()).revision()).isEqualTo(DELETE + 1);
+  }
+
+  @Test
+  void aWatchWhoseHandlerFailsEndsAndOthersMissNothing() throws Exception {
+    Collector collector = collector(ENOUGH);
+    BlockingQueue<WatchEvent> failing = new LinkedBlockingQueue<>();
+    BlockingQueue<WatchEvent> other = new LinkedBlockingQueue<>();
+    atHome(
+        () -> {
+          collector.watch(
+              ALL,
+              DELETE + 1,
+              false,
+              Runnable::run,
+              event -> {
+                if (event instanceof WatchEvent.Changed) {
+                  throw new NoClassDefFoundError("on purpose");
+                }
+                failing.add(event);
+              });
+          return collector.watch(ALL, DELETE + 1, false, Runnable::run, other::add);
+        });
+
+    assertThat(failing.take()).isInstanceOf(WatchEvent.Progress.class);
+    assertThat(((WatchEvent.Ended) failing.take()).reason())
+        .isEqualTo("the member failed to deliver an event: java.lang.NoClassDefFoundError");
+    assertThat(other.take()).isInstanceOf(WatchEvent.Progress.class);
+    assertThat(((WatchEvent.Changed) other.take()).revision()).isEqualTo(DELETE + 1);
   }
 }

@@ -272,7 +272,8 @@ class EventBusWatchTest {
   void whatBreaksARuleIsRefused() throws Exception {
     JsonObject good = new JsonObject().put("address", "some.where");
     assertThat(detail(null, good)).isEqualTo("header op: missing");
-    assertThat(detail("start", good)).isEqualTo("header op: found 'start', expected open or close");
+    assertThat(detail("start", good))
+        .isEqualTo("header op: found 'start', expected open, close or ping");
     assertThat(detail("open", new JsonObject())).isEqualTo("address: missing");
     assertThat(detail("open", new JsonObject().put("address", "balsa.b1.raft")))
         .isEqualTo(

@@ -74,6 +74,9 @@ abstract class EtcdCall extends InboundCall {
       step.run();
     } catch (RuntimeException e) {
       fail(Errors.of(e, request.path()));
+    } catch (Error e) {
+      fail(Errors.error(GrpcCode.INTERNAL, "internal error"));
+      throw e;
     }
   }
 

@@ -77,6 +77,7 @@ final class Observation implements StreamMethod.Session {
                 false,
                 WINDOW_BYTES,
                 keys.isSingle() ? null : ChangeBytes.NONE,
+                false,
                 call.credentials(),
                 event -> call.run(() -> changed(keys.isSingle(), event)));
   }

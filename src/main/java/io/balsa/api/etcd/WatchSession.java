@@ -169,6 +169,7 @@ final class WatchSession implements StreamMethod.Session {
                 watch.previous,
                 windowBytes(),
                 WatchService.measure(watch.unwanted),
+                false, // As in etcd, the client decides that for the whole call.
                 call.credentials(),
                 event -> receive(watch, event));
   }

@@ -97,6 +97,9 @@ record BusRequest(Message<Object> message) {
     } catch (RuntimeException e) { // A defect of ours.
       LOG.error("event bus: request failed address={}", message.address(), e);
       fail(Problem.internalAfterCall());
+    } catch (Error e) {
+      fail(Problem.internalAfterCall());
+      throw e;
     }
   }
 }

@@ -51,7 +51,7 @@ public final class EventBusApi {
         new InFlightLimits(options.requestsMax(), options.heldBytesMax(), options.watchesMax());
     kv = new KvRequests(options, collector, admission);
     String control = EventBusNames.WATCH + "." + UUID.randomUUID();
-    watches = new WatchRequests(vertx, options, collector, admission, control);
+    watches = new WatchRequests(vertx, options, replica, collector, admission, control);
     StatusEvents status = new StatusEvents(vertx, options.clustered());
     consumers.add(
         vertx

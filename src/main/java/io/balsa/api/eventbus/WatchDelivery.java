@@ -5,6 +5,7 @@ import io.balsa.engine.request.WatchEvent;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.ItemJson;
 import io.balsa.protocol.JsonTree;
+import io.balsa.protocol.Problem;
 import io.balsa.protocol.RefusalCodes;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -191,14 +192,32 @@ final class WatchDelivery {
         Waiting last = waiting.removeFirst();
         endWith(last.kind(), last.body().get());
       } else if (unanswered.size() < options.windowMessages()) {
-        send(waiting.removeFirst());
+        sendOrEnd(waiting.removeFirst());
       } else {
         return;
       }
     }
   }
 
-  private void send(Waiting event) {
+  /** An event that cannot be made, as for lack of memory, must not be skipped. */
+  private void sendOrEnd(Waiting event) {
+    JsonObject body;
+    try {
+      body = event.body().get();
+    } catch (RuntimeException | Error e) {
+      Problem problem = Problem.internal();
+      endWith(
+          "ended",
+          new JsonObject()
+              .put("reason", "the member failed to deliver an event: " + e.getClass().getName())
+              .put("status", problem.status())
+              .put("kind", problem.kind()));
+      throw e;
+    }
+    send(event, body);
+  }
+
+  private void send(Waiting event, JsonObject body) {
     sentNanos = System.nanoTime();
     if (unanswered.isEmpty()) {
       heardNanos = sentNanos;
@@ -208,10 +227,7 @@ final class WatchDelivery {
     requests++;
     vertx
         .eventBus()
-        .request(
-            address,
-            event.body().get(),
-            delivery(event.kind()).setSendTimeout(options.eventTimeoutMillis()))
+        .request(address, body, delivery(event.kind()).setSendTimeout(options.eventTimeoutMillis()))
         .onComplete(
             done -> {
               requests--;

@@ -3,6 +3,7 @@ package io.balsa.api.eventbus;
 import io.balsa.api.InFlightLimits;
 import io.balsa.bus.CollectedWatch;
 import io.balsa.bus.Collector;
+import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
@@ -11,6 +12,7 @@ import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.Requests;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
@@ -23,6 +25,7 @@ import java.util.UUID;
 final class WatchRequests {
   private final Vertx vertx;
   private final EventBusOptions options;
+  private final ReplicaClient replica;
   private final Collector collector;
   // A watch has its place until it is over and its events are answered.
   private final InFlightLimits admission;
@@ -34,11 +37,13 @@ final class WatchRequests {
   WatchRequests(
       Vertx vertx,
       EventBusOptions options,
+      ReplicaClient replica,
       Collector collector,
       InFlightLimits admission,
       String control) {
     this.vertx = vertx;
     this.options = options;
+    this.replica = replica;
     this.collector = collector;
     this.admission = admission;
     this.control = control;
@@ -52,9 +57,10 @@ final class WatchRequests {
           switch (op) {
             case "open" -> open(request, request.fields());
             case "close" -> close(request, request.fields());
+            case "ping" -> replica.ping().onSuccess(pong -> message.reply(new JsonObject()));
             default ->
                 throw ProblemException.invalid(
-                    "header op: found " + Problem.quote(op) + ", expected open or close");
+                    "header op: found " + Problem.quote(op) + ", expected open, close or ping");
           }
         });
   }
@@ -71,11 +77,26 @@ final class WatchRequests {
     }
     admission.enterWatch();
     String id = UUID.randomUUID().toString();
+    Promise<Void> inPlace = Promise.promise();
+    inPlace
+        .future()
+        .onSuccess(
+            none ->
+                request
+                    .message()
+                    .reply(
+                        new JsonObject().put(EventBusNames.WATCH_ID, id).put("control", control)))
+        .onFailure(refusal -> request.fail(((ProblemException) refusal).problem()));
+    Runnable onEnd =
+        () -> {
+          open.remove(id);
+          if (!inPlace.future().isComplete()) {
+            inPlace.fail(new ProblemException(Problem.stopping(false)));
+          }
+        };
     WatchDelivery delivery =
-        new WatchDelivery(
-            vertx, options, id, address, from, () -> open.remove(id), admission::leaveWatch);
+        new WatchDelivery(vertx, options, id, address, from, onEnd, admission::leaveWatch);
     open.put(id, delivery);
-    boolean[] isInPlace = {false};
     CollectedWatch watch =
         collector.watch(
             keys,
@@ -83,22 +104,22 @@ final class WatchRequests {
             previous,
             by,
             Runnable::run,
-            event -> {
-              if (!isInPlace[0]) { // The first event says so, or why not.
-                isInPlace[0] = true;
-                if (event instanceof WatchEvent.Ended ended && ended.refusal() != null) {
-                  delivery.close();
-                  request.fail(Problem.of(ended.refusal(), ended.reason()));
-                  return;
-                }
-                request
-                    .message()
-                    .reply(
-                        new JsonObject().put(EventBusNames.WATCH_ID, id).put("control", control));
+            event -> { // The first says that the watch is in place, or why not.
+              if (event instanceof WatchEvent.Ended ended && inPlace.tryFail(refusal(ended))) {
+                delivery.close();
+              } else {
+                inPlace.tryComplete();
+                delivery.take(event);
               }
-              delivery.take(event);
             });
     delivery.open(watch, System.nanoTime());
+  }
+
+  private static ProblemException refusal(WatchEvent.Ended ended) {
+    return new ProblemException(
+        ended.refusal() == null
+            ? Problem.unavailable(ended.reason())
+            : Problem.of(ended.refusal(), ended.reason()));
   }
 
   /** The address to which the events of a watch go. */

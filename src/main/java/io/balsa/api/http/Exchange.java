@@ -106,6 +106,9 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
       step.run();
     } catch (RuntimeException e) {
       failWith(e);
+    } catch (Error e) {
+      refuse(called ? Problem.internalAfterCall() : Problem.internal());
+      throw e;
     }
   }
 

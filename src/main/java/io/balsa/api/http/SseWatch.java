@@ -12,7 +12,6 @@ import io.balsa.protocol.Problem;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -26,11 +25,15 @@ import java.util.function.Consumer;
  *
  * <p>A large revision comes in parts, which are written as one event. If the watch ends between
  * them, the stream ends within that event: clients drop it, and resume before it.
+ *
+ * <p>The head of the response goes out with the first event: a client that has it knows that the
+ * watch is in place.
  */
 final class SseWatch {
   private static final CharSequence EVENT_STREAM = HttpHeaders.createOptimized("text/event-stream");
   private static final CharSequence NO_STORE = HttpHeaders.createOptimized("no-store");
   private static final int OK = 200;
+  private static final long NO_TIMER = -1; // Vert.x counts from 0.
   private static final int PART_BYTES = 32 << 10;
 
   private final EventLoopState loop;
@@ -43,6 +46,9 @@ final class SseWatch {
   private final Deque<WatchEvent> waiting = new ArrayDeque<>();
   private ReplicaClient.Watch watch;
   private long windowBytes;
+  private long aliveMillis; // 0 for a client that wants no signs of life.
+  private long aliveTimer = NO_TIMER;
+  private boolean isPinging;
   private WatchEvent.Changes current; // Of which some changes are written already.
   private int currentChanges;
   private long drainedBytes; // Written out, their credit not returned yet.
@@ -61,20 +67,23 @@ final class SseWatch {
     this.loop = loop;
     this.exchange = exchange;
     this.response = exchange.response();
-    this.paced = new PacedResponse(response, () -> exchange.run(this::write));
+    this.paced = new PacedResponse(response, this::writeOrAbort);
     this.from = from;
     this.onEnd = onEnd;
   }
 
-  void open(KeyRange keys, boolean previous) {
+  /**
+   * Opens the watch.
+   *
+   * @param aliveMillis how often the client wants a sign of life; 0 for never
+   */
+  void open(KeyRange keys, boolean previous, long aliveMillis) {
+    this.aliveMillis = aliveMillis;
     response.setStatusCode(OK).setChunked(true);
     response.putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM);
     response.putHeader(HttpHeaders.CACHE_CONTROL, NO_STORE);
     response.closeHandler(none -> closed());
     response.exceptionHandler(failure -> closed());
-    if (exchange.request().version() != HttpVersion.HTTP_1_0) {
-      response.writeHead(); // The client shall see at once that it is connected.
-    }
     exchange.client().begin(); // The stream goes on when the request is counted.
     exchange.settle(OK);
     windowBytes = loop.options().inFlight().watchWindowBytes();
@@ -86,6 +95,7 @@ final class SseWatch {
                 previous,
                 windowBytes,
                 ChangeBytes.NONE,
+                true,
                 exchange.credentials(),
                 this::receive);
     if (response.closed()) {
@@ -99,6 +109,7 @@ final class SseWatch {
       ended = true;
       waiting.clear();
       watch.close();
+      loop.vertx().cancelTimer(aliveTimer);
       exchange.client().end();
       onEnd.accept(this);
       finish(response.end(text.take()));
@@ -108,6 +119,10 @@ final class SseWatch {
   private void receive(WatchEvent event) {
     if (ended) {
       return;
+    }
+    if (aliveMillis > 0 && aliveTimer == NO_TIMER) {
+      aliveTimer = loop.vertx().setPeriodic(aliveMillis, none -> ping());
+      alive(); // The first tells the client that this member sends them.
     }
     if (event instanceof WatchEvent.Slow slow) {
       waiting.addLast(withoutWaiting(slow));
@@ -134,6 +149,27 @@ final class SseWatch {
                 paced.proceed();
               });
     }
+  }
+
+  /** Gives a sign of life if the replica gives one: it may run on another event loop. */
+  private void ping() {
+    if (!isPinging) {
+      isPinging = true;
+      loop.replica()
+          .ping()
+          .onSuccess(
+              pong -> {
+                isPinging = false;
+                if (!ended && !hasMore() && !isWithinRevision && paced.hasRoom()) {
+                  alive();
+                  paced.write(text.take(), () -> {});
+                }
+              });
+    }
+  }
+
+  private void alive() {
+    number("", "alive", "intervalMs", aliveMillis);
   }
 
   /** Counts what the client has yet to read of an ended watch; false if there is no room. */
@@ -163,6 +199,17 @@ final class SseWatch {
     }
     waiting.clear();
     return new WatchEvent.Slow(slow.watch(), resumeFrom);
+  }
+
+  /** An event that cannot be written must not be skipped: the client resumes before it. */
+  private void writeOrAbort() {
+    try {
+      write();
+    } catch (RuntimeException | Error e) {
+      closed();
+      exchange.abort();
+      throw e;
+    }
   }
 
   /** Writes as much as the socket takes. */
@@ -225,7 +272,12 @@ final class SseWatch {
       denied((WatchEvent.Ended) event);
       end();
     } else {
-      end(); // The member stops: no event, the client resumes elsewhere.
+      text.raw("event: ended\ndata: ");
+      text.object();
+      text.text("reason", ((WatchEvent.Ended) event).reason());
+      text.endObject();
+      text.raw("\n\n");
+      end();
     }
     return 0;
   }
@@ -299,7 +351,7 @@ final class SseWatch {
       waiting.clear();
       current = null;
       watch.close();
-
+      loop.vertx().cancelTimer(aliveTimer);
       exchange.client().end();
       onEnd.accept(this);
     }

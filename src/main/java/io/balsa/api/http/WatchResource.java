@@ -15,6 +15,10 @@ import java.util.Set;
 /** Watches as server-sent events: {@code /v1/watch}. */
 final class WatchResource {
   private static final CharSequence LAST_EVENT_ID = HttpHeaders.createOptimized("Last-Event-ID");
+  // A header, because members of earlier releases refuse a parameter that they do not know.
+  private static final String ALIVE = "Balsa-Alive-Ms";
+  private static final long ALIVE_MILLIS_MIN = 250;
+  private static final long ALIVE_MILLIS_MAX = 60_000;
   private static final List<String> PARAMETERS = List.of("prefix", "key", "from", "previous");
 
   private final EventLoopState loop;
@@ -34,13 +38,16 @@ final class WatchResource {
     if (last != null) {
       from = Fields.wholeNumber("Last-Event-ID", last, 0, Long.MAX_VALUE - 1) + 1;
     }
+    String alive = exchange.request().getHeader(ALIVE);
+    long aliveMillis =
+        alive == null ? 0 : Fields.wholeNumber(ALIVE, alive, ALIVE_MILLIS_MIN, ALIVE_MILLIS_MAX);
     if (stopped) {
       throw new ProblemException(Problem.stopping(false));
     }
     loop.limits().enterWatch();
     SseWatch stream = new SseWatch(loop, exchange, from, this::ended);
     open.add(stream);
-    stream.open(keys, previous);
+    stream.open(keys, previous, aliveMillis);
   }
 
   /** Ends all streams, so that their clients go on elsewhere. */

@@ -23,6 +23,7 @@ final class Reads {
   private final Deque<Confirmed> confirmed = new ArrayDeque<>();
   private int size;
   private long context;
+  private long probeContext; // Counts down from the first context, as that of rounds counts up.
   private long askedInTerm;
   private int ticksSinceAsked;
   // Doubled with each retry: a leader that is slow must not be asked anew before it can answer.
@@ -36,6 +37,7 @@ final class Reads {
    */
   Reads(long firstContext) {
     context = firstContext;
+    probeContext = firstContext;
   }
 
   int size() {
@@ -67,6 +69,11 @@ final class Reads {
     askedInTerm = term;
     ticksSinceAsked = 0;
     return ++context;
+  }
+
+  /** A context for a round that no read waits for. */
+  long probe() {
+    return --probeContext;
   }
 
   void tick() {

@@ -42,6 +42,7 @@ public final class Replica {
   private final Proposals proposals;
   private final RequestHandler requests;
   private final Reads reads;
+  private final LeaderContact contact;
   private final WatchDesk watches;
   private final LeaderDuties duties;
   private final StateReader reader;
@@ -93,7 +94,8 @@ public final class Replica {
     long keptBytes = values.options().keptBytesMax();
     this.proposals = new Proposals(self, firstNumber, proposedBytes, keptBytes, random);
     this.reads = new Reads(random.nextLong());
-    this.watches = new WatchDesk(state.machine.store(), options, answers);
+    this.contact = new LeaderContact(state);
+    this.watches = new WatchDesk(state.machine.store(), options, answers, contact);
     this.duties = new LeaderDuties(state, recovery.leases());
     this.reader = new StateReader(state, duties::leases);
     Tokens tokens = new Tokens();
@@ -127,6 +129,7 @@ public final class Replica {
       applier.add(committed.batch());
     } else if (input instanceof ReplicaInput.ReadReady ready) {
       reads.confirmed(ready.context(), ready.index());
+      contact.confirmed(ready.index());
     } else if (input instanceof ReplicaInput.Tick) {
       tick();
     } else if (input instanceof ReplicaInput.RaftChanged changed) {
@@ -383,6 +386,9 @@ public final class Replica {
     }
     requests.tick(noLeader());
     state.slow.tick(now);
+    if (contact.tick(canApply(), watches.needsLeader()) && !stopped) {
+      out.toRaft(new RaftInput.ReadIndex(reads.probe()));
+    }
     watches.tick(now);
     if (!stopped) {
       for (Command command : duties.due(state.machine.store(), now)) {

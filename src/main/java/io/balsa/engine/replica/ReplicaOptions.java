@@ -35,6 +35,7 @@ public final class ReplicaOptions {
   int applyEntriesMax = 512; // In one step.
   Supplier<Effort> applyEffort = Effort::step; // The same.
 
+  long electionMillis = 1_000;
   long leaseTtlSecondsMin = 2; // Shorter leases could end during an election.
   // The leader records remaining times this often, for members that missed renewals.
   long leaseCheckpointMillis = 300_000;
@@ -90,6 +91,7 @@ public final class ReplicaOptions {
     this.txnOpsMax = txnOpsMax;
     this.snapshotEntries = snapshotEntries;
     this.snapshotLogBytes = snapshotLogBytes;
+    this.electionMillis = electionMillis;
     this.leaseTtlSecondsMin = (electionMillis * 3 + 1999) / 2000;
     this.autoCompaction = autoCompaction;
     return this;

@@ -64,6 +64,12 @@ final class ReplicaState {
     return view.leader() != 0;
   }
 
+  /** Whether some of what was committed before this member started may not be applied yet. */
+  boolean isCatchingUp() {
+    return view.commitAtStart() == RaftView.UNKNOWN
+        || machine.applied().index() < view.commitAtStart();
+  }
+
   /** The id that clients see. */
   long clusterId() {
     return machine.cluster().clusterId(options.clusterId);

@@ -154,7 +154,10 @@ final class RequestHandler {
 
   private void take(ClientRequest asked) {
     if (asked.request() instanceof Request.WatchOpen watch) {
-      if (state.machine.cluster().awaitsHistory() || isOfOtherHistory(watch)) {
+      // At a member that is behind, "from now on" would deliver old changes as new ones.
+      boolean isTooEarly =
+          watch.needsLeader() && watch.startRevision() == 0 && state.isCatchingUp();
+      if (state.machine.cluster().awaitsHistory() || isOfOtherHistory(watch) || isTooEarly) {
         waitForRead(asked);
       } else {
         open(asked, watch);

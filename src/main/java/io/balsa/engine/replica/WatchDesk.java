@@ -19,7 +19,8 @@ import java.util.Set;
 
 /**
  * The watches of one member's clients: opens them, delivers their changes, reports their progress,
- * and cuts off those whose clients accept nothing.
+ * cuts off those whose clients accept nothing, and ends those that need a leader when the member is
+ * cut off.
  */
 final class WatchDesk {
   private static final long POLL_BYTES = 1 << 20;
@@ -49,20 +50,23 @@ final class WatchDesk {
   private final WatchLimits limits;
   private final Watches watches;
   private final AnswerBatches answers;
+  private final LeaderContact contact;
 
   private final int watchesMax;
   private final long progressNanos;
   private final long stallNanos;
   private final Map<Name, Open> open = new LinkedHashMap<>(); // By their last progress report.
   private final Set<Name> asked = new LinkedHashSet<>(); // Their clients wait for a report.
+  private final Set<Name> needLeader = new LinkedHashSet<>();
   private long cutOff;
   private long tickNanos;
   private boolean isReportDue;
 
-  WatchDesk(Store store, ReplicaOptions options, AnswerBatches answers) {
+  WatchDesk(Store store, ReplicaOptions options, AnswerBatches answers, LeaderContact contact) {
     this.limits = new WatchLimits(options.budget.watchBytes() / 2); // The client port has the rest.
     this.watches = new Watches(store, limits);
     this.answers = answers;
+    this.contact = contact;
     this.watchesMax = options.watchesMax;
 
     this.progressNanos = options.progressMillis * NANOS_PER_MILLI;
@@ -87,12 +91,19 @@ final class WatchDesk {
     return cutOff;
   }
 
+  /** Whether some watch ends when the member is cut off. */
+  boolean needsLeader() {
+    return !needLeader.isEmpty();
+  }
+
   void open(
       String address, Request.WatchOpen wanted, Credentials by, long nowNanos, long revision) {
     long number = wanted.watch();
     String refusal = null;
     watches.setTime(nowNanos);
-    if (watches.size() >= watchesMax) {
+    if (wanted.needsLeader() && contact.isCutOff()) {
+      refusal = contact.reason();
+    } else if (watches.size() >= watchesMax) {
       refusal = "too many watches: the member has " + watchesMax + " open";
     } else if (!watches.hasRoomFor(wanted.keys())) {
       refusal =
@@ -115,7 +126,11 @@ final class WatchDesk {
     if (refusal != null) {
       answers.event(address, new WatchEvent.Ended(number, refusal));
     } else {
-      report(new Open(new Name(address, number), by, wanted), nowNanos, revision);
+      Name name = new Name(address, number);
+      if (wanted.needsLeader()) {
+        needLeader.add(name);
+      }
+      report(new Open(name, by, wanted), nowNanos, revision);
     }
   }
 
@@ -139,15 +154,18 @@ final class WatchDesk {
     watches.closeAll(address);
     open.keySet().removeIf(watch -> watch.address().equals(address));
     asked.removeIf(watch -> watch.address().equals(address));
+    needLeader.removeIf(watch -> watch.address().equals(address));
   }
 
   void endAll(String reason) {
-    for (Name watch : open.keySet()) {
-      watches.close(watch.address(), watch.number());
+    end(open.keySet(), reason);
+  }
+
+  private void end(Set<Name> some, String reason) {
+    for (Name watch : List.copyOf(some)) {
+      close(watch.address(), watch.number());
       answers.event(watch.address(), new WatchEvent.Ended(watch.number(), reason));
     }
-    open.clear();
-    asked.clear();
   }
 
   /** Users or roles have changed: ends the watches whose users may no longer see their keys. */
@@ -209,8 +227,11 @@ final class WatchDesk {
     }
   }
 
-  /** Time has passed: cuts off stalled watches; the next {@link #poll} reports progress. */
+  /** Time has passed: ends watches that cannot go on; the next {@link #poll} reports progress. */
   void tick(long nowNanos) {
+    if (needsLeader() && contact.isCutOff()) {
+      end(needLeader, contact.reason());
+    }
     cutOffStalled(nowNanos);
     tickNanos = nowNanos;
     isReportDue = true;
@@ -241,5 +262,6 @@ final class WatchDesk {
   private void forget(Name watch) {
     open.remove(watch);
     asked.remove(watch);
+    needLeader.remove(watch);
   }
 }

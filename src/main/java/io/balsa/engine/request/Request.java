@@ -220,6 +220,8 @@ public sealed interface Request {
    * @param creditBytes how much may be sent before more credit comes
    * @param parts measures a large revision, which then comes in parts; null takes every revision
    *     whole, which is bounded only for a single key
+   * @param needsLeader whether it ends when the member is cut off from its cluster. Such a watch
+   *     without a start revision also waits until a member that has just started has caught up.
    */
   record WatchOpen(
       long watch,
@@ -227,12 +229,13 @@ public sealed interface Request {
       long startRevision,
       boolean previous,
       long creditBytes,
-      ChangeBytes parts)
+      ChangeBytes parts,
+      boolean needsLeader)
       implements Request {
-    /** A watch that gets every revision whole. */
+    /** A watch that gets every revision whole, and stays without a leader. */
     public WatchOpen(
         long watch, KeyRange keys, long startRevision, boolean previous, long creditBytes) {
-      this(watch, keys, startRevision, previous, creditBytes, null);
+      this(watch, keys, startRevision, previous, creditBytes, null, false);
     }
   }
 

@@ -194,12 +194,23 @@ class WatchTest {
   }
 
   @Test
-  void endsWithoutAWordWhereTheMemberStops() {
+  void saysWhyTheReplicaEndsIt() {
     try (EventStream stream = new EventStream(server, "/v1/watch")) {
       stream.next();
       ApiServer.await(server.replica.endWatches());
 
+      assertThat(stream.next().raw()).startsWith("event: ended\ndata: {\"reason\":\"");
       assertThat(stream.next()).isNull();
+    }
+  }
+
+  @Test
+  void givesSignsOfLifeToAClientThatAsksForThem() {
+    String alive = "event: alive\ndata: {\"intervalMs\":250}\n\n";
+    try (EventStream stream = new EventStream(server, "/v1/watch", "Balsa-Alive-Ms: 250")) {
+      assertThat(stream.next().raw()).isEqualTo(alive);
+      assertThat(stream.next().type()).isEqualTo("progress");
+      assertThat(stream.next().raw()).isEqualTo(alive);
     }
   }
 

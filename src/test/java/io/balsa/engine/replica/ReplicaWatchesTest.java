@@ -5,6 +5,7 @@ import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Request;
@@ -261,5 +262,92 @@ class ReplicaWatchesTest {
       all.addAll(changedRevisions());
     }
     assertThat(all).containsExactlyElementsOf(LongStream.rangeClosed(2, 41).boxed().toList());
+  }
+
+  // ---- A member that is cut off. An election timeout is 10 ticks.
+
+  private static Request.WatchOpen needingLeader(long watch, long startRevision) {
+    return new Request.WatchOpen(
+        watch, KeyRange.of(Bytes.utf8("a")), startRevision, false, PLENTY, null, true);
+  }
+
+  private List<WatchEvent.Ended> ended() {
+    return solo.takeEvents(WatchEvent.Ended.class);
+  }
+
+  @Test
+  void aWatchThatNeedsALeaderEndsAfterFiveElectionTimeoutsWithoutOne() {
+    solo.commitNoop(1);
+    solo.ask(needingLeader(1, 2));
+    solo.ask(open(2, 2, PLENTY));
+    solo.ticks(1);
+    solo.leader(0, 1);
+
+    solo.ticks(49);
+    assertThat(ended()).isEmpty();
+    solo.ticks(1);
+
+    String reason =
+        "member m1 has had no leader for 5000 ms: is a majority of the voters running and connected?";
+    assertThat(ended()).containsExactly(new WatchEvent.Ended(1, reason));
+    solo.ask(needingLeader(3, 2));
+    assertThat(ended()).containsExactly(new WatchEvent.Ended(3, reason));
+
+    solo.leader(2, 1); // The same leader again, with nothing new.
+    solo.ticks(1);
+    solo.give(new ReplicaInput.ReadReady(solo.readContext(), solo.status().appliedIndex()));
+    solo.ask(needingLeader(4, 2));
+    assertThat(ended()).isEmpty();
+  }
+
+  @Test
+  void anElectionWithASplitVoteEndsNoWatch() {
+    solo.commitNoop(1);
+    solo.ask(needingLeader(1, 2));
+    solo.leader(0, 2);
+    solo.ticks(40);
+    solo.leader(2, 3);
+    solo.commitNoop(3);
+    solo.ticks(40);
+
+    assertThat(ended()).isEmpty();
+  }
+
+  @Test
+  void aWatchStaysAtAnIdleFollowerOnlyWhileItHasAllThatItsLeaderConfirms() {
+    solo.leader(2, 2);
+    solo.commitNoop(2);
+    solo.ask(needingLeader(1, 2));
+    solo.ticks(1);
+    long applied = solo.status().appliedIndex();
+
+    for (int round = 0; round < 10; round++) {
+      solo.ticks(10);
+      solo.give(new ReplicaInput.ReadReady(solo.readContext(), applied));
+    }
+    assertThat(ended()).isEmpty();
+
+    for (int round = 0; round < 5; round++) { // Its disk stalls, and it still hears the leader.
+      solo.ticks(10);
+      solo.give(new ReplicaInput.ReadReady(solo.readContext(), applied + 1));
+    }
+    assertThat(ended())
+        .singleElement()
+        .matches(last -> last.reason().contains("has not kept up with its leader for 5000 ms"));
+  }
+
+  @Test
+  void aWatchFromNowOnSkipsWhatANewMemberHasYetToCatchUpWith() {
+    solo.commitAtStart = RaftView.UNKNOWN;
+    solo.leader(2, 2);
+    solo.ask(needingLeader(1, 0));
+    assertThat(solo.events).isEmpty();
+
+    solo.commitForeign(new Command.Write(SoloReplica.put("a", "old")));
+    solo.give(new ReplicaInput.ReadReady(solo.readContext(), solo.status().appliedIndex()));
+    assertThat(solo.events).containsExactly(new WatchEvent.Progress(1, 2, true));
+
+    solo.commitForeign(new Command.Write(SoloReplica.put("a", "new")));
+    assertThat(changedRevisions()).containsExactly(3L);
   }
 }
