@@ -55,13 +55,13 @@ final class StrictJson {
     ByteBuffer bytes = body.unsafeBuffer();
     try (JsonParser parser =
         FACTORY.createParser(bytes.array(), bytes.position(), bytes.remaining())) {
-      return new StrictJson(parser, valuesMax).document();
+      return new StrictJson(parser, valuesMax).document(body);
     } catch (IOException e) {
       throw ProblemException.invalid("body: malformed JSON"); // A cut character at its end.
     }
   }
 
-  private Object document() throws IOException {
+  private Object document(Bytes body) throws IOException {
     try {
       if (parser.nextToken() == null) {
         throw ProblemException.invalid("body: empty, expected a JSON object");
@@ -74,7 +74,11 @@ final class StrictJson {
     } catch (StreamConstraintsException e) {
       throw refused("JSON nested too deep, or a number too long,", parser.currentLocation());
     } catch (JsonProcessingException e) {
-      throw refused("malformed JSON", e.getLocation());
+      JsonLocation place = e.getLocation();
+      throw ProblemException.invalid(
+          describe("malformed JSON", place)
+              + ": found "
+              + JsonMistake.at(body, place.getByteOffset()));
     }
   }
 
@@ -120,7 +124,10 @@ final class StrictJson {
   }
 
   private static ProblemException refused(String what, JsonLocation place) {
-    return ProblemException.invalid(
-        "body: " + what + " at line " + place.getLineNr() + " column " + place.getColumnNr());
+    return ProblemException.invalid(describe(what, place));
+  }
+
+  private static String describe(String what, JsonLocation place) {
+    return "body: " + what + " at line " + place.getLineNr() + " column " + place.getColumnNr();
   }
 }

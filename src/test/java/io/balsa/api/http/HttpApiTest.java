@@ -470,7 +470,7 @@ class HttpApiTest {
             + " number from 1 to 9000000000",
         "POST   | /v1/leases | {}                      | ttlSeconds: missing",
         "POST   | /v1/leases | {\"ttlSeconds\":1,\"id\":\"1\"} | unknown field 'id'",
-        "POST   | /v1/leases | {                       | body: malformed JSON at line 1 column 2",
+        "POST   | /v1/leases | {                       | body: malformed JSON at line 1 column 2: found the end of the body",
         "POST   | /v1/leases |                         | body: missing, expected a JSON document",
         "POST   | /v1/leases?ttl=1 | {\"ttlSeconds\":1} | unknown parameter 'ttl', expected"
             + " timeoutMs",
