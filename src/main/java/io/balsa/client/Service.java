@@ -19,7 +19,7 @@ public interface Service {
   }
 
   /**
-   * Registers an instance. One with the same id is replaced.
+   * Registers an instance. One with the same id is replaced, see {@link Registration}.
    *
    * @param ttlSeconds how long it is listed after it stops responding, as for {@link
    *     BalsaClient#lease}

@@ -2,6 +2,7 @@ package io.balsa.junit5;
 
 import static io.balsa.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
@@ -78,6 +79,14 @@ class BalsaExtensionTest {
     endpoint.close();
 
     assertThat(made).allMatch(directory -> Files.notExists(directory));
+  }
+
+  @Test
+  void aTestMayCloseItsEndpointBeforeJunitDoes(BalsaEndpoint balsa) {
+    balsa.close();
+
+    assertThat(balsa).isInstanceOf(AutoCloseable.class); // Or JUnit warns of it.
+    assertThatThrownBy(() -> await(balsa.client().get("k"))).hasMessageContaining("closed");
   }
 
   private static Set<Path> directories() throws Exception {

@@ -15,9 +15,10 @@ import java.util.ServiceLoader;
  * configuration has {@code "backend-name": "balsa"}; the other fields are those of {@link
  * io.balsa.client.BalsaClientOptions}, and {@code ttlSeconds}, 10 by default.
  *
- * <p>A record is there until it is unpublished, or {@code ttlSeconds} after the Vert.x that
- * published it was closed or stopped responding. Unpublish it where it was published: taken out by
- * another process, it comes back if its publisher loses its lease.
+ * <p>A record is there until any process unpublishes it, until the Vert.x that published it is
+ * closed, or {@code ttlSeconds} after that has stopped responding. As with the default backend, it
+ * outlives the verticle that published it and {@code ServiceDiscovery.close}. All discoveries of a
+ * Vert.x with the same configuration share one client.
  *
  * <p>Vert.x takes the first backend of the class path where none is named. Then this one passes on
  * to the backend that Vert.x would have taken without it, so that Balsa on the class path changes
@@ -39,7 +40,10 @@ public final class DiscoveryBackend implements ServiceDiscoveryBackend {
 
   @Override
   public void init(Vertx vertx, JsonObject config) {
-    backend = NAME.equals(config.getString("backend-name")) ? new DiscoveryRecords() : other();
+    backend =
+        NAME.equals(config.getString("backend-name"))
+            ? DiscoveryRecords.shared(vertx, config)
+            : other();
     backend.init(vertx, config);
   }
 

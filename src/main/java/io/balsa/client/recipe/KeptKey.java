@@ -1,36 +1,76 @@
 package io.balsa.client.recipe;
 
-import io.balsa.client.Lease;
+import io.balsa.client.Condition;
+import io.balsa.client.Operation;
 import io.balsa.client.PutOptions;
+import io.balsa.client.PutResult;
+import io.balsa.client.Txn;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A key that exists as long as this client. It hangs on a lease of its own, and is written again on
  * another one when that is lost. Confined to the client context.
+ *
+ * <p>There are two kinds. The key of an {@linkplain #ofInstance instance} may be taken over by a
+ * successor, and comes back when it is deleted. The key of a {@linkplain #ofRecord record} has no
+ * successor, and any client may delete it for good.
  */
 final class KeptKey {
   /** The most writes that wait for the one under way. */
   static final int WAITING_MAX = 1_000;
 
+  private static final Logger LOG = LoggerFactory.getLogger(KeptKey.class);
+
   private final StandardClient client;
   private final String key;
   private final long ttlSeconds;
+  private final Runnable unpublished; // Null for an instance.
   private Buffer value;
-  private Lease lease; // Null while there is none that lives.
+  private KeptLease lease; // Null while there is none that lives.
   private Future<?> last = Future.succeededFuture(); // Writes go one after the other.
   private int waiting;
-  private boolean isWritten; // The value, on this lease.
+  private String writtenOn; // The lease of the last write; null before the first.
+  private boolean isSettled; // The value is written on this lease, or the key is a successor's.
+  private boolean isReplaced;
+  private DeletionWatch deletion; // Null while the key is not watched.
   private boolean isRestoring;
   private Future<Void> removed; // Null until it is requested.
 
-  KeptKey(StandardClient client, String key, Buffer value, long ttlSeconds) {
+  private KeptKey(
+      StandardClient client, String key, Buffer value, long ttlSeconds, Runnable unpublished) {
     this.client = client;
     this.key = key;
     this.value = value;
     this.ttlSeconds = ttlSeconds;
+    this.unpublished = unpublished;
+  }
+
+  /**
+   * Only its first write replaces the key of another client. Once it is replaced itself, it stands
+   * by until the key is deleted. So the key exists while any client that wants it is open.
+   */
+  static KeptKey ofInstance(StandardClient client, String key, Buffer value, long ttlSeconds) {
+    return new KeptKey(client, key, value, ttlSeconds, null);
+  }
+
+  /**
+   * Is removed when another client deletes the key.
+   *
+   * @param unpublished called then
+   */
+  static KeptKey ofRecord(
+      StandardClient client, String key, Buffer value, long ttlSeconds, Runnable unpublished) {
+    return new KeptKey(client, key, value, ttlSeconds, unpublished);
+  }
+
+  /** The value that was set last. */
+  Buffer value() {
+    return value;
   }
 
   /** Writes the key for the first time. If that fails, nothing is kept. */
@@ -39,7 +79,10 @@ final class KeptKey {
         .recover(failure -> remove().transform(none -> Future.failedFuture(failure)));
   }
 
-  /** Writes another value. After a failure it is written later, unless yet another one is set. */
+  /**
+   * Writes another value; refused as {@code replaced} while the key is a successor's. After a
+   * failure it is written later, unless yet another one is set.
+   */
   Future<Void> set(Buffer other) {
     if (removed != null) {
       return Future.failedFuture(ClientErrors.deregistered(key));
@@ -47,16 +90,23 @@ final class KeptKey {
     return inTurn(
         () -> {
           value = other;
-          isWritten = false;
-          return write().onFailure(failure -> restore());
+          isSettled = false;
+          return write()
+              .onFailure(failure -> restore())
+              .compose(
+                  none ->
+                      isReplaced
+                          ? Future.failedFuture(ClientErrors.replaced(key))
+                          : Future.succeededFuture());
         });
   }
 
-  /** Deletes the key, by the end of its lease. */
+  /** Deletes the key by the end of its lease, and so never that of a successor. */
   Future<Void> remove() {
     if (removed == null) {
       Promise<Void> revoked = Promise.promise();
       removed = revoked.future();
+      unwatch();
       last.onComplete(
           none ->
               (lease == null ? Future.<Void>succeededFuture() : lease.revoke())
@@ -84,21 +134,27 @@ final class KeptKey {
     if (removed != null) {
       return Future.failedFuture(ClientErrors.deregistered(key));
     }
-    Future<Lease> living =
+    Future<KeptLease> living =
         lease == null
-            ? client.lease(ttlSeconds).onSuccess(this::hold)
+            ? client.keptLease(ttlSeconds).onSuccess(this::hold)
             : Future.succeededFuture(lease);
     return living.compose(this::write);
   }
 
-  private Future<Void> write(Lease living) {
-    PutOptions options = new PutOptions().setLeaseId(living.id());
+  private Future<Void> write(KeptLease living) {
+    boolean takesOver = writtenOn == null || unpublished != null;
     // Safe to repeat: it writes the same each time.
     return client
         .context()
-        .retry(() -> client.put(key, value, options), () -> lease == living && removed == null)
+        .retry(() -> takesOver ? put(living) : putUnlessReplaced(living), () -> isCurrent(living))
+        .onSuccess(
+            revision -> {
+              isSettled = lease == living;
+              if (deletion == null && isCurrent(living)) {
+                watch(revision, Backoff.ofFailures());
+              }
+            })
         .<Void>mapEmpty()
-        .onSuccess(none -> isWritten = lease == living)
         .recover(
             failure -> {
               if (!ClientErrors.isLeaseNotFound(failure) || removed != null) {
@@ -110,16 +166,138 @@ final class KeptKey {
             });
   }
 
-  private void hold(Lease granted) {
+  private boolean isCurrent(KeptLease living) {
+    return lease == living && removed == null;
+  }
+
+  /** Completes with the revision of the cluster. */
+  private Future<Long> put(KeptLease living) {
+    return client
+        .put(key, value, new PutOptions().setLeaseId(living.id()))
+        .onSuccess(done -> written(living))
+        .map(PutResult::revision);
+  }
+
+  private Future<Long> putUnlessReplaced(KeptLease living) {
+    // A lease that was given up here may still hold the key in the cluster.
+    Txn txn =
+        new Txn()
+            .when(Condition.exists(key))
+            .when(notOn(living.id()))
+            .when(notOn(writtenOn))
+            .otherwise(Operation.put(key, value, living.id()));
+    return client
+        .txn(txn)
+        .map(
+            done -> {
+              if (!done.succeeded()) {
+                written(living);
+              } else if (!isReplaced) {
+                isReplaced = true;
+                LOG.warn("registration was replaced by another client key={}", key);
+              }
+              return done.revision();
+            })
+        // A user that may only write cannot see a successor.
+        .recover(
+            failure -> ClientErrors.isDenied(failure) ? put(living) : Future.failedFuture(failure));
+  }
+
+  private Condition notOn(String leaseId) {
+    return new Condition(Buffer.buffer(key), "lease", "!=", leaseId);
+  }
+
+  private void written(KeptLease living) {
+    writtenOn = living.id();
+    isReplaced = false;
+  }
+
+  /** Waits until the key, which existed at this revision, is deleted. */
+  private void watch(long revision, Backoff backoff) {
+    DeletionWatch mine = new DeletionWatch(client, Buffer.buffer(key), revision + 1);
+    deletion = mine;
+    mine.deleted()
+        .onComplete(
+            outcome -> {
+              if (deletion != mine || client.context().isClosed()) {
+                return;
+              }
+              if (outcome.succeeded()) {
+                deletion = null;
+                mayBeDeleted();
+              } else if (ClientErrors.isDenied(outcome.cause())) {
+                LOG.warn("no permission to read, a deletion will go unnoticed key={}", key);
+              } else {
+                client
+                    .context()
+                    .pause(backoff)
+                    .onSuccess(
+                        none -> {
+                          if (deletion == mine) {
+                            watch(revision, backoff);
+                          }
+                        });
+              }
+            });
+  }
+
+  private void unwatch() {
+    DeletionWatch ended = deletion;
+    deletion = null;
+    if (ended != null) {
+      ended.cancel();
+    }
+  }
+
+  private void mayBeDeleted() {
+    if (unpublished == null) {
+      isSettled = false;
+      restore();
+    } else if (lease != null) {
+      inTurn(this::removeIfUnpublished);
+    }
+  }
+
+  /** A key that is missing while its lease lives was deleted on purpose. */
+  private Future<Void> removeIfUnpublished() {
+    KeptLease living = lease;
+    if (living == null || deletion != null) { // It is written again, or has been.
+      return Future.succeededFuture();
+    }
+    ClientContext context = client.context();
+    return context
+        .retry(() -> client.txn(new Txn().when(Condition.exists(key))), () -> isCurrent(living))
+        .compose(
+            found -> {
+              if (!isCurrent(living)) {
+                return Future.succeededFuture();
+              }
+              if (found.succeeded()) {
+                watch(found.revision(), Backoff.ofFailures());
+                return Future.succeededFuture();
+              }
+              return context
+                  .retry(living::confirm, () -> isCurrent(living))
+                  .onSuccess(
+                      none -> {
+                        LOG.info("record was unpublished by another client key={}", key);
+                        remove();
+                        unpublished.run();
+                      });
+            });
+  }
+
+  private void hold(KeptLease granted) {
+    unwatch();
     lease = granted;
-    isWritten = false;
+    isSettled = false;
     granted
         .ended()
         .onFailure(
             lost -> {
               if (lease == granted) {
                 lease = null;
-                isWritten = false;
+                isSettled = false;
                 restore();
               }
             });
@@ -136,7 +314,7 @@ final class KeptKey {
     if (removed != null || client.context().isClosed()) {
       return;
     }
-    inTurn(() -> isWritten ? Future.succeededFuture() : write())
+    inTurn(() -> isSettled ? Future.succeededFuture() : write())
         .onSuccess(none -> isRestoring = false)
         .onFailure(failure -> client.context().pause(backoff).onSuccess(none -> restore(backoff)));
   }

@@ -42,16 +42,16 @@ record KeyService(StandardClient client, String prefix) implements Service {
         .call(
             () -> {
               String name = RecipeKeys.instance(prefix, instance.id());
-              KeptKey key = new KeptKey(client, name, instance.toJson().toBuffer(), ttlSeconds);
+              KeptKey key =
+                  KeptKey.ofInstance(client, name, instance.toJson().toBuffer(), ttlSeconds);
               return key.create().map(none -> new Kept(client.context(), key, instance));
             });
   }
 
   @Override
   public Future<List<ServiceInstance>> instances() {
-    return client
-        .scan(prefix)
-        .collect(Collectors.flatMapping(KeyService::read, Collectors.toList()));
+    return CallSite.mark(
+        client.scan(prefix).collect(Collectors.flatMapping(KeyService::read, Collectors.toList())));
   }
 
   @Override

@@ -90,6 +90,10 @@ public final class StandardClient implements BalsaClient {
     return new StandardClient(ClientContext.create(vertx), link, WriteSender.PLAIN, release);
   }
 
+  Link link() {
+    return link;
+  }
+
   ClientContext context() {
     return clientContext;
   }

@@ -5,7 +5,11 @@ import static io.balsa.client.recipe.TestMember.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.link.Link;
 import io.balsa.cluster.Await;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -15,6 +19,7 @@ import io.vertx.servicediscovery.ServiceDiscoveryOptions;
 import io.vertx.servicediscovery.types.HttpEndpoint;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -74,10 +79,7 @@ class DiscoveryBackendTest {
     }
     await(publisher.close());
 
-    Await.until(
-        "its record is gone",
-        Duration.ofSeconds(20),
-        () -> seen.getRecord(GREETER).toCompletionStage().toCompletableFuture().join() == null);
+    assertThat(await(seen.getRecord(GREETER))).isNull();
     await(caller.close());
   }
 
@@ -89,9 +91,17 @@ class DiscoveryBackendTest {
             discovery(member.vertx)
                 .publish(HttpEndpoint.createRecord("taken-out", "10.0.0.7", 8080, "/")));
 
+    String key = "balsa/discovery/" + greeter.getRegistration();
+    String lease = await(client.get(key)).leaseId();
+
     await(discovery(caller).unpublish(greeter.getRegistration()));
 
-    assertThat(await(client.get("balsa/discovery/" + greeter.getRegistration()))).isNull();
+    Link link = member.link();
+    Await.until(
+        "its publisher has given it up",
+        Duration.ofSeconds(20),
+        () -> link.keepAlive(lease).map(false).otherwise(ClientErrors::isLeaseNotFound).await());
+    assertThat(await(client.get(key))).isNull();
     await(caller.close());
   }
 
@@ -104,5 +114,61 @@ class DiscoveryBackendTest {
 
     assertThat(await(local.getRecord(GREETER))).isNotNull();
     await(vertx.close());
+  }
+
+  @Test
+  void livesOnWithoutTheVerticleThatCreatedIt() throws Exception {
+    Vertx vertx = Vertx.vertx();
+    AtomicReference<ServiceDiscovery> made = new AtomicReference<>();
+    Record record = HttpEndpoint.createRecord("outlives", "10.0.0.7", 8080, "/");
+    String id =
+        await(
+            vertx.deployVerticle(
+                context -> {
+                  made.set(discovery(vertx));
+                  return made.get().publish(record);
+                }));
+
+    await(vertx.undeploy(id));
+
+    assertThat(await(made.get().getRecord(record.getRegistration()))).isEqualTo(record);
+    await(discovery(vertx).update(record.setName("renamed")));
+    assertThat(vertx.sharedData().getLocalMap(DiscoveryRecords.class.getName()).size())
+        .isEqualTo(1);
+    await(vertx.close());
+  }
+
+  @Test
+  void aVerticleUnpublishesWhileItsVertxCloses() throws Exception {
+    Vertx publisher = Vertx.vertx();
+    ServiceDiscovery discovery = discovery(publisher);
+    Record record = await(discovery.publish(HttpEndpoint.createRecord("last", "10.0.0.7", 1, "/")));
+    Promise<Void> unpublished = Promise.promise();
+    await(
+        publisher.deployVerticle(
+            new VerticleBase() {
+              @Override
+              public Future<?> stop() {
+                return discovery.unpublish(record.getRegistration()).onComplete(unpublished);
+              }
+            }));
+
+    await(publisher.close());
+
+    await(unpublished.future());
+    assertThat(await(client.get("balsa/discovery/" + record.getRegistration()))).isNull();
+  }
+
+  @Test
+  void anUpdateStoresAnUnknownRecord() throws Exception {
+    ServiceDiscovery discovery = discovery(member.vertx);
+    Record record =
+        HttpEndpoint.createRecord("unknown", "10.0.0.7", 1, "/").setRegistration("own-id");
+
+    await(discovery.update(record));
+
+    assertThat(await(client.get("balsa/discovery/own-id")).json()).isEqualTo(record.toJson());
+    await(discovery.unpublish("own-id"));
+    assertThat(await(client.get("balsa/discovery/own-id"))).isNull();
   }
 }

@@ -132,7 +132,10 @@ class ServiceTest {
         member.client(
             new RefusingLink(
                 member.link(),
-                (kind, document) -> kind == RequestKind.PUT && isDenied.get() ? denied : null));
+                (kind, document) ->
+                    (kind == RequestKind.PUT || kind == RequestKind.TXN) && isDenied.get()
+                        ? denied
+                        : null));
     Service service = client.service("denied");
     Registration registration = await(instances.service("denied").register(instance("a")));
 
@@ -159,6 +162,7 @@ class ServiceTest {
     Service service = client.service("update");
     Registration registration = await(instances.service("update").register(instance("a"), 60));
 
+    link.isBehind = true; // Its watch tells nothing.
     expire(link); // Which the client learns by the update.
     assertThat(await(service.instances())).isEmpty();
     await(registration.update(draining()));
@@ -208,5 +212,70 @@ class ServiceTest {
     await(instances.close());
     assertThat(Stream.of("a").map(id -> instances.service("bad").register(instance(id))))
         .allSatisfy(late -> assertThat(failure(late)).hasMessage("the client is closed"));
+  }
+
+  private static ServiceInstance at(String host) {
+    return new ServiceInstance("web-0", host, 80, new JsonObject());
+  }
+
+  private static void awaitListed(Service service, ServiceInstance instance) {
+    Await.until(
+        instance + " is listed",
+        LIMIT,
+        () -> service.instances().await().equals(List.of(instance)));
+  }
+
+  @Test
+  void aReplacedInstanceNeitherChangesNorRemovesItsSuccessor() throws Exception {
+    FaultyLink link = member.faultyLink();
+    BalsaClient old = member.client(link);
+    Service service = client.service("replaced");
+    Registration first = await(old.service("replaced").register(at("old"), 60));
+    await(service.register(at("new"), 60));
+    long registered = await(client.get("balsa/service/replaced/web-0")).modRevision();
+
+    assertThat(((RefusedException) failure(first.update(draining()))).kind()).isEqualTo("replaced");
+    expire(link);
+    assertThat(((RefusedException) failure(first.update(draining()))).kind()).isEqualTo("replaced");
+    await(first.deregister());
+    await(old.close());
+
+    assertThat(await(client.get("balsa/service/replaced/web-0")).modRevision())
+        .isEqualTo(registered);
+    assertThat(link.openWatches()).isZero();
+  }
+
+  @Test
+  void aReplacedInstanceComesBackIfItsSuccessorLeavesFirst() throws Exception {
+    Service service = client.service("rollback");
+    await(service.register(at("old"), 60));
+
+    await(await(service.register(at("new"), 60)).deregister());
+
+    awaitListed(service, at("old"));
+  }
+
+  @Test
+  void aDeletedInstanceComesBackEachTime() throws Exception {
+    Service service = client.service("deleted");
+    await(service.register(at("live"), 60));
+    for (int i = 0; i < 3; i++) {
+      assertThat(await(client.delete("balsa/service/deleted/web-0")).deleted()).isEqualTo(1);
+      awaitListed(service, at("live"));
+    }
+  }
+
+  @Test
+  void aUserThatMayOnlyWriteUpdatesItsInstance() throws Exception {
+    RefusedException denied = new RefusedException(403, "permission-denied", "no");
+    BalsaClient writer =
+        member.client(
+            new RefusingLink(
+                member.link(), (kind, document) -> kind == RequestKind.TXN ? denied : null));
+
+    await(await(writer.service("blind").register(instance("a"))).update(draining()));
+
+    assertThat(await(client.service("blind").instances()).get(0).metadata()).isEqualTo(draining());
+    await(writer.close());
   }
 }

@@ -5,7 +5,10 @@ import static io.balsa.client.recipe.TestMember.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
 import io.balsa.client.DeleteOptions;
+import io.balsa.client.LockOptions;
 import io.balsa.client.Operation;
 import io.balsa.client.PutOptions;
 import io.balsa.client.RangeOptions;
@@ -147,5 +150,54 @@ class StandardClientTest {
     await(client.close());
 
     assertThat(link.memory().leases()).hasSize(4); // They end with their time to live.
+  }
+
+  @Test
+  void aFailureNamesTheCallOfBlockingCodeAndCostsAnEventLoopNoStack() throws Exception {
+    BalsaClient client = member.client();
+    PutOptions present = new PutOptions().setIfExists(true);
+    await(client.lock("taken"));
+
+    for (Future<?> refused :
+        List.of(
+            client.put("missing", "", present),
+            client.lock("taken", new LockOptions().setWaitMillis(1)),
+            client.lease(0),
+            client.watch(new WatchOptions().setFrom(-1)),
+            client.latch("stack").trySet(0))) {
+      assertThat(failure(refused))
+          .isInstanceOf(RefusedException.class)
+          .hasStackTraceContaining("StandardClientTest.aFailureNamesTheCallOfBlockingCode");
+    }
+
+    Future<?> onLoop = member.vertx.timer(1).compose(none -> client.put("missing", "", present));
+    assertThat(failure(onLoop).getStackTrace()).isEmpty();
+    await(client.close());
+  }
+
+  @Test
+  void theKeyOfALockNamesItsHolder() throws Exception {
+    BalsaClient client = member.client();
+    LockOptions named = new LockOptions(new LockOptions().setHolder("nightly job").toJson());
+
+    BalsaLock plain = await(client.lock("plain"));
+    BalsaLock other = await(client.lock("named", named));
+
+    assertThat(await(client.get(plain.key())).text())
+        .matches("\\S+ pid " + ProcessHandle.current().pid());
+    assertThat(await(client.get(other.key())).text()).isEqualTo("nightly job");
+    await(client.close());
+  }
+
+  @Test
+  void aLockWithoutAHolderExcludesOneWithAHolder() throws Exception {
+    BalsaClient client = member.client();
+    String lease = await(client.lease(60)).id(); // As earlier releases and etcd's clients lock.
+    await(client.put("balsa/lock/old/" + lease, "", new PutOptions().setLeaseId(lease)));
+
+    Throwable failure = failure(client.lock("old", new LockOptions().setWaitMillis(200)));
+
+    assertThat(((BalsaException) failure).kind()).isEqualTo("lock-timeout");
+    await(client.close());
   }
 }
