@@ -17,7 +17,8 @@ public interface Balsa {
    * stops with the Vert.x at the latest.
    *
    * @return completes when the member serves clients. The cluster may not have a leader yet:
-   *     requests wait for one. Fails with a message for people; then everything is closed
+   *     requests wait for one. With Hazelcast, a founder without data first waits for all other
+   *     founders. Fails with a message for people; then everything is closed
    */
   static Future<Balsa> start(Vertx vertx, BalsaOptions options) {
     return StartedMember.start(vertx, options);
@@ -31,8 +32,9 @@ public interface Balsa {
 
   /**
    * How the member ends by itself: succeeds when it was removed from its cluster, fails with the
-   * reason when it cannot go on. In both cases it has stopped then. {@link #stop} alone does not
-   * complete it.
+   * reason when it cannot go on. In both cases it has stopped and left Hazelcast then. Requests,
+   * streams, locks and leases of its client have failed with the kind {@code client-closed} and
+   * that reason. {@link #stop} alone does not complete it.
    */
   Future<Void> ended();
 

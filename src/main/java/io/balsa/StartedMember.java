@@ -4,31 +4,34 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.link.LocalLink;
 import io.balsa.client.recipe.StandardClient;
 import io.balsa.config.MemberConfig;
+import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.verticle.Member;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.internal.VertxInternal;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** A member and a client that uses it. */
 final class StartedMember implements Balsa {
-  private static final String LOOPBACK = "127.0.0.1";
+
   // For the cluster to release the locks and leases of the client.
   private static final long CLIENT_CLOSE_MILLIS = 1_000;
 
   private final VertxInternal vertx;
   private final Member member;
-  private final BalsaClient client;
+  private final StandardClient client;
   private final Supplier<Future<Void>> afterStop;
+  private final Promise<Void> ended = Promise.promise();
   private final Closeable hook = done -> stop().onComplete(done);
 
   private StartedMember(
-      VertxInternal vertx, Member member, BalsaClient client, Supplier<Future<Void>> afterStop) {
+      VertxInternal vertx, Member member, StandardClient client, Supplier<Future<Void>> afterStop) {
     this.vertx = vertx;
     this.member = member;
     this.client = client;
@@ -45,13 +48,16 @@ final class StartedMember implements Balsa {
     if (config.hazelcast().isEmpty()) {
       return start(vertx, config, () -> Member.start(vertx, config), Future::succeededFuture);
     }
-    VertxOptions own = new VertxOptions();
-    own.getEventBusOptions().setHost(LOOPBACK); // Its event bus is not used.
-    return Member.discover(config, own)
+    Future<HazelcastDiscovery> discovered = Member.discover(vertx, config);
+    Supplier<Future<Void>> leave = () -> discovered.compose(HazelcastDiscovery::close);
+    // The threads of Hazelcast would outlive a Vert.x that is closed during the start.
+    Closeable leaves = done -> leave.get().onComplete(done);
+    vertx.addCloseHook(leaves);
+    return discovered
         .compose(
-            node ->
-                start(vertx, config, () -> Member.start(vertx, config, node), node::close)
-                    .onFailure(failure -> node.close()));
+            discovery -> start(vertx, config, () -> Member.start(vertx, config, discovery), leave))
+        .recover(failure -> failAfter(leave.get(), failure))
+        .andThen(done -> vertx.removeCloseHook(leaves));
   }
 
   private static Future<Balsa> start(
@@ -66,8 +72,8 @@ final class StartedMember implements Balsa {
         .createEventLoopContext()
         .runOnContext(
             none ->
-                start
-                    .get()
+                Future.succeededFuture()
+                    .compose(same -> start.get()) // What it throws fails the start.
                     .compose(member -> withClient(vertx, config, member, afterStop))
                     .onComplete(started));
     return started.future();
@@ -75,18 +81,46 @@ final class StartedMember implements Balsa {
 
   private static Future<Balsa> withClient(
       VertxInternal vertx, MemberConfig config, Member member, Supplier<Future<Void>> afterStop) {
-    return LocalLink.open(
-            vertx,
-            member.addresses(),
-            config.timing().requestMillis(),
-            config.limits().requestBytesMax())
-        .map(
+    return Future.succeededFuture()
+        .compose(
+            none ->
+                LocalLink.open(
+                    vertx,
+                    member.addresses(),
+                    config.timing().requestMillis(),
+                    config.limits().requestBytesMax()))
+        .<Balsa>map(
             link -> {
               StartedMember started =
                   new StartedMember(vertx, member, StandardClient.over(vertx, link), afterStop);
               vertx.addCloseHook(started.hook);
+              member.ended().onComplete(how -> started.end(config.name(), how));
               return started;
+            })
+        .recover(failure -> failAfter(member.stop(), failure));
+  }
+
+  private static Future<Balsa> failAfter(Future<Void> released, Throwable failure) {
+    return released.transform(done -> Future.failedFuture(failure));
+  }
+
+  /** The member has stopped by itself: closes the rest. */
+  private void end(String name, AsyncResult<Void> how) {
+    String reason =
+        how.succeeded()
+            ? "was removed from its cluster"
+            : "had to stop: " + Objects.toString(how.cause().getMessage(), how.cause().toString());
+    inTime(client.abort("member " + name + " " + reason))
+        .eventually(afterStop)
+        .onComplete(
+            done -> {
+              vertx.removeCloseHook(hook);
+              ended.handle(how);
             });
+  }
+
+  private static Future<Void> inTime(Future<Void> clientClosed) {
+    return clientClosed.timeout(CLIENT_CLOSE_MILLIS, TimeUnit.MILLISECONDS).otherwiseEmpty();
   }
 
   @Override
@@ -101,15 +135,12 @@ final class StartedMember implements Balsa {
 
   @Override
   public Future<Void> ended() {
-    return member.ended();
+    return ended.future();
   }
 
   @Override
   public Future<Void> stop() {
-    return client
-        .close()
-        .timeout(CLIENT_CLOSE_MILLIS, TimeUnit.MILLISECONDS)
-        .otherwiseEmpty()
+    return inTime(client.close())
         .compose(none -> member.stop())
         .eventually(afterStop)
         .onComplete(none -> vertx.removeCloseHook(hook));

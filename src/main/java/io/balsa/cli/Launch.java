@@ -2,8 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.config.MemberConfig;
 import io.balsa.config.ProcessConfig;
-import io.balsa.discovery.Discovery;
-import io.balsa.discovery.HazelcastNode;
+import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.logging.ServerLog;
 import io.balsa.verticle.Member;
 import io.balsa.verticle.WarmUp;
@@ -31,7 +30,7 @@ import org.slf4j.event.Level;
  * signal stops the process.
  */
 final class Launch {
-  private static final String LOOPBACK = "127.0.0.1";
+
   private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
   // Vert.x warns if an event loop is blocked for longer, because that delays heartbeats.
@@ -61,7 +60,11 @@ final class Launch {
    * @param ended succeeds when the member was removed from its cluster, fails when it had to stop
    * @param stop completes when everything is closed
    */
-  record Running(Future<Void> ended, Supplier<Future<Void>> stop) {}
+  record Running(Future<Void> ended, Supplier<Future<Void>> stop) {
+    static Running of(Member member) {
+      return new Running(member.ended(), member::stop);
+    }
+  }
 
   Launch(Starter starter, Vertx vertx, Logger log) {
     this.starter = starter;
@@ -96,8 +99,7 @@ final class Launch {
             configs.get(0).process().tracing(), configs.size() == 1 ? configs.get(0).name() : null);
     Vertx vertx = Vertx.vertx(traces.applyTo(vertxOptions())).exceptionHandler(lostThread::caught);
     Future<?> warmedUp = warmUp(vertx);
-    Launch launch =
-        new Launch((own, config) -> member(own, config, warmedUp, traces, log), vertx, log);
+    Launch launch = new Launch((own, config) -> member(own, config, warmedUp, traces), vertx, log);
     Thread hook =
         new Thread(
             () -> {
@@ -188,9 +190,15 @@ final class Launch {
     Thread thread =
         new Thread(
             () -> {
-              WarmUp.run();
+              Future<?> outcome =
+                  Future.succeededFuture()
+                      .map(
+                          none -> {
+                            WarmUp.run();
+                            return null;
+                          });
               try {
-                context.runOnContext(none -> warmedUp.complete());
+                context.runOnContext(none -> outcome.<Void>mapEmpty().onComplete(warmedUp));
               } catch (RejectedExecutionException e) {
                 // No member could start, and Vert.x is closed.
               }
@@ -202,38 +210,44 @@ final class Launch {
   }
 
   private static Future<Running> member(
-      Vertx vertx, MemberConfig config, Future<?> warmedUp, TraceExport traces, Logger log) {
+      Vertx vertx, MemberConfig config, Future<?> warmedUp, TraceExport traces) {
     return config.hazelcast().isPresent()
-        ? warmedUp.compose(none -> discoveredMember(vertx, config, traces, log))
-        : Member.start(vertx, config, warmedUp)
-            .map(member -> new Running(member.ended(), member::stop));
+        ? warmedUp.compose(none -> discoveredMember(vertx, config, traces))
+        : Member.start(vertx, config, warmedUp).map(Running::of);
   }
 
-  /** If Hazelcast fails, a member can still use the addresses that it stored in an earlier run. */
   private static Future<Running> discoveredMember(
-      Vertx vertx, MemberConfig config, TraceExport traces, Logger log) {
-    VertxOptions options = traces.applyTo(vertxOptions());
-    if (config.eventBus() != MemberConfig.EventBus.CLUSTERED) {
-      options.getEventBusOptions().setHost(LOOPBACK); // No other process uses it.
-    }
-    return Member.discover(config, options)
-        .transform(
-            started -> {
-              if (started.succeeded()) {
-                HazelcastNode node = started.result();
-                node.vertx().exceptionHandler(vertx.exceptionHandler());
-                return Member.start(node.vertx(), config, node)
-                    .map(
-                        member ->
-                            new Running(
-                                member.ended(), () -> member.stop().eventually(node::close)))
-                    .onFailure(failure -> node.close());
-              }
-              String reason = "hazelcast did not start: " + started.cause().getMessage();
-              log.warn("going on without discovery reason=\"{}\"", reason);
-              return Member.start(vertx, config, Discovery.failed(reason))
-                  .map(member -> new Running(member.ended(), member::stop));
-            });
+      Vertx vertx, MemberConfig config, TraceExport traces) {
+    return Member.discover(vertx, config)
+        .compose(
+            discovery ->
+                closing(
+                    discovery::close,
+                    () ->
+                        config.eventBus() == MemberConfig.EventBus.CLUSTERED
+                            ? clusteredMember(vertx, config, discovery, traces)
+                            : Member.start(vertx, config, discovery).map(Running::of)));
+  }
+
+  private static Future<Running> clusteredMember(
+      Vertx vertx, MemberConfig config, HazelcastDiscovery discovery, TraceExport traces) {
+    return discovery
+        .clusteredVertx(traces.applyTo(vertxOptions()))
+        .map(clustered -> clustered.exceptionHandler(vertx.exceptionHandler()))
+        .compose(
+            clustered ->
+                closing(
+                    clustered::close,
+                    () -> Member.start(clustered, config, discovery).map(Running::of)));
+  }
+
+  /** Starts a member, and closes what it runs on after its stop, or after a failed start. */
+  private static Future<Running> closing(
+      Supplier<Future<Void>> close, Supplier<Future<Running>> start) {
+    return Future.succeededFuture()
+        .compose(none -> start.get())
+        .map(member -> new Running(member.ended(), () -> member.stop().get().eventually(close)))
+        .recover(failure -> close.get().transform(closed -> Future.failedFuture(failure)));
   }
 
   private static VertxOptions vertxOptions() {

@@ -11,23 +11,8 @@ public interface Discovery {
    */
   List<Sighting> sightings();
 
-  /** Why no member will ever be found; empty while discovery works. */
+  /** Why no member can be found at present; empty while discovery works. */
   default Optional<String> failure() {
     return Optional.empty();
-  }
-
-  /** A discovery that could not be started. */
-  static Discovery failed(String reason) {
-    return new Discovery() {
-      @Override
-      public List<Sighting> sightings() {
-        return List.of();
-      }
-
-      @Override
-      public Optional<String> failure() {
-        return Optional.of(reason);
-      }
-    };
   }
 }

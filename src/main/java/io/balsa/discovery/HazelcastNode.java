@@ -1,36 +1,33 @@
 package io.balsa.discovery;
 
-import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.MultiMapConfig;
 import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.config.SerializationConfig;
+import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import io.balsa.data.Endpoint;
-import io.balsa.data.Names;
+import com.hazelcast.instance.BuildInfoProvider;
+import io.balsa.data.Text;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.io.FileNotFoundException;
+import java.net.BindException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.UUID;
 
 /**
- * A Vert.x that is clustered by Hazelcast. Each Hazelcast member has the name and the addresses of
- * its Balsa member as attributes, which appear when it joins and disappear when it leaves.
- * Hazelcast stores nothing else, and Balsa members do not talk over its event bus.
+ * A Hazelcast member for one Balsa member, whose name and addresses are its attributes. They appear
+ * when it joins and disappear when it leaves. Balsa stores nothing in it.
  */
-public final class HazelcastNode implements Discovery {
-  // By then it has joined the others or given up, even on a busy machine.
-  private static final long START_SECONDS_MAX = 90;
-  private static final int TEXT_CHARACTERS_MAX = 4_096;
+final class HazelcastNode implements Presence {
+  // The cluster manager of Vert.x expects it of every member, also of one without an event bus.
+  private static final String VERTX_NODE_ID = "__vertx.nodeId";
   private static final String NAME = "balsa.name";
   private static final String PEER_URLS = "balsa.peer-urls";
   private static final String CLIENT_URLS = "balsa.client-urls";
@@ -54,92 +51,88 @@ public final class HazelcastNode implements Discovery {
           Map.entry("hazelcast.event.thread.count", "1"),
           Map.entry("hazelcast.io.thread.count", "1"));
 
-  private final Vertx vertx;
   private final HazelcastInstance hazelcast;
 
-  private HazelcastNode(Vertx vertx, HazelcastInstance hazelcast) {
-    this.vertx = vertx;
+  private HazelcastNode(HazelcastInstance hazelcast) {
     this.hazelcast = hazelcast;
   }
 
   /**
-   * Starts Hazelcast and joins its cluster, which takes some seconds.
+   * Starts Hazelcast and joins its cluster. Blocks for some seconds.
    *
    * @param self the name and addresses that the others see
-   * @param vertxOptions of the new Vert.x. If they have no host for the event bus, it is that of
-   *     Hazelcast
-   * @return fails if Hazelcast cannot start; then everything is closed
+   * @throws RuntimeException if Hazelcast cannot start; then everything is closed
    */
-  public static Future<HazelcastNode> start(
-      HazelcastOptions options, Sighting self, VertxOptions vertxOptions) {
-    Promise<HazelcastNode> started = Promise.promise();
-    // The classes of Hazelcast take a second or two to load, and callers may be on an event loop.
-    new Thread(
-            () ->
-                Future.succeededFuture()
-                    .compose(none -> build(options, self, vertxOptions))
-                    .onComplete(started),
-            "balsa-hazelcast")
-        .start();
-    return started.future();
-  }
-
-  private static Future<HazelcastNode> build(
-      HazelcastOptions options, Sighting self, VertxOptions vertxOptions) {
-    HazelcastClusterManager cluster;
+  static HazelcastNode start(HazelcastOptions options, Sighting self) throws FileNotFoundException {
+    Config config = config(options, self);
     try {
-      cluster = new HazelcastClusterManager(config(options, self));
-    } catch (FileNotFoundException | RuntimeException e) { // It refuses a bad file with any.
-      return Future.failedFuture(e);
+      return new HazelcastNode(Hazelcast.newHazelcastInstance(config));
+    } catch (RuntimeException e) {
+      throw explained(e, config.getNetworkConfig().getPort());
     }
-    Future<Vertx> starting =
-        Vertx.builder().with(vertxOptions).withClusterManager(cluster).buildClustered();
-    return starting
-        .timeout(START_SECONDS_MAX, TimeUnit.SECONDS)
-        .onFailure(late -> starting.onSuccess(Vertx::close))
-        .map(vertx -> new HazelcastNode(vertx, cluster.getHazelcastInstance()));
   }
 
-  /** The clustered Vert.x, which {@link #close} closes. */
-  public Vertx vertx() {
-    return vertx;
+  private static RuntimeException explained(RuntimeException failure, int port) {
+    if (failure.getCause() instanceof BindException refused) {
+      return new IllegalStateException(
+          Text.format(
+              "cannot listen on port %d (%s): choose another with --hazelcast-port, or hazelcastPort",
+              port, refused.getMessage()),
+          failure);
+    }
+    // Hazelcast tells the reason only to its log.
+    return String.valueOf(failure.getMessage()).startsWith("Node failed to start")
+        ? new IllegalStateException(
+            Text.format(
+                "the other Hazelcast members did not admit this one; if their version is not %s,"
+                    + " finish the upgrade",
+                BuildInfoProvider.getBuildInfo().getVersion()),
+            failure)
+        : failure;
   }
 
-  /** Leaves the Hazelcast cluster and closes the Vert.x. */
-  public Future<Void> close() {
-    return vertx.close();
+  /** Whether a Balsa member has started this Hazelcast. */
+  static boolean isOne(HazelcastInstance hazelcast) {
+    return hazelcast.getCluster().getLocalMember().getAttribute(NAME) != null;
+  }
+
+  /** A new Vert.x whose event bus is clustered, at the address of Hazelcast. */
+  Future<Vertx> clusteredVertx(VertxOptions options) {
+    String host = hazelcast.getCluster().getLocalMember().getAddress().getHost();
+    if (hazelcast.getConfig().getNetworkConfig().getPublicAddress() == null
+        && System.getProperty("hazelcast.local.publicAddress") == null) {
+      options.getEventBusOptions().setHost(host);
+    } else { // Behind NAT: this machine does not have that address.
+      options
+          .getEventBusOptions()
+          .setHost(System.getProperty("hazelcast.local.localAddress"))
+          .setClusterPublicHost(host);
+    }
+    return Vertx.builder()
+        .with(options)
+        .withClusterManager(new HazelcastClusterManager(hazelcast))
+        .buildClustered();
   }
 
   @Override
-  public List<Sighting> sightings() {
-    List<Sighting> sightings = new ArrayList<>();
-    try {
-      for (Member member : hazelcast.getCluster().getMembers()) {
-        String name = text(member, NAME);
-        List<String> peerUrls = urls(text(member, PEER_URLS));
-        if (Names.isName(name) && !peerUrls.isEmpty()) {
-          sightings.add(new Sighting(name, peerUrls, urls(text(member, CLIENT_URLS))));
-        }
-      }
-    } catch (HazelcastInstanceNotActiveException e) {
-      return List.of(); // Hazelcast has stopped.
-    }
-    return sightings;
-  }
-
-  private static String text(Member member, String attribute) {
-    String text = member.getAttribute(attribute);
-    return text == null || text.length() > TEXT_CHARACTERS_MAX ? "" : text;
-  }
-
-  private static List<String> urls(String text) {
-    return List.of(text.split(",")).stream()
-        .filter(url -> Endpoint.parse(url).isPresent())
+  public List<Sighting> look() {
+    return hazelcast.getCluster().getMembers().stream()
+        .flatMap(
+            member ->
+                Sighting.parse(
+                    member.getAttribute(NAME),
+                    member.getAttribute(PEER_URLS),
+                    member.getAttribute(CLIENT_URLS))
+                    .stream())
         .toList();
   }
 
-  private static Config config(HazelcastOptions options, Sighting self)
-      throws FileNotFoundException {
+  @Override
+  public void leave() {
+    hazelcast.shutdown();
+  }
+
+  static Config config(HazelcastOptions options, Sighting self) throws FileNotFoundException {
     Config config =
         options.configFile().isPresent()
             ? Config.loadFromFile(options.configFile().get().toFile())
@@ -152,14 +145,14 @@ public final class HazelcastNode implements Discovery {
         .setValueCollectionType(MultiMapConfig.ValueCollectionType.SET);
     config
         .getMemberAttributeConfig()
+        .setAttribute(VERTX_NODE_ID, UUID.randomUUID().toString())
         .setAttribute(NAME, self.name())
         .setAttribute(PEER_URLS, String.join(",", self.peerUrls()))
         .setAttribute(CLIENT_URLS, String.join(",", self.clientUrls()));
     SerializationConfig serialization = config.getSerializationConfig();
     if (serialization.getJavaSerializationFilterConfig() == null) {
-      // Anyone who reaches the port can send Java objects. Hazelcast's default filter allows its
-      // own
-      // classes and safe classes of Java; the event bus also needs those of Vert.x.
+      // Anyone who reaches the port can send Java objects. Hazelcast's default filter allows
+      // its own classes and safe classes of Java; the event bus also needs those of Vert.x.
       JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig();
       filter.getWhitelist().addPrefixes("io.vertx.");
       serialization.setJavaSerializationFilterConfig(filter);

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param port the only port that is tried, or {@link #PORT_OF_FILE}
  * @param listenAddress empty for all addresses of the machine
  * @param configFile Hazelcast's own XML or YAML file; these options override it
- * @param join empty if {@code configFile} configures it
+ * @param join empty if {@code configFile} configures it, or to use the application's Hazelcast
  */
 public record HazelcastOptions(
     String clusterName,
@@ -35,6 +35,11 @@ public record HazelcastOptions(
     return host.matches("[0-9.]+|.*:.*")
         ? new HazelcastOptions(clusterName, port, Optional.of(host), configFile, join)
         : this;
+  }
+
+  /** Whether these options are enough to start a Hazelcast that finds the others. */
+  boolean canJoin() {
+    return join.isPresent() || configFile.isPresent();
   }
 
   /** How the other members are found. */

@@ -7,6 +7,7 @@
  * addresses.
  *
  * <p>Start with {@link io.balsa.discovery.Discovery}; then {@link
- * io.balsa.discovery.HazelcastNode}, which implements it.
+ * io.balsa.discovery.HazelcastDiscovery}, which implements it. The caller starts it before the
+ * member, and closes it after the member has stopped.
  */
 package io.balsa.discovery;

@@ -73,17 +73,41 @@ final class DiscoveredJoining implements Joining {
     Optional<MemberInfo> founder = config.initialCluster().member(config.name());
     return vertx
         .executeBlocking(() -> grants.nonce(new SecureRandom()))
-        .compose(nonce -> founder.isPresent() ? found(founder.get().id(), nonce) : join(nonce));
+        .compose(
+            nonce ->
+                founder.isPresent() ? foundUnlessFounded(founder.get().id(), nonce) : join(nonce));
   }
 
   private StorageException noDiscovery(String state, String failure) {
     return new StorageException(
         Text.format(
-            "data directory %s %s, and the other members cannot be found: %s",
+            "data directory %s %s, and Hazelcast cannot find the other members: %s",
             config.dataDir(), state, failure));
   }
 
   // ---- Founding
+
+  /**
+   * Only founders are asked for grants. If none of them has its data, as when the only one lost its
+   * volume, members that joined later still know the cluster.
+   */
+  private Future<Identity> foundUnlessFounded(long self, long nonce) {
+    return descriptions()
+        .compose(
+            ours -> {
+              if (ours.stream().anyMatch(each -> each.removed().contains(self))) {
+                return join(nonce);
+              }
+              Optional<MemberInfo> earlier =
+                  ours.stream()
+                      .flatMap(each -> self(each).stream())
+                      .filter(member -> !member.clientUrls().isEmpty())
+                      .findFirst();
+              return earlier.isPresent()
+                  ? Future.failedFuture(ranBefore(earlier.get()))
+                  : found(self, nonce);
+            });
+  }
 
   private Future<Identity> found(long self, long nonce) {
     Identity identity = new Identity(clusterId, self, config.name());
@@ -163,6 +187,13 @@ final class DiscoveredJoining implements Joining {
             config.dataDir(), config.name(), ForeignText.of(reason)));
   }
 
+  private StorageException ranBefore(MemberInfo self) {
+    return refused(
+        Text.format(
+            "member %s (%x) has been running before: bring its data back, or remove it and start again",
+            self.name(), self.id()));
+  }
+
   // ---- Joining
 
   @Override
@@ -209,7 +240,7 @@ final class DiscoveredJoining implements Joining {
             });
   }
 
-  /** Whether it is the cluster of the founders, or was recovered from a survivor of that one. */
+  /** Whether it is the cluster of the founders, or was recovered or restored in its place. */
   private boolean isOurs(ClusterDescription found) {
     return found.clusterId() == clusterId
         || founders.stream().anyMatch(founder -> found.removed().contains(founder.id()));
@@ -232,12 +263,7 @@ final class DiscoveredJoining implements Joining {
   /** Empty if the member was removed meanwhile: then it may be added again. */
   private Future<Optional<Identity>> claim(ClusterDescription found, MemberInfo self, long nonce) {
     if (!self.clientUrls().isEmpty()) {
-      return Future.failedFuture(
-          refused(
-              Text.format(
-                      "member %s (%x) has been running before: bring its data back, or remove it and start",
-                      self.name(), self.id())
-                  + " again"));
+      return Future.failedFuture(ranBefore(self));
     }
     JoinTally tally =
         JoinTally.ofJoiner(

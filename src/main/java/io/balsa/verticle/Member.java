@@ -9,7 +9,7 @@ import io.balsa.data.InvariantException;
 import io.balsa.data.Text;
 import io.balsa.discovery.AddressBook;
 import io.balsa.discovery.Discovery;
-import io.balsa.discovery.HazelcastNode;
+import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.discovery.Sighting;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
@@ -33,11 +33,13 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.LocalMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +61,10 @@ public final class Member {
   private final Future<?> warmedUp;
   // Not the context of a verticle, whose thread may end before the last verticle has stopped.
   private final Context context;
+  private final Promise<Void> started = Promise.promise(); // Succeeds after a failed start too.
+  private final Promise<Void> aborted = Promise.promise(); // Fails if a start must not go on.
   private final Promise<Void> ended = Promise.promise();
+  private volatile Future<?> othersAnswered = Future.succeededFuture();
   private ListenAddresses listening;
   private final Closeable vertxCloses = this::vertxCloses;
   private MemberTls tls;
@@ -102,15 +107,14 @@ public final class Member {
   }
 
   /**
-   * Starts Hazelcast as {@code config} says, and announces this member there.
-   *
-   * @param options of the Vert.x that Hazelcast clusters
+   * Starts Hazelcast as {@code config} says, and announces this member there. The caller closes it.
+   * If Hazelcast is down, a member that has data uses the addresses that it stored.
    */
-  public static Future<HazelcastNode> discover(MemberConfig config, VertxOptions options) {
-    return HazelcastNode.start(
+  public static Future<HazelcastDiscovery> discover(Vertx vertx, MemberConfig config) {
+    return HazelcastDiscovery.start(
+        vertx,
         config.hazelcast().orElseThrow().besidePeers(config.listenPeerUrl()),
-        new Sighting(config.name(), config.advertisePeerUrls(), config.advertiseClientUrls()),
-        options);
+        new Sighting(config.name(), config.advertisePeerUrls(), config.advertiseClientUrls()));
   }
 
   private static Future<Member> start(Member member) {
@@ -121,12 +125,20 @@ public final class Member {
               "event bus: found clustered, but this Vert.x is not clustered: expected local or off"
                   + " (--event-bus), or a Vert.x that was built with a cluster manager"));
     }
-    PassThroughCodec.register(member.vertx);
-    return member.takeAddresses().compose(done -> member.start()).map(member);
+    return failingOnThrow(member::takeAddresses)
+        .compose(done -> member.start())
+        .andThen(done -> member.started.complete())
+        .map(member);
+  }
+
+  /** Turns whatever {@code step} throws into a failure, also the error for a missing class. */
+  private static <T> Future<T> failingOnThrow(Supplier<Future<T>> step) {
+    return Future.succeededFuture().compose(none -> step.get());
   }
 
   /** Before anything else: a member that cannot listen must not touch files of another one. */
   private Future<Void> takeAddresses() {
+    PassThroughCodec.register(vertx);
     List<Endpoint> urls =
         Stream.of(
                 config.listenClientUrls(),
@@ -151,16 +163,35 @@ public final class Member {
     if (verticles != null) {
       verticles.vertxCloses();
     }
-    done.succeed();
+    // Once Vert.x is closed, a start that waits could neither fail nor release its data directory.
+    Future<Void> released =
+        othersAnswered.isComplete() ? Future.succeededFuture() : started.future();
+    aborted.tryFail(
+        new IllegalStateException(
+            "Vert.x was closed before member " + config.name() + " had started"));
+    released.onComplete(done);
+  }
+
+  /** Waits for an answer of other members, which may take for ever, unless the start is aborted. */
+  private <T> Future<T> awaitOthers(Future<T> answer) {
+    Promise<T> first = Promise.promise();
+    othersAnswered = first.future();
+    answer.onComplete(first::tryComplete, first::tryFail);
+    aborted.future().onFailure(first::tryFail);
+    return first.future();
   }
 
   private Future<Void> start() {
-    return MemberTls.open(vertx, config)
+    return failingOnThrow(() -> MemberTls.open(vertx, config))
         .compose(
             opened -> {
               tls = opened;
               return open()
-                  .compose(data -> warmedUp.compose(done -> deploy(data)))
+                  .compose(
+                      data ->
+                          warmedUp
+                              .compose(done -> deploy(data))
+                              .recover(failure -> undo(data, failure)))
                   .onFailure(failure -> tls.close());
             })
         .onFailure(failure -> leaveAddresses());
@@ -198,8 +229,7 @@ public final class Member {
     if (stopped == null) {
       tls.close();
       stopped =
-          verticles
-              .undeploy()
+          (verticles == null ? Future.<Void>succeededFuture() : verticles.undeploy())
               .onComplete(
                   done -> {
                     leaveAddresses();
@@ -233,9 +263,14 @@ public final class Member {
 
   /** What the data directory keeps about members that are discovered. */
   private record Discovered(JoinGrants grants, AddressBook addresses) {
-    static Discovered open(DataDir directory) throws StorageException {
+    static Discovered open(DataDir directory, MemberConfig config) throws StorageException {
+      Set<Long> founders =
+          config.initialCluster().members().stream()
+              .map(MemberInfo::id)
+              .collect(Collectors.toSet());
       return new Discovered(
-          JoinGrants.open(directory.note("entry")), AddressBook.open(directory.note("addresses")));
+          JoinGrants.open(directory.note("entry"), founders),
+          AddressBook.open(directory.note("addresses")));
     }
   }
 
@@ -253,7 +288,7 @@ public final class Member {
 
   private Future<Data> open(DataDir directory) {
     return vertx
-        .executeBlocking(() -> discovery == null ? null : Discovered.open(directory))
+        .executeBlocking(() -> discovery == null ? null : Discovered.open(directory, config))
         .compose(
             discovered -> {
               joining =
@@ -271,7 +306,7 @@ public final class Member {
 
   private Future<Identity> identity(Optional<Identity> stored) {
     if (stored.isEmpty()) {
-      return warmedUp.compose(done -> joining.identity());
+      return awaitOthers(warmedUp.compose(done -> joining.identity()));
     }
     if (!stored.get().name().equals(config.name())) {
       return Future.failedFuture(
@@ -318,7 +353,7 @@ public final class Member {
           discovered,
           AdvertisedUrls.haveChanged(
               directory, recovery, identity.memberId(), config.advertisePeerUrls()));
-    } catch (StorageException | RuntimeException e) {
+    } catch (StorageException | RuntimeException | Error e) {
       store.close();
       throw e;
     }
@@ -342,8 +377,7 @@ public final class Member {
     addresses = Addresses.of(identity.memberId());
     String other = runningHere().putIfAbsent(addresses.prefix(), config.dataDir().toString());
     if (other != null) { // Each would get messages for the other.
-      return closed(
-          data.store(),
+      return Future.failedFuture(
           new StorageException(
               Text.format(
                   "member %s (%x) already runs in this Vert.x, with data directory %s",
@@ -400,7 +434,17 @@ public final class Member {
         // the time in which the members find each other.
         .compose(done -> verticles.awaitLeader(leaderMillisMax()))
         .compose(done -> deployApis(options))
-        .recover(failure -> stop().transform(done -> Future.failedFuture(failure)));
+        .compose(done -> aborted.future().failed() ? aborted.future() : Future.succeededFuture());
+  }
+
+  /** Releases what a failed deployment has left. */
+  private Future<Void> undo(Data data, Throwable failure) {
+    return stop()
+        .transform(
+            done ->
+                verticles != null && verticles.closesStore()
+                    ? Future.failedFuture(failure)
+                    : closed(data.store(), failure));
   }
 
   private long leaderMillisMax() {
@@ -412,8 +456,7 @@ public final class Member {
     if (recovery.knowsMembers()) {
       return Future.succeededFuture();
     }
-    return joining
-        .cluster()
+    return awaitOthers(joining.cluster())
         .map(
             cluster -> {
               verticles.out().toPeers(new PeerInput.Members(cluster.members(), cluster.removed()));
@@ -441,7 +484,7 @@ public final class Member {
     LOG.info("removed from the cluster name={}", config.name());
     // No other member answers it any more: requests must not wait for that.
     verticles.out().toReplica(new ReplicaInput.Stop());
-    context.runOnContext(none -> stop().onComplete(done -> ended.tryComplete()));
+    stopByItself().onComplete(done -> ended.tryComplete());
   }
 
   private void fail(Throwable cause) {
@@ -452,6 +495,14 @@ public final class Member {
     }
     // Without memory, a stop may neither succeed nor fail.
     vertx.setTimer(FAILED_STOP_MILLIS_MAX, none -> ended.tryFail(cause));
-    context.runOnContext(none -> stop().onComplete(done -> ended.tryFail(cause)));
+    context.runOnContext(none -> aborted.tryFail(cause));
+    stopByItself().onComplete(done -> ended.tryFail(cause));
+  }
+
+  /** Not before the start is over, which would go on to deploy verticles that nobody stops. */
+  private Future<Void> stopByItself() {
+    Promise<Void> done = Promise.promise();
+    started.future().onComplete(over -> context.runOnContext(none -> stop().onComplete(done)));
+    return done.future();
   }
 }

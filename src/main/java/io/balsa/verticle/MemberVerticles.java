@@ -58,6 +58,7 @@ final class MemberVerticles {
   private final List<ApiVerticle> apis = new ArrayList<>();
   private SharedLoop sharedLoop; // Null if peers, replica and raft have separate event loops.
   private PeerVerticle peers;
+  private volatile boolean closesStore;
 
   /**
    * The verticles of a member.
@@ -93,7 +94,16 @@ final class MemberVerticles {
     DiskVerticle disk = new DiskVerticle(new DiskWriter(store, out), addresses, failed);
     ValueVerticle values = new ValueVerticle(new ValueKeeper(store, out), addresses, failed);
     return deployWorker(disk, addresses.disk())
-        .compose(done -> deployWorker(values, addresses.values()));
+        .compose(
+            done -> {
+              closesStore = true;
+              return deployWorker(values, addresses.values());
+            });
+  }
+
+  /** Whether {@link #undeploy} closes the store. */
+  boolean closesStore() {
+    return closesStore;
   }
 
   private Future<Void> deployWorker(Deployable verticle, String thread) {

@@ -61,8 +61,8 @@ record PeerQueries(Vertx vertx, MemberTls tls) {
 
   private <T> void repeat(
       long pauseMillis, Supplier<Future<Optional<T>>> attempt, Promise<T> result) {
-    attempt
-        .get()
+    Future.succeededFuture()
+        .compose(none -> attempt.get()) // What it throws must not be lost in a timer.
         .onFailure(result::fail)
         .onSuccess(
             found ->

@@ -24,7 +24,7 @@ final class SharedLoop extends VerticleBase {
   private Future<?> start(Deployable verticle) {
     try {
       return verticle.deploy(context).onSuccess(done -> verticles.push(verticle));
-    } catch (Exception e) {
+    } catch (Exception | Error e) {
       return Future.failedFuture(e);
     }
   }
@@ -41,7 +41,7 @@ final class SharedLoop extends VerticleBase {
   private Future<?> stop(Deployable verticle) {
     try {
       return verticle.undeploy(context);
-    } catch (Exception e) {
+    } catch (Exception | Error e) {
       return Future.failedFuture(e);
     }
   }

@@ -1,6 +1,7 @@
 package io.balsa.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -102,6 +103,45 @@ class HazelcastTest {
       assertNoAlarms(member);
       assertThat(member.terminate()).as(member.logTail()).isZero();
     }
+  }
+
+  /** Name the jar of 0.1.0 (8ded25f), which has another Hazelcast, or of 0.2.0 (1fb431e). */
+  @Test
+  @Tag("slow")
+  void growsAfterARollingUpgrade() {
+    String released = System.getProperty("upgrade.jar");
+    assumeTrue(released != null, "skipped: name the jar of an earlier release with -Dupgrade.jar=");
+    Hazelcast hazelcast = new Hazelcast();
+    List<ServerProcess> members =
+        FOUNDERS.stream().map(name -> member(name, hazelcast, name, "run")).toList();
+    members.forEach(member -> member.start(Path.of(released).toAbsolutePath()));
+    members.forEach(member -> member.awaitReady(LIMIT));
+    assertThat(members.get(0).endpoint().put("greeting", "hello").status()).isEqualTo(200);
+
+    for (ServerProcess member : members) {
+      member.terminate();
+      member.start();
+      member.awaitReady(LIMIT);
+      System.out.printf("HazelcastTest: %s upgraded, warnings: %s%n", member, warnings(member));
+    }
+    ServerProcess fourth = member("n4", hazelcast, "n4", "run");
+    fourth.start();
+    fourth.awaitReady(LIMIT);
+
+    assertThat(fourth.endpoint().get("/v1/kv/greeting").text()).isEqualTo("hello");
+    for (ServerProcess member : members) {
+      Await.until(
+          "n4 is a voter for " + member,
+          LIMIT,
+          () -> members(member).contains("n4 voter " + fourth.peerUrl()));
+      Await.until(
+          member + " has discovery", LIMIT, () -> !warnings(member).contains("no-discovery"));
+      assertThat(member.logText()).doesNotContain("Failed to handle member");
+    }
+  }
+
+  private static String warnings(ServerProcess member) {
+    return member.endpoint().get("/v1/status").json().getJsonArray("warnings").encode();
   }
 
   /** The last one comes back with its data at another address. */

@@ -3,11 +3,13 @@ package io.balsa.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import io.balsa.data.Endpoint;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
@@ -17,12 +19,16 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes in this process, which listen where their members do. */
 class HazelcastNodeTest {
@@ -39,12 +45,13 @@ class HazelcastNodeTest {
   static void start() throws Exception {
     port = freePort();
     int other = freePort();
-    Future<HazelcastNode> starting = start("n1", port, other);
-    second = await(start("n2", other, port));
-    first = await(starting);
+    FutureTask<HazelcastNode> starting = new FutureTask<>(() -> start("n1", port, other));
+    new Thread(starting).start();
+    second = start("n2", other, port);
+    first = starting.get();
   }
 
-  private static Future<HazelcastNode> start(String name, int port, int other) {
+  private static HazelcastNode start(String name, int port, int other) throws IOException {
     HazelcastOptions options =
         new HazelcastOptions(
             "node-test-" + Math.min(port, other),
@@ -54,34 +61,65 @@ class HazelcastNodeTest {
             Optional.of(
                 new HazelcastOptions.TcpIp(
                     List.of(LOOPBACK + ":" + port, LOOPBACK + ":" + other))));
-    VertxOptions vertx = new VertxOptions();
-    vertx.getEventBusOptions().setHost(LOOPBACK);
-    return HazelcastNode.start(
-        options.besidePeers(url("http://localhost:2380")),
-        new Sighting(name, List.of("http://127.0.0.1:2380"), List.of()),
-        vertx);
+
+    return HazelcastNode.start(options.besidePeers(url("http://localhost:2380")), sighting(name));
+  }
+
+  private static Sighting sighting(String name) {
+    return new Sighting(name, List.of("http://127.0.0.1:2380"), List.of());
   }
 
   @AfterAll
-  static void stop() throws Exception {
-    await(second.close());
-    await(first.close());
+  static void stop() {
+    second.leave();
+    first.leave();
   }
 
   @Test
   void eachSeesTheOtherAndIsReachedOverTheEventBus() throws Exception {
-    assertThat(first.sightings()).extracting(Sighting::name).containsExactlyInAnyOrder("n1", "n2");
-    await(
-        first
-            .vertx()
-            .eventBus()
-            .<JsonObject>consumer("echo", message -> message.reply(message.body()))
-            .completion());
+    assertThat(first.look()).extracting(Sighting::name).containsExactlyInAnyOrder("n1", "n2");
+    Vertx here = await(first.clusteredVertx(new VertxOptions()));
+    Vertx there = await(second.clusteredVertx(new VertxOptions()));
+    try {
+      await(
+          here.eventBus()
+              .<JsonObject>consumer("echo", message -> message.reply(message.body()))
+              .completion());
 
-    Message<Object> reply =
-        await(second.vertx().eventBus().request("echo", new JsonObject().put("a", 1)));
+      Message<Object> reply = await(there.eventBus().request("echo", new JsonObject().put("a", 1)));
 
-    assertThat(reply.body()).isEqualTo(new JsonObject().put("a", 1));
+      assertThat(reply.body()).isEqualTo(new JsonObject().put("a", 1));
+    } finally {
+      await(Future.join(here.close(), there.close()));
+    }
+  }
+
+  @Test
+  void hazelcastsOwnFileKeepsItsPortAndProperties(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("hazelcast.yaml"),
+            """
+        hazelcast:
+          network:
+            port:
+              port: 5801
+          properties:
+            hazelcast.max.no.heartbeat.seconds: 60
+        """);
+
+    Config config = config(file, HazelcastOptions.PORT_OF_FILE);
+
+    assertThat(config.getNetworkConfig().getPort()).isEqualTo(5801);
+    assertThat(config.getProperty("hazelcast.max.no.heartbeat.seconds")).isEqualTo("60");
+    assertThat(config.getProperty("hazelcast.phone.home.enabled")).isEqualTo("false");
+    assertThat(config(file, 5701).getNetworkConfig().getPort()).isEqualTo(5701);
+  }
+
+  private static Config config(Path file, int port) throws IOException {
+    return HazelcastNode.config(
+        new HazelcastOptions("c", port, Optional.empty(), Optional.of(file), Optional.empty()),
+        sighting("n1"));
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.balsa.verticle;
 import static io.balsa.verticle.TestPeer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.BalsaCommand;
+import io.balsa.cli.Streams;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
 import io.balsa.config.InitialCluster;
@@ -11,12 +13,16 @@ import io.balsa.config.Settings;
 import io.balsa.discovery.Discovery;
 import io.balsa.discovery.Sighting;
 import io.balsa.engine.backup.Progress;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.ClusterDescription;
 import io.balsa.verticle.peer.PeerDirectory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -48,6 +54,7 @@ class DiscoveredJoiningTest {
   private final List<Process> processes = new ArrayList<>();
   private final List<Sighting> inSight = new CopyOnWriteArrayList<>();
   private final Vertx asker = Vertx.vertx();
+  private String founders = "n1,n2,n3";
 
   /** What would be a process of its own: its Vert.x, its ports, its data directory. */
   private final class Process {
@@ -77,7 +84,7 @@ class DiscoveredJoiningTest {
                     Map.entry(Flag.LISTEN_PEER_URLS, peerUrl),
                     Map.entry(Flag.INITIAL_CLUSTER_TOKEN, "test"),
                     Map.entry(Flag.DISCOVERY, "hazelcast"),
-                    Map.entry(Flag.FOUNDERS, "n1,n2,n3"),
+                    Map.entry(Flag.FOUNDERS, founders),
                     Map.entry(Flag.HAZELCAST_JOIN, "multicast"), // Not started here.
                     Map.entry(Flag.HEARTBEAT_INTERVAL, "50"),
                     Map.entry(Flag.ELECTION_TIMEOUT, "500"),
@@ -207,6 +214,104 @@ class DiscoveredJoiningTest {
   }
 
   @Test
+  void aRestoredClusterTakesEmptyFoundersAndOtherNames() {
+    restore("n1");
+    Process n2 = start("n2"); // It waits to found a cluster.
+    Process n1 = start("n1");
+    Process n4 = start("n4");
+
+    n2.awaitStarted();
+    n4.awaitStarted();
+    eventually("both are voters", () -> isVoter(n1, "n2") && isVoter(n1, "n4"));
+    assertThat(describe(n4).clusterId()).isEqualTo(describe(n1).clusterId()).isNotEqualTo(CLUSTER);
+
+    n2.end();
+    Process emptied = start("n2", "emptied", seen());
+    assertThat(emptied.awaitFailure()).contains("has been running before");
+    emptied.end();
+    request(n1, "DELETE", "/v1/members/n2");
+    start("n2", "emptied", seen()).awaitStarted();
+  }
+
+  /** Saves another cluster, and restores it as a cluster of this one member. */
+  private void restore(String name) {
+    String backup = directory.resolve("backup").toString();
+    Member saved =
+        TestPeer.await(
+            Member.start(
+                asker, TestConfigs.solo(directory.resolve("saved"), MemberConfig.EventBus.OFF)));
+    run(
+        "snapshot",
+        "save",
+        backup,
+        "--endpoints",
+        "http://127.0.0.1:" + saved.clientPorts().get(0));
+    TestPeer.await(saved.stop());
+    run(
+        "snapshot",
+        "restore",
+        backup,
+        "--name",
+        name,
+        "--data-dir",
+        directory.resolve(name).toString(),
+        "--initial-advertise-peer-urls",
+        "http://127.0.0.1:" + TestPeer.freePort());
+  }
+
+  private static void run(String... arguments) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    Streams streams = new Streams(InputStream.nullInputStream(), out, out, false, false);
+    assertThat(BalsaCommand.run(arguments, Map.of(), streams)).as(out::toString).isZero();
+  }
+
+  @Test
+  void theOnlyFounderFoundsNoSecondClusterAfterItLostItsData() {
+    founders = "n1";
+    Process n1 = start("n1");
+    Process n2 = start("n2");
+    n2.awaitStarted();
+    eventually("both are known", () -> knowsAll(n2, 2));
+    n1.end();
+
+    assertThat(start("n1", "emptied", seen()).awaitFailure()).contains("has been running before");
+  }
+
+  @Test
+  void anErrorWhileItWaitsOrDeploysFailsTheStartAndReleasesEverything() throws StorageException {
+    Error missing = new NoClassDefFoundError("missing");
+    for (String name : List.of("n2", "n1")) { // n2 waits for n1, which founds alone.
+      founders = "n1";
+      AtomicInteger looks = new AtomicInteger();
+      Process process =
+          start(
+              name,
+              name,
+              () -> {
+                if (looks.incrementAndGet() > 2) {
+                  throw missing;
+                }
+                return List.of();
+              });
+
+      assertThat(process.awaitFailure()).isEqualTo("missing");
+      assertThat(process.vertx.deploymentIDs()).isEmpty();
+      DataDir.open(new LocalFileSystem(), process.data).close();
+    }
+  }
+
+  @Test
+  void aStartThatWaitsFailsWhenItsVertxIsClosed() throws StorageException {
+    Process n1 = start("n1");
+    eventually("n1 waits", () -> Files.exists(n1.data.resolve("entry")));
+
+    n1.end();
+
+    assertThat(n1.awaitFailure()).isEqualTo("Vert.x was closed before member n1 had started");
+    DataDir.open(new LocalFileSystem(), n1.data).close();
+  }
+
+  @Test
   void aRemovedMemberAnswersWhatItIsStillAsked() {
     List<Process> formed = formed();
     AtomicInteger taken = new AtomicInteger();
@@ -272,19 +377,19 @@ class DiscoveredJoiningTest {
     Process n1 = formed().get(0);
     processes.get(1).end();
     processes.get(2).end();
-    Process n2 = start("n2", "n2", Discovery.failed("no hazelcast"));
+    Process n2 = start("n2", "n2", down());
 
     // It is elsewhere now, and dials those that it knew.
     n2.awaitStarted();
     eventually(
         "n2 is found where it is", () -> describe(n1).members().toString().contains(n2.peerUrl));
 
-    Process empty = start("n4", "n4", Discovery.failed("no hazelcast"));
+    Process empty = start("n4", "n4", down());
     assertThat(empty.awaitFailure())
         .isEqualTo(
             "data directory "
                 + empty.data
-                + " is empty, and the other members cannot be found: no hazelcast");
+                + " is empty, and Hazelcast cannot find the other members: no hazelcast");
   }
 
   private Optional<String> enroll(Process asked, long cluster, String name) {
@@ -310,6 +415,20 @@ class DiscoveredJoiningTest {
 
   private Process start(String name, String data, Discovery discovery) {
     return new Process(name, data, discovery);
+  }
+
+  private static Discovery down() {
+    return new Discovery() {
+      @Override
+      public List<Sighting> sightings() {
+        return List.of();
+      }
+
+      @Override
+      public Optional<String> failure() {
+        return Optional.of("no hazelcast");
+      }
+    };
   }
 
   private Discovery seen() {

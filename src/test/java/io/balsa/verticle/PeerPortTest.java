@@ -45,7 +45,7 @@ class PeerPortTest {
   @Test
   void whoAsksToEnterMayGoBeforeTheAnswer() throws Exception {
     vertx.exceptionHandler(failures::add);
-    JoinGrants grants = JoinGrants.open(note());
+    JoinGrants grants = JoinGrants.open(note(), Set.of());
     await(PeerPort.open(vertx, OPTIONS, grants, CALLEE));
     HttpClientRequest impatient = ask();
     synchronized (grants) { // Nothing is granted meanwhile.

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,12 +26,14 @@ public final class JoinGrants {
   private static final String GRANTED = "granted";
 
   private final NoteFile note;
+  private final Set<Long> founders;
   // By member, in the order of ids.
   private final TreeMap<Long, Long> granted = new TreeMap<>(Long::compareUnsigned);
   private Optional<Long> nonce = Optional.empty();
 
-  private JoinGrants(NoteFile note) {
+  private JoinGrants(NoteFile note, Set<Long> founders) {
     this.note = note;
+    this.founders = Set.copyOf(founders);
   }
 
   /** The process that is asked. */
@@ -43,10 +46,11 @@ public final class JoinGrants {
   /**
    * Reads the earlier grants.
    *
+   * @param founders the ids that the configuration of this process gives its founders
    * @throws StorageException if they cannot be read: then nothing may be granted
    */
-  public static JoinGrants open(NoteFile note) throws StorageException {
-    JoinGrants grants = new JoinGrants(note);
+  public static JoinGrants open(NoteFile note, Set<Long> founders) throws StorageException {
+    JoinGrants grants = new JoinGrants(note, founders);
     for (String line : note.read().orElse(List.of())) {
       grants.take(line.split(" "));
     }
@@ -79,6 +83,20 @@ public final class JoinGrants {
   }
 
   /**
+   * The ids that no process may join with: those of removed members. A cluster that never had the
+   * configured founders, such as a restored one, has taken the place of theirs. So they count as
+   * removed: by that a new process recognizes the cluster, and does not wait to found another.
+   */
+  public Set<Long> gone(PeerInput.Members members) {
+    Set<Long> gone = new TreeSet<>(members.removed());
+    if (gone.stream().noneMatch(founders::contains)
+        && members.members().stream().map(MemberInfo::id).noneMatch(founders::contains)) {
+      gone.addAll(founders);
+    }
+    return gone;
+  }
+
+  /**
    * Answers a request; a grant is durable before this returns.
    *
    * @param members null while this process does not know them: it has not read its log, or has none
@@ -89,9 +107,11 @@ public final class JoinGrants {
     if (!Names.isName(request.name())) {
       return refuse(callee, "the name of a member must be " + Names.RULE);
     }
-    if (members != null
-        && members.removed().contains(id)) { // Also by a cluster that was recovered.
+    if (members != null && gone(members).contains(id)) {
       return answer(callee, Verdict.REMOVED, Text.format("member %s was removed", text(request)));
+    }
+    if (members == null && callee.founders().isEmpty()) { // Its cluster may be a restored one.
+      return answer(callee, Verdict.LATER, "this member is still starting");
     }
     if (request.clusterId() != callee.clusterId()) {
       return refuse(

@@ -50,6 +50,7 @@ final class PeerServer {
 
   private final PeerOptions options;
   private final PeerPort port;
+  private final Optional<JoinGrants> grants;
   private final Supplier<ReplicaClient> replicaClient;
   private final SnapshotDisk disk;
   private final ValueLoans loans;
@@ -79,6 +80,7 @@ final class PeerServer {
       LongFunction<Counters> counters,
       Consumer<Frame.Hello> heardOf) {
     this.options = options;
+    this.grants = grants;
     this.disk = disk;
     this.loans = new ValueLoans(vertx, options, addresses);
     this.raft = raft;
@@ -133,10 +135,10 @@ final class PeerServer {
       PeerPort.end(response, GrpcStatus.UNAVAILABLE, "not started yet");
       return;
     }
+    Set<Long> gone = grants.map(each -> each.gone(members)).orElse(members.removed());
     PeerPort.end(
         response,
-        new ClusterDescription(
-                options.clusterId(), options.memberId(), members.members(), members.removed())
+        new ClusterDescription(options.clusterId(), options.memberId(), members.members(), gone)
             .encoded());
   }
 

@@ -43,6 +43,21 @@ class JoinGrantsTest {
   }
 
   @Test
+  void aRestoredClusterTakesThePlaceOfTheFoundersOnceItKnowsItsMembers() throws Exception {
+    JoinGrants grants = JoinGrants.open(note(), Set.of(1L, 2L));
+    JoinRequest founder = new JoinRequest(77, 2, "n2", 7);
+    JoinGrants.Callee restored = new JoinGrants.Callee(88, 5, Set.of());
+    PeerInput.Members members = new PeerInput.Members(List.of(info(5)), Set.of(6L));
+
+    assertThat(grants.answer(founder, restored, null).verdict()).isEqualTo(Verdict.LATER);
+    assertThat(grants.answer(founder, restored, members).verdict()).isEqualTo(Verdict.REMOVED);
+    assertThat(grants.gone(members)).containsExactly(1L, 2L, 6L);
+    assertThat(grants.gone(new PeerInput.Members(List.of(info(1)), Set.of()))).isEmpty();
+    assertThat(grants.gone(new PeerInput.Members(List.of(info(5)), Set.of(1L))))
+        .containsExactly(1L);
+  }
+
+  @Test
   void whatCannotBeKeptIsNotPromised() throws Exception {
     JoinGrants grants = open();
     files.failCall(3);
@@ -164,7 +179,7 @@ class JoinGrantsTest {
   }
 
   private JoinGrants open() throws StorageException {
-    return JoinGrants.open(note());
+    return JoinGrants.open(note(), Set.of());
   }
 
   private NoteFile note() throws StorageException {

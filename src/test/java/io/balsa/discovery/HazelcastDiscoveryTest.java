@@ -1,0 +1,81 @@
+package io.balsa.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cluster.Await;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A stand-in for Hazelcast fails and recovers. */
+class HazelcastDiscoveryTest {
+  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Sighting N2 = new Sighting("n2", List.of("http://n2:2380"), List.of());
+
+  private final Vertx vertx = Vertx.vertx();
+  private final AtomicInteger open = new AtomicInteger();
+  private volatile Error trouble; // Null while Hazelcast works.
+  private HazelcastDiscovery discovery;
+
+  private final class StandIn implements Presence {
+    StandIn() {
+      look();
+      open.incrementAndGet();
+    }
+
+    @Override
+    public List<Sighting> look() {
+      Error now = trouble;
+      if (now != null) {
+        throw now;
+      }
+      return List.of(N2);
+    }
+
+    @Override
+    public void leave() {
+      open.decrementAndGet();
+    }
+  }
+
+  @AfterEach
+  void close() {
+    discovery.close().await();
+    vertx.close().await();
+    assertThat(open).hasValue(0);
+  }
+
+  @Test
+  void aFailedStartIsReportedAndRetried() {
+    trouble = new NoClassDefFoundError("com/hazelcast/Node");
+    discovery = HazelcastDiscovery.start(vertx, StandIn::new, 1).await();
+    assertThat(discovery.failure()).contains("java.lang.NoClassDefFoundError: com/hazelcast/Node");
+    assertThat(discovery.clusteredVertx(new VertxOptions()).cause())
+        .hasMessageStartingWith("--event-bus clustered needs Hazelcast, which is down: java.lang.");
+
+    trouble = null;
+
+    Await.until("it works", LIMIT, () -> discovery.failure().isEmpty());
+    assertThat(discovery.sightings()).containsExactly(N2);
+  }
+
+  @Test
+  void aHazelcastThatStopsIsReleasedAndStartedAgain() {
+    discovery = HazelcastDiscovery.start(vertx, StandIn::new, 1).await();
+    assertThat(discovery.failure()).isEqualTo(Optional.empty());
+    assertThat(discovery.sightings()).containsExactly(N2);
+
+    trouble = new OutOfMemoryError();
+    Await.until("it is released", LIMIT, () -> open.get() == 0);
+    assertThat(discovery.failure()).isPresent();
+    assertThat(discovery.sightings()).isEmpty();
+
+    trouble = null;
+    Await.until("it works again", LIMIT, () -> discovery.sightings().contains(N2));
+  }
+}
