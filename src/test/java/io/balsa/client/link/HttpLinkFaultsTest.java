@@ -309,6 +309,7 @@ class HttpLinkFaultsTest {
   }
 
   @SafeVarargs
+  @SuppressWarnings("varargs") // The server only reads them.
   private TestServer server(Handler<HttpServerRequest>... answers) {
     TestServer server = new TestServer(VERTX, answers);
     open.add(server);
