@@ -3,14 +3,28 @@ package io.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hazelcast.config.Config;
+import com.hazelcast.config.NetworkConfig;
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.LockOptions;
 import io.balsa.client.RefusedException;
+import io.balsa.cluster.Await;
 import io.balsa.cluster.Ports;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +35,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members inside an application's Vert.x. */
 class BalsaTest {
   private static final Buffer VALUE = Buffer.buffer("v");
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final Vertx vertx = Vertx.vertx();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   @TempDir private Path directory;
 
   @AfterEach
@@ -84,23 +102,92 @@ class BalsaTest {
   }
 
   @Test
-  void othersMayBeFoundByHazelcast() throws Exception {
+  void aHazelcastThatIsDownIsAWarningUntilItStarts() throws Exception {
     int port = Ports.free();
-    Balsa member =
-        await(
-            Balsa.start(
-                vertx,
-                options("n1")
-                    .setDiscovery("hazelcast")
-                    .setFounders(List.of("n1"))
-                    .setHazelcastPort(port)
-                    .setHazelcastInterface("127.0.0.1")
-                    .setHazelcastMembers(List.of("127.0.0.1:" + port))));
+    BalsaOptions options = discovered("n1", port);
+    Balsa member;
+    try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName(LOOPBACK))) {
+      String reason = "cannot listen on port " + taken.getLocalPort();
+      assertThatThrownBy(() -> await(Balsa.start(vertx, options)))
+          .hasMessageContainingAll("is empty", reason, "hazelcastPort");
+      await(await(Balsa.start(vertx, options("n1"))).stop());
 
-    await(member.client().put("k", VALUE));
+      member = await(Balsa.start(vertx, options));
+
+      await(member.client().put("k", VALUE));
+      assertThat(request(member, "GET", "/v1/status").body()).contains("no-discovery", reason);
+    }
+    Await.until(
+        "the warning is gone",
+        LIMIT,
+        () -> !request(member, "GET", "/v1/status").body().contains("no-discovery"));
     await(member.stop());
 
     assertThat(member.ended().isComplete()).isFalse();
+    new ServerSocket(port, 1, InetAddress.getByName(LOOPBACK)).close();
+  }
+
+  @Test
+  void membersShareTheHazelcastOfTheApplicationAndARemovedOneClosesEverything() throws Exception {
+    int port = Ports.free();
+    HazelcastInstance application = hazelcast(port);
+    try {
+      Balsa n1 = await(Balsa.start(vertx, discovered("n1", port)));
+      Balsa n2 = await(Balsa.start(vertx, discovered("n2", port)));
+      Await.until("n2 is a voter", LIMIT, () -> request(n2, "GET", "/readyz").statusCode() == 200);
+      BalsaLock lock = await(n2.client().lock("job", new LockOptions().setTtlSeconds(600)));
+
+      Await.until(
+          "n2 is removed",
+          LIMIT,
+          () -> request(n1, "DELETE", "/v1/members/n2").statusCode() == 200);
+      await(n2.ended());
+
+      for (Future<?> each :
+          List.of(lock.ended(), n2.client().get("k"), n2.client().put("k", VALUE))) {
+        assertThatThrownBy(() -> await(each))
+            .cause()
+            .isInstanceOf(RefusedException.class)
+            .hasMessageContaining("member n2 was removed from its cluster");
+      }
+      assertThat(application.<String, String>getMap("balsa.members.test").keySet())
+          .singleElement()
+          .asString()
+          .startsWith("n1 ");
+      await(n1.stop());
+      assertThat(application.getLifecycleService().isRunning()).isTrue();
+    } finally {
+      application.shutdown();
+    }
+  }
+
+  private static HazelcastInstance hazelcast(int port) {
+    Config config =
+        new Config()
+            .setProperty("hazelcast.logging.type", "slf4j")
+            .setProperty("hazelcast.phone.home.enabled", "false")
+            .setProperty("hazelcast.socket.bind.any", "false");
+    NetworkConfig network = config.getNetworkConfig().setPort(port);
+    network.getInterfaces().setEnabled(true).addInterface(LOOPBACK);
+    network.getJoin().getAutoDetectionConfig().setEnabled(false);
+    return Hazelcast.newHazelcastInstance(config);
+  }
+
+  private BalsaOptions discovered(String name, int port) {
+    return options(name)
+        .setDiscovery("hazelcast")
+        .setInitialClusterToken("test")
+        .setFounders(List.of("n1"))
+        .setHazelcastPort(port)
+        .setHazelcastMembers(List.of(LOOPBACK + ":" + port));
+  }
+
+  private HttpResponse<String> request(Balsa member, String method, String path) {
+    URI uri = URI.create("http://" + LOOPBACK + ":" + member.clientPorts().get(0) + path);
+    return http.sendAsync(
+            HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.noBody()).build(),
+            HttpResponse.BodyHandlers.ofString())
+        .join();
   }
 
   @Test

@@ -414,7 +414,8 @@ public final class Member {
                         config.dataDir().toAbsolutePath().normalize().toString(),
                         config.listenPeerUrl().toString(),
                         tls::ends,
-                        verticles.peers()::stats)))
+                        verticles.peers()::stats,
+                        discovery == null ? Optional::empty : discovery::failure)))
         .compose(
             done ->
                 discovered.isEmpty()

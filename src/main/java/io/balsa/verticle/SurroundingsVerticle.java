@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,7 @@ final class SurroundingsVerticle extends VerticleBase {
   private final String peerUrl;
   private final Supplier<List<Reply.Certificate>> certificates;
   private final Supplier<List<PeerStats>> peers;
+  private final Supplier<Optional<String>> discoveryTrouble;
   private final long startedMillis =
       ProcessHandle.current().info().startInstant().orElseGet(Instant::now).toEpochMilli();
   private final long firstClocksMillis;
@@ -39,8 +41,9 @@ final class SurroundingsVerticle extends VerticleBase {
       String dataDir,
       String peerUrl,
       Supplier<List<Reply.Certificate>> certificates,
-      Supplier<List<PeerStats>> peers) {
-    this(addresses, dataDir, peerUrl, certificates, peers, FIRST_CLOCKS_MILLIS);
+      Supplier<List<PeerStats>> peers,
+      Supplier<Optional<String>> discoveryTrouble) {
+    this(addresses, dataDir, peerUrl, certificates, peers, discoveryTrouble, FIRST_CLOCKS_MILLIS);
   }
 
   /** The same with another time until the clocks are compared first. */
@@ -50,12 +53,14 @@ final class SurroundingsVerticle extends VerticleBase {
       String peerUrl,
       Supplier<List<Reply.Certificate>> certificates,
       Supplier<List<PeerStats>> peers,
+      Supplier<Optional<String>> discoveryTrouble,
       long firstClocksMillis) {
     this.addresses = addresses;
     this.dataDir = dataDir;
     this.peerUrl = peerUrl;
     this.certificates = certificates;
     this.peers = peers;
+    this.discoveryTrouble = discoveryTrouble;
     this.firstClocksMillis = firstClocksMillis;
   }
 
@@ -92,7 +97,8 @@ final class SurroundingsVerticle extends VerticleBase {
                 dataDir,
                 peerUrl,
                 certificates.get(),
-                links)));
+                links,
+                discoveryTrouble.get().orElse(""))));
   }
 
   private long downSinceMillis(long member, long nowMillis) {

@@ -13,6 +13,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,13 @@ class SurroundingsVerticleTest {
     vertx
         .deployVerticle(
             new SurroundingsVerticle(
-                ADDRESSES, "/data", "http://n1:2380", () -> List.of(CERTIFICATE), () -> PEERS, 1))
+                ADDRESSES,
+                "/data",
+                "http://n1:2380",
+                () -> List.of(CERTIFICATE),
+                () -> PEERS,
+                Optional::empty,
+                1))
         .await();
 
     Await.until(

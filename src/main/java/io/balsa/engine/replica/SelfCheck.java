@@ -45,7 +45,8 @@ final class SelfCheck {
             heapSmall(memory),
             syncSlow(syncMicros),
             certificateEnds(surroundings),
-            clocksApart(surroundings, names))
+            clocksApart(surroundings, names),
+            noDiscovery(surroundings))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -153,6 +154,14 @@ final class SelfCheck {
                     names.apply(farthest.member()),
                     Math.abs(farthest.clockAheadMillis()) / 1_000,
                     farthest.clockAheadMillis() > 0 ? "ahead of" : "behind"));
+  }
+
+  private static Optional<Warning> noDiscovery(Surroundings surroundings) {
+    return warning(
+        !surroundings.discoveryTrouble().isEmpty(),
+        Warning.NO_DISCOVERY,
+        "Hazelcast is down and is being retried, so new members cannot find this one: %s",
+        surroundings.discoveryTrouble());
   }
 
   private static Optional<Warning> warning(

@@ -394,6 +394,7 @@ public sealed interface Reply {
    * @param peerUrl where it listens for other members; may have a wildcard for the host
    * @param certificates of this member
    * @param links to the other members
+   * @param discoveryTrouble why discovery is down; empty if it works or is not used
    */
   record Surroundings(
       long clockMillis,
@@ -402,10 +403,11 @@ public sealed interface Reply {
       String dataDir,
       String peerUrl,
       List<Certificate> certificates,
-      List<Link> links) {
+      List<Link> links,
+      String discoveryTrouble) {
     /** Before the first look. */
     public static final Surroundings UNKNOWN =
-        new Surroundings(0, 0, 0, "", "", List.of(), List.of());
+        new Surroundings(0, 0, 0, "", "", List.of(), List.of(), "");
 
     public Surroundings {
       certificates = List.copyOf(certificates);
@@ -455,6 +457,7 @@ public sealed interface Reply {
     public static final String CERTIFICATE_ENDED = "certificate-ended";
     public static final String CERTIFICATE_ENDS = "certificate-ends";
     public static final String CLOCKS_APART = "clocks-apart";
+    public static final String NO_DISCOVERY = "no-discovery";
 
     /** All that there are. */
     public static final List<String> NAMES =
@@ -468,7 +471,8 @@ public sealed interface Reply {
             FSYNC_SLOW,
             CERTIFICATE_ENDED,
             CERTIFICATE_ENDS,
-            CLOCKS_APART);
+            CLOCKS_APART,
+            NO_DISCOVERY);
   }
 
   /**

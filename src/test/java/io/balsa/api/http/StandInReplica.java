@@ -333,7 +333,8 @@ public final class StandInReplica extends VerticleBase {
                         false,
                         "connect failed",
                         1_500,
-                        1_750_000_000_000L))),
+                        1_750_000_000_000L)),
+                ""),
             List.of(new Reply.Warning("near-quota", "85% of the quota are used")),
             List.of(),
             Stream.concat(agreement.corruptionOf(SELF.id()).stream(), notReady.stream()).toList()));

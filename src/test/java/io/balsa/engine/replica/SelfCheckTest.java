@@ -109,6 +109,17 @@ class SelfCheckTest {
         .containsExactly(new Warning("clocks-apart", "the clock of n7 is 3600 s behind this one"));
   }
 
+  @Test
+  void warnsOfDiscoveryThatIsDown() {
+    Surroundings down = new Surroundings(0, 0, 0, "", "", List.of(), List.of(), "port in use");
+
+    assertThat(SelfCheck.warnings(AGREED, store(1), DISK, MEMORY, 0, down, id -> "n" + id))
+        .containsExactly(
+            new Warning(
+                "no-discovery",
+                "Hazelcast is down and is being retried, so new members cannot find this one: port in use"));
+  }
+
   private static List<Warning> warnings(Reply.Agreement agreement, Reply.Memory memory) {
     return SelfCheck.warnings(agreement, store(1), DISK, memory, 0, around(), id -> "n" + id);
   }
@@ -145,6 +156,6 @@ class SelfCheckTest {
 
   private static Surroundings around(List<Reply.Certificate> certificates, List<Reply.Link> links) {
     return new Surroundings(
-        NOW.toEpochMilli(), 0, 1_000 * MIB, "/data", "http://n1:2380", certificates, links);
+        NOW.toEpochMilli(), 0, 1_000 * MIB, "/data", "http://n1:2380", certificates, links, "");
   }
 }
