@@ -496,6 +496,8 @@ public final class Member {
     }
     // Without memory, a stop may neither succeed nor fail.
     vertx.setTimer(FAILED_STOP_MILLIS_MAX, none -> ended.tryFail(cause));
+    // Otherwise requests that cannot be served would keep their clients here until they time out.
+    verticles.out().toReplica(new ReplicaInput.Stop());
     context.runOnContext(none -> aborted.tryFail(cause));
     stopByItself().onComplete(done -> ended.tryFail(cause));
   }
