@@ -306,16 +306,33 @@ final class KeptKey {
   private void restore() {
     if (!isRestoring) {
       isRestoring = true;
-      restore(Backoff.ofFailures());
+      restore(Backoff.ofFailures(), false);
     }
   }
 
-  private void restore(Backoff backoff) {
+  private void restore(Backoff backoff, boolean hasWarned) {
     if (removed != null || client.context().isClosed()) {
       return;
     }
     inTurn(() -> isSettled ? Future.succeededFuture() : write())
-        .onSuccess(none -> isRestoring = false)
-        .onFailure(failure -> client.context().pause(backoff).onSuccess(none -> restore(backoff)));
+        .onSuccess(
+            none -> {
+              isRestoring = false;
+              if (!isSettled) { // The lease was lost during the write.
+                restore();
+              } else if (hasWarned) {
+                LOG.info("registration is up to date again key={}", key);
+              }
+            })
+        .onFailure(
+            failure -> {
+              if (!hasWarned && removed == null && !client.context().isClosed()) {
+                LOG.warn(
+                    "cannot write registration, retrying key={} reason=\"{}\"",
+                    key,
+                    failure.getMessage());
+              }
+              client.context().pause(backoff).onSuccess(none -> restore(backoff, true));
+            });
   }
 }

@@ -7,6 +7,9 @@
  * of the public interfaces hop to it and complete on the context of the caller. Only streams live
  * on the context of their reader. Time comes from the monotonic clock and from timers of Vert.x.
  *
+ * <p>A client and its connections belong to one {@code Ownership}, which closes them in this order
+ * when their verticle or Vert.x ends.
+ *
  * <p>Start with {@link io.balsa.client.recipe.StandardClient}; then {@code ResumingWatch}, {@code
  * KeptLease} and {@code Session}, on which {@code QueuedLock} and the others build.
  */
