@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -134,13 +133,13 @@ final class MigrationCommands {
     private void follow(
         EtcdStore from, EtcdStore to, Extra onExtra, PrintWriter out, ProgressLines lines)
         throws MigrationException {
-      AtomicBoolean stop = new AtomicBoolean();
+      CountDownLatch stop = new CountDownLatch(1);
       CountDownLatch ended = new CountDownLatch(1);
       Runtime.getRuntime()
           .addShutdownHook(
               new Thread(
                   () -> {
-                    stop.set(true);
+                    stop.countDown();
                     try {
                       ended.await(5, TimeUnit.SECONDS); // Until the current batch is copied.
                     } catch (InterruptedException e) {
@@ -150,7 +149,7 @@ final class MigrationCommands {
       try {
         long last =
             Follower.run(
-                from, to, ByteString.copyFromUtf8(prefix), onExtra, report(out, lines), stop::get);
+                from, to, ByteString.copyFromUtf8(prefix), onExtra, report(out, lines), stop);
         say(out, "stopped at revision " + last);
       } finally {
         ended.countDown();

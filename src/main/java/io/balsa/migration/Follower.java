@@ -9,8 +9,8 @@ import io.balsa.migration.Reconciliation.Extra;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * Copies changes from one store to another in the order of their revisions. All changes of a
@@ -28,7 +28,7 @@ public final class Follower {
   private final KeySpan span;
   private final Extra onExtra;
   private final Report report;
-  private final BooleanSupplier mustStop;
+  private final CountDownLatch stop;
   private final LeaseCopy leases;
   private final SourceKeys keys = new SourceKeys();
   private long followed; // All changes up to this revision are copied.
@@ -45,14 +45,14 @@ public final class Follower {
       ByteString prefix,
       Extra onExtra,
       Report report,
-      BooleanSupplier mustStop) {
+      CountDownLatch stop) {
     this.from = from;
     this.to = to;
     this.prefix = prefix;
     this.span = KeySpan.of(prefix);
     this.onExtra = onExtra;
     this.report = report;
-    this.mustStop = mustStop;
+    this.stop = stop;
     this.leases = new LeaseCopy(from, to);
   }
 
@@ -63,7 +63,7 @@ public final class Follower {
    *
    * @param onExtra for keys that the source never had while this ran
    * @param report receives lines for people
-   * @param mustStop called twice a second
+   * @param stop ends the work when it is at zero, within a second unless a store hangs
    * @return the last revision of the first store that was copied
    * @throws MigrationException if a store does not answer at the start, refuses for good, or the
    *     source has gone back to an earlier revision
@@ -74,10 +74,10 @@ public final class Follower {
       ByteString prefix,
       Extra onExtra,
       Report report,
-      BooleanSupplier mustStop)
+      CountDownLatch stop)
       throws MigrationException {
     try {
-      return new Follower(from, to, prefix, onExtra, report, mustStop).run();
+      return new Follower(from, to, prefix, onExtra, report, stop).run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MigrationException("interrupted");
@@ -87,7 +87,7 @@ public final class Follower {
   private long run() throws MigrationException, InterruptedException {
     from.revision(span.key()); // A wrong URL is no outage.
     to.revision(span.key());
-    while (!mustStop.getAsBoolean()) {
+    while (stop.getCount() > 0) {
       try {
         probe();
         if (mustCompare || leases.hasLostCopy()) {
@@ -115,7 +115,7 @@ public final class Follower {
     }
     isRetrying = true;
     leases.renewUnchecked();
-    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    stop.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void compare() throws MigrationException {
@@ -140,7 +140,7 @@ public final class Follower {
     long copied = followed;
     Changes watch = from.watch(span, copied);
     try {
-      while (!mustStop.getAsBoolean() && !watch.isOverrun()) {
+      while (stop.getCount() > 0 && !watch.isOverrun()) {
         WatchResponse response = watch.poll(POLL_MILLIS);
         if (response != null && response.getCompactRevision() > 0) {
           report.result(

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,12 +138,12 @@ class MigrationTest {
   @Test
   void followsWhatChanges() throws Exception {
     fill();
-    AtomicBoolean stop = new AtomicBoolean();
+    CountDownLatch stop = new CountDownLatch(1);
     CompletableFuture<Long> following =
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return Follower.run(from, to, ByteString.EMPTY, Extra.DELETE, told::add, stop::get);
+                return Follower.run(from, to, ByteString.EMPTY, Extra.DELETE, told::add, stop);
               } catch (MigrationException e) {
                 throw new IllegalStateException(e);
               }
@@ -174,7 +174,7 @@ class MigrationTest {
     do {
       compared = new Reconciliation(reader, other, ByteString.EMPTY, line -> {}).compare(last, 0);
     } while (!compared.isEqual() && System.nanoTime() < deadline);
-    stop.set(true);
+    stop.countDown();
 
     assertThat(compared.isEqual()).isTrue();
     assertThat(following.get(30, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(last);

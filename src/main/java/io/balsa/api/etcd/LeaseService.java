@@ -15,11 +15,15 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Refusal;
 import io.balsa.protocol.GrpcCode;
+import java.util.List;
 import java.util.Map;
 
 /** The unary calls of the service {@code etcdserverpb.Lease}. */
 final class LeaseService {
   private static final String NAME = "/etcdserverpb.Lease/";
+
+  // Metadata of a grant, sent by "balsa import": the lease begins with less than its TTL.
+  private static final String REMAINING_SECONDS = "balsa-remaining-seconds";
 
   void register(Map<String, UnaryMethod> methods) {
     methods.put(
@@ -37,17 +41,42 @@ final class LeaseService {
     if (request.getTTL() > Command.LeaseGrant.TTL_SECONDS_MAX) {
       throw Errors.error(GrpcCode.OUT_OF_RANGE, "too large lease TTL");
     }
+    long remainingSeconds = remainingSeconds(call);
     // As in etcd, a TTL of 0 or less becomes the shortest one.
     call.ask(
         new Request.Change(new Command.LeaseGrant(request.getID(), Math.max(1, request.getTTL()))),
         Reply.Lease.class,
-        reply ->
-            call.reply(
-                LeaseGrantResponse.newBuilder()
-                    .setHeader(call.responseHeader())
-                    .setID(reply.lease().id())
-                    .setTTL(reply.lease().ttlSeconds())
-                    .build()));
+        reply -> shorten(call, reply.lease(), remainingSeconds));
+  }
+
+  private static long remainingSeconds(UnaryCall call) {
+    String text = call.metadata(REMAINING_SECONDS);
+    if (text == null) {
+      return Long.MAX_VALUE;
+    }
+    if (!text.matches("[1-9][0-9]{0,17}")) {
+      throw Errors.error(
+          GrpcCode.INVALID_ARGUMENT, REMAINING_SECONDS + " must be a whole number, 1 or more");
+    }
+    return Long.parseLong(text);
+  }
+
+  /** Answers a grant. If the lease cannot be shortened it ends late, which is the safe side. */
+  private static void shorten(UnaryCall call, Reply.LeaseState lease, long remainingSeconds) {
+    LeaseGrantResponse response =
+        LeaseGrantResponse.newBuilder()
+            .setHeader(call.responseHeader())
+            .setID(lease.id())
+            .setTTL(lease.ttlSeconds())
+            .build();
+    if (remainingSeconds >= lease.ttlSeconds()) {
+      call.reply(response);
+      return;
+    }
+    Command.Remaining left = new Command.Remaining(lease.id(), 0, remainingSeconds);
+    call.askOpen(
+        new Request.Change(new Command.LeaseCheckpoint(List.of(left))),
+        any -> call.reply(response));
   }
 
   private static void revoke(UnaryCall call, LeaseRevokeRequest request) {

@@ -19,6 +19,7 @@ import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.OperationType;
 import io.balsa.raft.message.Message;
 import io.balsa.storage.DiskUse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -56,6 +57,9 @@ final class Admission {
       return write(asked, write);
     }
     if (request instanceof Request.Change change) {
+      if (change.command() instanceof Command.LeaseCheckpoint checkpoint) {
+        return add(asked, withRenewals(checkpoint), Cost.NONE, null);
+      }
       return change.command() instanceof Command.LeaseGrant grant
           ? grant(asked, grant)
           : add(asked, change.command(), Cost.NONE, null);
@@ -194,6 +198,21 @@ final class Admission {
     }
     long ttlSeconds = Math.max(grant.ttlSeconds(), state.options.leaseTtlSecondsMin);
     return add(asked, new Command.LeaseGrant(id, ttlSeconds), new Cost(LEASE_BYTES, 0), null);
+  }
+
+  /** An API does not know the counts of renewals, and means the leases as they are now. */
+  private Command withRenewals(Command.LeaseCheckpoint checkpoint) {
+    List<Command.Remaining> leases = new ArrayList<>();
+    for (Command.Remaining left : checkpoint.leases()) {
+      state
+          .machine
+          .store()
+          .lease(left.id())
+          .ifPresent(
+              lease ->
+                  leases.add(new Command.Remaining(left.id(), lease.renewals(), left.seconds())));
+    }
+    return new Command.LeaseCheckpoint(leases);
   }
 
   private Reply addMember(ClientRequest asked, Request.MemberAdd add) {

@@ -145,6 +145,9 @@ final class StateReader {
     if (result instanceof Result.LeaseEnded ended) {
       return new Reply.LeaseEnded(ended.id(), store().revision());
     }
+    if (result instanceof Result.Recorded) {
+      return new Reply.LeasesRecorded();
+    }
     if (result instanceof Result.Compacted compacted) {
       return new Reply.Compacted(store().revision(), compacted.compactRevision());
     }

@@ -58,6 +58,9 @@ public sealed interface Reply {
   /** A lease has ended. */
   record LeaseEnded(long id, long revision) implements Reply {}
 
+  /** The remaining times of leases are recorded. */
+  record LeasesRecorded() implements Reply {}
+
   /**
    * The members.
    *

@@ -1,0 +1,219 @@
+package io.balsa.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.balsa.Balsa;
+import io.balsa.BalsaOptions;
+import io.balsa.TestUsers;
+import io.balsa.api.etcd.proto.mvccpb.KeyValue;
+import io.balsa.cluster.Await;
+import io.balsa.cluster.Ports;
+import io.balsa.data.Endpoint;
+import io.balsa.migration.Reconciliation.Extra;
+import io.balsa.verticle.FaultyProxy;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A copy follows its source through failures. Both are members of Balsa in this process. */
+class FollowerTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final long LEASE = 0x77;
+
+  private final Vertx vertx = Vertx.vertx();
+  private final List<String> told = new CopyOnWriteArrayList<>();
+  private final CountDownLatch stop = new CountDownLatch(1);
+  private final CompletableFuture<Void> mayRetry = new CompletableFuture<>();
+  @TempDir Path dir;
+  private Store source;
+  private Store copy;
+  private FaultyProxy proxy;
+  private FutureTask<Long> following;
+
+  private final class Store {
+    private final String url = "http://127.0.0.1:" + Ports.free();
+    private final String peerUrl = "http://127.0.0.1:" + Ports.free();
+    private final EtcdStore api = connect("test", url);
+    private Balsa member;
+
+    Store start(String directory) {
+      BalsaOptions options =
+          new BalsaOptions()
+              .setDataDir(dir.resolve(directory).toString())
+              .setListenClientUrls(List.of(url))
+              .setListenPeerUrl(peerUrl);
+      member = Balsa.start(vertx, options).await();
+      return this;
+    }
+
+    long put(String key, long lease) throws MigrationException {
+      KeyValue pair =
+          KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease).build();
+      return api.apply(List.of(Reconciliation.put(pair)));
+    }
+
+    long delete(String key) throws MigrationException {
+      return api.apply(List.of(Reconciliation.delete(ByteString.copyFromUtf8(key))));
+    }
+
+    void post(String path, String body) throws Exception {
+      new TestUsers(url).post(null, path, body);
+    }
+
+    List<String> keys() {
+      KeySpan all = KeySpan.of(ByteString.EMPTY);
+      try {
+        return api.range(all.key(), all.end(), 0, 0).getKvsList().stream()
+            .map(pair -> pair.getKey().toStringUtf8())
+            .toList();
+      } catch (MigrationException e) {
+        throw new AssertionError(e);
+      }
+    }
+
+    void awaitKeys(String... keys) {
+      Await.until("the keys " + List.of(keys), LIMIT, () -> keys().equals(List.of(keys)));
+    }
+  }
+
+  @BeforeEach
+  void start() {
+    source = new Store().start("source");
+    copy = new Store().start("copy");
+    proxy = FaultyProxy.start(vertx, Endpoint.parse(source.url).orElseThrow().port());
+  }
+
+  @AfterEach
+  void close() {
+    stop.countDown();
+    mayRetry.complete(null);
+    if (following != null) {
+      following.cancel(true);
+    }
+    vertx.close().await();
+  }
+
+  private EtcdStore connect(String name, String url) {
+    return new EtcdStore(
+        vertx,
+        new StoreOptions(name, List.of(Endpoint.parse(url).orElseThrow()), "", "", null, null));
+  }
+
+  /** Follows until the watch is open. After a failure it waits for {@link #mayRetry}. */
+  private void follow() throws MigrationException {
+    Report report =
+        line -> {
+          told.add(line);
+          if (line.contains("retrying")) {
+            mayRetry.join();
+          }
+        };
+    EtcdStore from = connect("from", proxy.url());
+    EtcdStore to = connect("to", copy.url);
+    following =
+        new FutureTask<>(() -> Follower.run(from, to, ByteString.EMPTY, Extra.KEEP, report, stop));
+    new Thread(following, "follower").start();
+    awaitLine("all keys copied");
+    source.put("watched", 0);
+    Await.until("the first change", LIMIT, () -> copy.keys().contains("watched"));
+  }
+
+  private void awaitLine(String part) {
+    Await.until(part, LIMIT, () -> told.stream().anyMatch(line -> line.contains(part)));
+  }
+
+  @Test
+  void carriesDeletionsThatItMissedAndKeepsKeysThatTheSourceNeverHad() throws Exception {
+    source.put("a", 0);
+    copy.put("own", 0);
+    follow();
+    assertThat(told)
+        .first()
+        .isEqualTo("all keys copied as of revision 2; 1 extra and kept (--delete-extra)");
+
+    proxy.cut();
+    awaitLine("retrying: from: ");
+    source.delete("a");
+    mayRetry.complete(null);
+
+    copy.awaitKeys("own", "watched");
+    assertThat(told)
+        .as("it has resumed")
+        .filteredOn(line -> line.startsWith("all keys"))
+        .hasSize(1);
+  }
+
+  @Test
+  void carriesDeletionsAcrossACompaction() throws Exception {
+    source.put("a", 0);
+    follow();
+    copy.put("own", 0);
+
+    proxy.cut();
+    awaitLine("retrying: from: ");
+    source.delete("a");
+    source.delete("watched");
+    source.post("kv/compaction", "{'revision':" + source.put("later", 0) + "}");
+    mayRetry.complete(null);
+
+    copy.awaitKeys("later", "own");
+    assertThat(told).contains("revisions up to 6 are compacted: comparing both stores again");
+  }
+
+  @Test
+  void outlastsAnOutageOfTheCopy() throws Exception {
+    follow();
+
+    copy.member.stop().await();
+    source.put("meanwhile", 0);
+    awaitLine("retrying: to: ");
+    copy.start("copy");
+    mayRetry.complete(null);
+
+    copy.awaitKeys("meanwhile", "watched");
+  }
+
+  @Test
+  void deletesNothingWhenTheSourceComesBackEmpty() throws Exception {
+    follow();
+
+    source.member.stop().await();
+    awaitLine("retrying: from: ");
+    source.start("empty");
+    mayRetry.complete(null);
+
+    assertThat(following)
+        .failsWithin(LIMIT)
+        .withThrowableThat()
+        .withMessageContaining("from: is at revision 1, but revision 2 was copied");
+    assertThat(copy.keys()).containsExactly("watched");
+  }
+
+  @Test
+  void aLeaseKeepsItsRemainingTimeAndALostCopyOfItIsMadeAgain() throws Exception {
+    source.api.grant(LEASE, 600, 100);
+    source.put("a", LEASE);
+    mayRetry.complete(null);
+    follow();
+    assertThat(copy.api.timeToLive(LEASE).getGrantedTTL()).isEqualTo(600);
+    assertThat(copy.api.timeToLive(LEASE).getTTL())
+        .isBetween(source.api.timeToLive(LEASE).getTTL(), 105L);
+
+    copy.post("lease/revoke", "{'ID':" + LEASE + "}");
+    source.put("b", LEASE);
+
+    copy.awaitKeys("a", "b", "watched");
+    assertThat(copy.api.keepAlive(LEASE)).isTrue();
+    assertThat(copy.api.timeToLive(LEASE).getTTL()).isGreaterThan(500);
+  }
+}
