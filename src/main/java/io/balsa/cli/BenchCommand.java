@@ -8,6 +8,7 @@ import io.balsa.load.Load;
 import io.balsa.load.LoadPlan;
 import io.balsa.load.LoadResult;
 import io.balsa.load.Workload;
+import io.balsa.net.ForeignText;
 import io.balsa.net.Http2Client;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
@@ -32,8 +33,7 @@ import picocli.CommandLine.Spec;
       "Measure a cluster with etcd's v3 API: how many requests a second, and how long they take.",
       "Writes keys that begin with "
           + LoadPlan.PREFIX
-          + " and leaves them there. Fails if a request"
-          + " fails."
+          + " and deletes them at the end. Fails if a request fails."
     },
     sortOptions = false)
 final class BenchCommand implements Callable<Integer> {
@@ -166,14 +166,36 @@ final class BenchCommand implements Callable<Integer> {
     Vertx vertx = Vertx.vertx();
     HttpClientOptions http = Http2Client.options(tls.keys(), tls.trust());
     try (Load load = new Load(vertx, http, plan, token)) {
+      return measure(load);
+    } catch (CompletionException e) {
+      throw new CommandException(ForeignText.of(e.getCause()));
+    } finally {
+      vertx.close();
+    }
+  }
+
+  private int measure(Load load) {
+    try {
       if (workload == Workload.GET || workload == Workload.MIXED) {
         load.fill();
       }
       return report(load.run(this::say));
-    } catch (CompletionException e) {
-      throw new CommandException(String.valueOf(e.getCause().getMessage()));
     } finally {
-      vertx.close();
+      deleteKeys(load);
+    }
+  }
+
+  /** A failure here changes nothing of what was measured. */
+  private void deleteKeys(Load load) {
+    try {
+      load.deleteKeys();
+    } catch (CompletionException e) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              Text.format(
+                  "keys may be left (%s); to delete them: %s del --prefix %s",
+                  ForeignText.of(e.getCause()), ThisProgram.command(), LoadPlan.PREFIX));
     }
   }
 

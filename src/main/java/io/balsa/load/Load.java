@@ -1,10 +1,12 @@
 package io.balsa.load;
 
 import com.google.protobuf.ByteString;
+import io.balsa.api.etcd.proto.etcdserverpb.DeleteRangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
 import io.balsa.data.Endpoint;
+import io.balsa.data.Text;
 import io.balsa.net.ConnectFailure;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -14,7 +16,10 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,6 +31,9 @@ import java.util.function.Supplier;
 public final class Load implements AutoCloseable {
   private static final int FILL_KEYS_MAX = 100; // In one transaction.
   private static final int FILL_BYTES_MAX = 1 << 20;
+  private static final int DELETE_KEYS_MAX = 10_000; // In one request.
+  private static final long CONNECT_SECONDS_MAX = 10;
+  private static final long ANSWER_SECONDS_MAX = 30;
   private static final long TURN_NANOS = 500_000;
   private static final long IDLE_NANOS = 50_000_000;
 
@@ -34,6 +42,7 @@ public final class Load implements AutoCloseable {
   private final LoadPlan plan;
   private final int loops;
   private final List<Share> shares = new ArrayList<>();
+  private volatile Throwable thrown; // On an event loop; what waits for that work waits in vain.
 
   /** What one event loop has. */
   private record Share(Context context, List<GrpcConnection> connections, int places) {}
@@ -59,6 +68,7 @@ public final class Load implements AutoCloseable {
                 Math.min(plan.connections(), plan.inFlight())));
     for (int loop = 0; loop < loops; loop++) {
       Context context = ((VertxInternal) vertx).createEventLoopContext();
+      context.exceptionHandler(failure -> thrown = failure);
       List<Future<GrpcConnection>> opened = new ArrayList<>();
       for (int i = loop; i < plan.connections(); i += loops) {
         Endpoint endpoint = plan.endpoints().get(i % plan.endpoints().size());
@@ -71,6 +81,7 @@ public final class Load implements AutoCloseable {
 
   private Future<GrpcConnection> connect(Endpoint endpoint, String token) {
     return GrpcConnection.open(client, endpoint, token)
+        .timeout(CONNECT_SECONDS_MAX, TimeUnit.SECONDS)
         .recover(
             failure ->
                 Future.failedFuture(
@@ -94,6 +105,24 @@ public final class Load implements AutoCloseable {
       }
       byte[] message = txn.build().toByteArray();
       await(connection.call(connection.method("/etcdserverpb.KV/Txn"), message));
+    }
+  }
+
+  /** Deletes the keys of the plan, and those of its locks. */
+  public void deleteKeys() {
+    GrpcConnection connection = shares.get(0).connections().get(0);
+    for (int from = 0; from < plan.keys(); from += DELETE_KEYS_MAX) {
+      int last = Math.min(plan.keys(), from + DELETE_KEYS_MAX) - 1;
+      byte[] message =
+          DeleteRangeRequest.newBuilder()
+              .setKey(ByteString.copyFrom(KeyOperation.key(from).toArray()))
+              // The key of a lock goes on with a slash, which comes before the zero.
+              .setRangeEnd(
+                  ByteString.copyFrom(KeyOperation.key(last).toArray())
+                      .concat(ByteString.copyFromUtf8("0")))
+              .build()
+              .toByteArray();
+      await(connection.call(connection.method("/etcdserverpb.KV/DeleteRange"), message));
     }
   }
 
@@ -156,6 +185,7 @@ public final class Load implements AutoCloseable {
   private void pace(List<LoadLoop> all, long start, long end, Consumer<Progress> progress) {
     long reported = 0;
     for (long now = start; now < end; now = System.nanoTime()) {
+      checkEventLoops();
       if (plan.rate() > 0) {
         wake(all);
       }
@@ -178,14 +208,38 @@ public final class Load implements AutoCloseable {
 
   @Override
   public void close() {
-    await(client.close());
+    client.close();
   }
 
   private static <T> Future<T> on(Context context, Supplier<Future<T>> work) {
     return Future.future(promise -> context.runOnContext(none -> work.get().onComplete(promise)));
   }
 
-  private static <T> T await(Future<T> future) {
-    return future.toCompletionStage().toCompletableFuture().join();
+  /**
+   * Waits for a result.
+   *
+   * @throws CompletionException if it fails or takes too long, or an event loop has thrown
+   */
+  private <T> T await(Future<T> future) {
+    CompletableFuture<T> result = future.toCompletionStage().toCompletableFuture();
+    Thread caller = Thread.currentThread();
+    result.whenComplete((value, failure) -> LockSupport.unpark(caller));
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(ANSWER_SECONDS_MAX);
+    while (!result.isDone()) {
+      checkEventLoops();
+      if (System.nanoTime() - deadline >= 0) {
+        throw new CompletionException(
+            new TimeoutException(
+                Text.format("the cluster does not answer within %d s", ANSWER_SECONDS_MAX)));
+      }
+      LockSupport.parkNanos(IDLE_NANOS);
+    }
+    return result.join();
+  }
+
+  private void checkEventLoops() {
+    if (thrown != null) {
+      throw new CompletionException(thrown);
+    }
   }
 }

@@ -76,7 +76,12 @@ final class LoadLoop {
       }
       begun++;
       inFlight++;
-      operation.begin(due).onComplete(answer -> take(due, answer.cause()));
+      operation
+          .begin(due)
+          .onComplete(
+              none -> take(due, null),
+              // On a closed connection requests fail at once: to go on here would fill the stack.
+              failure -> vertx.runOnContext(none -> take(due, failure)));
     }
     if (inFlight == 0 && now >= schedule.end() && !done.future().isComplete()) {
       end();

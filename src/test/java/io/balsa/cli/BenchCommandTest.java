@@ -1,13 +1,20 @@
 package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.RangeOptions;
 import io.balsa.cluster.Ports;
+import io.balsa.data.Endpoint;
+import io.balsa.load.Load;
+import io.balsa.load.LoadPlan;
+import io.balsa.load.Workload;
+import io.balsa.net.Http2Client;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,14 +84,27 @@ class BenchCommandTest {
   }
 
   @Test
-  void leavesNoKeyButItsOwn() {
-    bench("mixed", "--value-size=0");
+  void deletesItsKeysAndNoOthers() {
+    client.put("balsa-bench/notes", Buffer.buffer("mine")).await();
+
+    bench("mixed", "--value-size=0", "--keys=10001");
 
     RangeOptions all = new RangeOptions().setKeysOnly(true);
     assertThat(client.range(all).await().items())
-        .isNotEmpty()
-        .allSatisfy(
-            item -> assertThat(item.key().toString()).asString().startsWith("balsa-bench/"));
+        .extracting(item -> item.key().toString())
+        .containsExactly("balsa-bench/notes");
+  }
+
+  /** No key can be chosen among none. */
+  @Test
+  void anExceptionOnAnEventLoopEndsTheMeasurement() {
+    List<Endpoint> member = List.of(Endpoint.parse(URL).orElseThrow());
+    LoadPlan plan = new LoadPlan(Workload.PUT, member, 1, 1, 0, 0, 8, 0, 0, false, 0, 20);
+
+    try (Load load = new Load(VERTX, Http2Client.options(null, null), plan, null)) {
+      assertThatThrownBy(() -> load.run(progress -> {}))
+          .hasCauseInstanceOf(IllegalArgumentException.class);
+    }
   }
 
   @Test

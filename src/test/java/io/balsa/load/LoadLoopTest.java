@@ -63,6 +63,29 @@ class LoadLoopTest {
     assertThat(result.failures()).isEqualTo(Map.of("not sent in time", 49L));
   }
 
+  /** As on a connection that is closed. */
+  @Test
+  void requestsThatFailAtOnceDoNotFillTheStack() {
+
+    List<Integer> depths = new ArrayList<>();
+    Operation failing =
+        due -> {
+          depths.add(Thread.currentThread().getStackTrace().length);
+          return Future.failedFuture("closed");
+        };
+    Promise<LoadResult> done = Promise.promise();
+
+    vertx.runOnContext(
+        none -> {
+          long start = System.nanoTime();
+          LoadLoop.Schedule closed = new LoadLoop.Schedule(start, start + 200 * MILLI, 0);
+          new LoadLoop(vertx, failing, 1, closed, new LoadResult(start)).start().onComplete(done);
+        });
+
+    assertThat(done.future().await().failures()).containsOnlyKeys("closed");
+    assertThat(depths).allMatch(depth -> depth < 100);
+  }
+
   private static Future<Void> done() {
     return Future.succeededFuture();
   }
