@@ -10,9 +10,10 @@ import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
@@ -21,19 +22,57 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Looks at a data directory without changing it. */
 final class DirectoryReader {
   private static final String SUPERUSER = "root";
+  private static final Pattern OF_SYSTEM = Pattern.compile("lost\\+found|\\..*");
   private static final Set<PosixFilePermission> NEEDED =
       Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
+
+  private static final String LOCK = "lock";
+  // What a member, a restore or a recovery opens in the directory.
+  private static final List<String> OWN_NAMES =
+      List.of(
+          "member",
+          "member.tmp",
+          LOCK,
+          "entry",
+          "addresses",
+          "advertised",
+          DataDir.NEXT,
+          DataDir.RESTORING,
+          DataDir.RECOVERING);
 
   private final LocalFileSystem files = new LocalFileSystem();
   private final Path directory;
 
   DirectoryReader(Path directory) {
     this.directory = directory;
+  }
+
+  /** A file of something else, if the directory has no trace of a member. */
+  Optional<String> foreignFile() throws IOException {
+    boolean hasTrace =
+        Files.isRegularFile(directory.resolve(LOCK))
+            || Stream.of("member", DataDir.NEXT, DataDir.RESTORING)
+                .map(directory::resolve)
+                .anyMatch(Files::isDirectory);
+    if (hasTrace || !Files.isReadable(directory)) {
+      return Optional.empty();
+    }
+    return children(directory).stream().map(path -> path.getFileName().toString()).findFirst();
+  }
+
+  /** In order, and without what file systems and desktops put anywhere. */
+  private static List<Path> children(Path parent) throws IOException {
+    try (Stream<Path> all = Files.list(parent)) {
+      return all.filter(path -> !OF_SYSTEM.matcher(path.getFileName().toString()).matches())
+          .sorted()
+          .toList();
+    }
   }
 
   /**
@@ -43,12 +82,12 @@ final class DirectoryReader {
    */
   DirectoryFacts read() throws IOException, StorageException {
     String user = user();
-    Optional<String> wrongFile = wrongFile(user);
+    boolean isEtcd = Files.exists(directory.resolve("member/snap/db"));
+    Optional<String> wrongFile = isEtcd ? Optional.empty() : wrongFile(user); // They stay etcd's.
     Optional<Identity> identity = Optional.empty();
     Optional<String> otherVersion = Optional.empty();
     List<String> damage = new ArrayList<>();
     OptionalLong lastIndex = OptionalLong.empty();
-    boolean isEtcd = Files.exists(directory.resolve("member/snap/db"));
     boolean hasData = !isEtcd && Files.exists(directory.resolve("member"));
     if (hasData) {
       try {
@@ -68,7 +107,7 @@ final class DirectoryReader {
     }
     return new DirectoryFacts(
         directory.toString(),
-        files.holder(directory.resolve("lock")),
+        files.holder(directory.resolve(LOCK)),
         user,
         wrongFile,
         files.usableBytes(directory),
@@ -110,14 +149,33 @@ final class DirectoryReader {
     if (user.equals(SUPERUSER) || !hasOwners()) {
       return Optional.empty();
     }
-    try (Stream<Path> all = Files.walk(directory)) {
-      return all.filter(path -> !isUsable(path, user)).map(Path::toString).findFirst();
-    } catch (UncheckedIOException e) {
-      if (e.getCause() instanceof AccessDeniedException denied) {
-        return Optional.of(denied.getFile());
-      }
-      throw e.getCause();
+    if (!isUsable(directory, user)) {
+      return Optional.of(directory.toString());
     }
+    return wrongFile(
+        OWN_NAMES.stream().map(directory::resolve).filter(Files::exists).toList(), user);
+  }
+
+  /** The first of these files, or below them, that the user cannot use. */
+  private static Optional<String> wrongFile(List<Path> paths, String user) throws IOException {
+    for (Path path : paths) {
+      Optional<String> wrong = Optional.empty();
+      try {
+        if (!isUsable(path, user)) {
+          wrong = Optional.of(path.toString());
+        } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+          wrong = wrongFile(children(path), user);
+        }
+      } catch (AccessDeniedException e) {
+        wrong = Optional.of(e.getFile());
+      } catch (NoSuchFileException e) {
+        // A running member has deleted it.
+      }
+      if (wrong.isPresent()) {
+        return wrong;
+      }
+    }
+    return Optional.empty();
   }
 
   private boolean hasOwners() throws IOException {

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -75,7 +76,16 @@ final class DoctorCommand implements Callable<Integer> {
       int members = cluster.members().size();
       print(findings, Text.format("healthy: %d member%s", members, members == 1 ? "" : "s"));
     } else if (Files.isDirectory(directory)) {
-      DirectoryFacts facts = new DirectoryReader(directory).read();
+      DirectoryReader reader = new DirectoryReader(directory);
+      Optional<String> foreign = reader.foreignFile();
+      if (foreign.isPresent()) {
+        throw BadSettingException.of(
+            "DATA-DIR",
+            directory.toString(),
+            "must be a data directory: it has no data of a member, but other files, such as "
+                + BadSettingException.quoted(foreign.get()));
+      }
+      DirectoryFacts facts = reader.read();
       findings = DirectoryDoctor.judge(facts, cluster, commands);
       print(
           findings,
@@ -83,7 +93,8 @@ final class DoctorCommand implements Callable<Integer> {
               .identity()
               .map(own -> Text.format("healthy: %s can start with %s", own.name(), directory))
               .orElse(
-                  Text.format("healthy: %s is empty, a new member can start with it", directory)));
+                  Text.format(
+                      "healthy: %s has no data, a new member can start with it", directory)));
     } else {
       throw BadSettingException.of("DATA-DIR", directory.toString(), "must be a data directory");
     }

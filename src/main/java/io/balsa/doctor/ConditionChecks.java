@@ -28,6 +28,8 @@ final class ConditionChecks {
   private static final long CLOCK_MILLIS_MAX = 5_000;
   private static final long ENTRIES_BEHIND_MAX = 10_000;
   private static final String NO_VOTER = "the member is not a voter"; // A learner may stay one.
+  static final String NO_DISCOVERY = "no-discovery";
+
   private static final String MORE_HEAP =
       "Delete keys and compact, or start one member after the other with a larger heap (-Xmx of Java) and, where it is set, a larger --memory-budget-bytes";
 
@@ -87,6 +89,12 @@ final class ConditionChecks {
           Optional.of(
               new Finding(
                   NOTICE, CERTAIN, warning.name(), text(warning, names), List.of(renew(names))));
+      case NO_DISCOVERY ->
+          finding(
+              WARNING,
+              warning,
+              names,
+              "Remove the cause: the member starts Hazelcast again by itself. During an upgrade from 0.1.0, upgrade the remaining members");
       case "clocks-apart" -> Optional.empty(); // Looked at by ourselves, and a minute newer.
       default -> // Of a later release.
           finding(WARNING, warning, names, "Read the documentation of its release");

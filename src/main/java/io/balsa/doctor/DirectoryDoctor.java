@@ -206,7 +206,7 @@ public final class DirectoryDoctor {
     }
     Member again = new Member(own.id(), own.name(), List.of("PEER-URL"), List.of(), false);
     List<Step> steps = new ArrayList<>();
-    steps.add(Step.todo("If the cluster does not need it any more, delete " + facts.path()));
+    steps.add(Step.todo("If the cluster does not need it any more, nothing is left to do"));
     steps.add(Step.todo("To add it again, with its peer URL in place of PEER-URL:"));
     steps.addAll(commands.besides(cluster, own.id()).join(again, List.of(facts.path())));
     return warning(

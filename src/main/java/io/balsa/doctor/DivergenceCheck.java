@@ -59,6 +59,6 @@ final class DivergenceCheck {
             Step.todo(
                 "Read the keys from each member with serializable reads, and choose the member whose data are right"),
             Step.todo(
-                "Replace the others, one at a time: remove the member, empty its data directory and add it as a new member")));
+                "Replace the others, one at a time: remove the member, move its data directory aside and add it as a new member")));
   }
 }

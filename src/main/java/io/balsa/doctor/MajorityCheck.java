@@ -61,7 +61,7 @@ final class MajorityCheck {
     steps.add(Step.todo(Text.format("Start %s, and wait until it is ready", furthest.name())));
     for (Member member : voters) {
       if (!member.id().equals(furthest.id())) {
-        steps.add(Step.todo("Empty the data directory of " + member.label()));
+        steps.add(Step.todo(Text.format("Move the data directory of %s aside", member.label())));
         steps.addAll(commands.at(furthest.url()).join(member, List.of()));
       }
     }

@@ -62,8 +62,16 @@ final class SilenceChecks {
         .filter(member -> trouble(facts, member) != Trouble.CERTIFICATE)
         // One that has just started for the first time has not told its client URLs yet.
         .filter(member -> !member.clientUrls().isEmpty() || !isConnected(facts, member))
+        // One that waits to join cannot find members whose discovery is down.
+        .filter(member -> !member.clientUrls().isEmpty() || !lacksDiscovery(facts))
         .map(member -> silent(facts, member, commands))
         .toList();
+  }
+
+  private static boolean lacksDiscovery(ClusterFacts facts) {
+    return facts.reports().stream()
+        .flatMap(report -> report.warnings().stream())
+        .anyMatch(warning -> warning.name().equals(ConditionChecks.NO_DISCOVERY));
   }
 
   private static Finding silent(ClusterFacts facts, Member member, Commands commands) {

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -64,7 +65,7 @@ class DoctorDirectoryTest {
     assertThat(doctor(empty.toString()))
         .isEqualTo(
             new Console(
-                0, "healthy: " + empty + " is empty, a new member can start with it\n", ""));
+                0, "healthy: " + empty + " has no data, a new member can start with it\n", ""));
     assertThat(empty).isEmptyDirectory();
   }
 
@@ -73,6 +74,39 @@ class DoctorDirectoryTest {
     assertThat(doctor(segment.toString()))
         .isEqualTo(
             new Console(2, "", "balsa: DATA-DIR \"" + segment + "\": must be a data directory\n"));
+  }
+
+  @Test
+  void refusesADirectoryOfOtherFiles(@TempDir Path other) throws Exception {
+    Files.createDirectory(other.resolve("lost+found"));
+    assertThat(doctor(other.toString()).exitCode()).isZero();
+
+    Files.createFile(other.resolve("hosts"));
+    Console console = doctor(other.toString());
+
+    assertThat(console.err())
+        .endsWith("it has no data of a member, but other files, such as \"hosts\"\n");
+    assertThat(console.exitCode()).isEqualTo(2);
+  }
+
+  @Test
+  void filesThatAMemberNeverOpensMayBelongToAnybody() throws Exception {
+    if (System.getProperty("user.name").equals("root")) {
+      UserPrincipal owner =
+          directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+      try (Stream<Path> all = Files.walk(directory)) {
+        for (Path path : all.toList()) {
+          Files.setOwner(path, owner);
+        }
+      }
+    }
+    for (String name : List.of("lost+found", "member/wal/lost+found", "notes")) {
+      Files.setPosixFilePermissions(
+          Files.createDirectory(directory.resolve(name)),
+          PosixFilePermissions.fromString("r-x------"));
+    }
+
+    assertThat(doctor(directory.toString()).out()).startsWith("healthy: n1 can start");
   }
 
   @Test

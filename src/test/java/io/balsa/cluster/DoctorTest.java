@@ -111,7 +111,7 @@ class DoctorTest {
           n1.awaitReady();
         });
     patient.does(
-        "Empty the data directory of n([23])",
+        "Move the data directory of n([23]) aside",
         empty ->
             Servers.deleteAll(
                 (empty.group(1).equals("2") ? n2 : n3).dataDirectory().resolve("member")));

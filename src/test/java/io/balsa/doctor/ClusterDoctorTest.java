@@ -140,6 +140,17 @@ class ClusterDoctorTest {
   }
 
   @Test
+  void aNewcomerIsNotBlamedWhileDiscoveryIsDown() {
+    cluster.members.add(SickCluster.member("n4", List.of()));
+    cluster.process("n2").warnings = List.of(new Warning("no-discovery", "Hazelcast is down"));
+
+    assertThat(cluster.findings())
+        .extracting(Finding::text)
+        .containsExactly("n2: Hazelcast is down");
+    assertThat(cluster.findings().get(0).steps().get(0).text()).contains("starts Hazelcast again");
+  }
+
+  @Test
   void joinsTheWarningsOfMembersThatSayTheSame() {
     cluster
         .processes
