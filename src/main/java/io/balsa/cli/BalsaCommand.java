@@ -1,18 +1,24 @@
 package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
+import io.balsa.data.PathText;
 import io.balsa.logging.ServerLog;
 import io.balsa.migration.MigrationException;
 import io.balsa.storage.file.StorageException;
 import java.io.PrintWriter;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.event.Level;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 
 /** All commands under one name. */
@@ -21,7 +27,7 @@ import picocli.CommandLine.ScopeType;
     description = "A strongly consistent replicated key-value store.",
     synopsisSubcommandLabel = "COMMAND",
     versionProvider = VersionCommand.class,
-    footer = {"", "Try: balsa dev"})
+    footer = {"", "Try: balsa dev", "For the options of a command: balsa help COMMAND"})
 public final class BalsaCommand {
   /** The command succeeded. */
   static final int OK = 0;
@@ -42,7 +48,7 @@ public final class BalsaCommand {
   static final List<String> SHORT_COMMANDS =
       List.of("status", "get", "put", "del", "watch", "lease", "member", "completion", "version");
 
-  private static final int USAGE_COLUMNS = 100;
+  private static final String HELP = "help";
 
   @Option(
       names = {"-h", "--help"},
@@ -71,10 +77,13 @@ public final class BalsaCommand {
   public static int run(String[] arguments, Map<String, String> environment, Streams streams) {
     PrintWriter out = Streams.text(streams.out());
     PrintWriter err = Streams.text(streams.err());
+    Map<String, Map<String, Supplier<Object>>> groups = groups(environment, streams);
+    String[] words = withoutHelpCommand(arguments, commands(groups).keySet());
     int exitCode =
-        line(arguments, environment, streams)
+        line(words, groups)
             .setExpandAtFiles(false) // A value may begin with an @.
-            .setUsageHelpWidth(USAGE_COLUMNS)
+            .registerConverter(Path.class, BalsaCommand::path)
+            .setExecutionStrategy(parsed -> execute(parsed, groups))
             .setOut(out)
             .setErr(err)
             .setParameterExceptionHandler(
@@ -84,37 +93,95 @@ public final class BalsaCommand {
                     failure instanceof BadSettingException
                         ? complain(err, failure.getMessage(), USAGE)
                         : complain(err, reason(failure), exitCode(failure)))
-            .execute(arguments);
+            .execute(words);
     if (out.checkError() && exitCode == OK) {
       return complain(err, "cannot write to standard output", FAILED);
     }
     return exitCode;
   }
 
+  /** Turns {@code help put} into {@code put --help}. */
+  private static String[] withoutHelpCommand(String[] arguments, Set<String> commands) {
+    if (arguments.length == 0 || !arguments[0].equals(HELP)) {
+      return arguments;
+    }
+    List<String> words = new ArrayList<>(List.of(arguments).subList(1, arguments.length));
+    if (words.isEmpty() || commands.contains(words.get(0))) { // Else it is refused as unknown.
+      words.add("--help");
+    }
+    return words.toArray(String[]::new);
+  }
+
+  private static int execute(
+      ParseResult parsed, Map<String, Map<String, Supplier<Object>>> groups) {
+    boolean isAlone = parsed.originalArgs().isEmpty();
+    for (CommandLine command : parsed.asCommandLineList()) {
+      if (isAlone || command.isUsageHelpRequested()) {
+        Map<String, Set<String>> names = new LinkedHashMap<>();
+        if (command.getParent() == null) {
+          groups.forEach((heading, commands) -> names.put(heading, commands.keySet()));
+        }
+        command.getOut().println(HelpText.of(command, names));
+        return isAlone ? USAGE : OK;
+      }
+    }
+    return new CommandLine.RunLast().execute(parsed);
+  }
+
+  private static Path path(String text) {
+    try {
+      return PathText.parse(text);
+    } catch (InvalidPathException e) {
+      throw new CommandLine.TypeConversionException(e.getReason());
+    }
+  }
+
+  /** The commands by their names, below the headings of the help. */
+  private static Map<String, Map<String, Supplier<Object>>> groups(
+      Map<String, String> environment, Streams streams) {
+    Map<String, Map<String, Supplier<Object>>> groups = new LinkedHashMap<>();
+    Map<String, Supplier<Object>> group = group(groups, "Run members");
+    group.put("server", () -> ServerCommand.spec(environment));
+    group.put("dev", () -> new DevCommand(environment));
+    group = group(groups, "Use keys");
+    group.put("get", () -> GetCommand.spec(environment, streams));
+    group.put("put", () -> PutCommand.spec(environment, streams));
+    group.put("del", () -> DeleteCommand.spec(environment));
+    group.put("watch", () -> WatchCommand.spec(environment));
+    group.put("lease", () -> LeaseCommand.line(environment));
+    group = group(groups, "Operate a cluster");
+    group.put("status", () -> StatusCommand.spec(environment));
+    group.put("doctor", () -> DoctorCommand.spec(environment));
+    group.put("member", () -> MemberCommand.line(environment, streams));
+    group.put("bench", () -> BenchCommand.spec(environment));
+    group = group(groups, "Back up and repair");
+    group.put("snapshot", () -> SnapshotCommand.line(environment, streams));
+    group.put("wal", () -> new WalCommand(environment));
+    group.put("recover", () -> new RecoverCommand(environment, streams));
+    group = group(groups, "Move from etcd");
+    group.put("import", () -> MigrationCommands.spec(new MigrationCommands.Import(streams)));
+    group.put("compare", () -> MigrationCommands.spec(new MigrationCommands.Compare(streams)));
+    group = group(groups, "This program");
+    group.put("archive", ArchiveCommand::new);
+    group.put("completion", () -> new CompletionCommand(() -> line(new String[0], groups)));
+    group.put("version", VersionCommand::new);
+    return groups;
+  }
+
+  private static <T> Map<String, T> group(Map<String, Map<String, T>> groups, String heading) {
+    return groups.computeIfAbsent(heading, none -> new LinkedHashMap<>());
+  }
+
+  private static <T> Map<String, T> commands(Map<String, Map<String, T>> groups) {
+    Map<String, T> commands = new LinkedHashMap<>();
+    groups.values().forEach(commands::putAll);
+    return commands;
+  }
+
   /** The command line with the command that the arguments name, or with all if they name none. */
   private static CommandLine line(
-      String[] arguments, Map<String, String> environment, Streams streams) {
-    Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-    commands.put("server", () -> ServerCommand.spec(environment));
-    commands.put("dev", DevCommand::new);
-    commands.put("status", () -> StatusCommand.spec(environment));
-    commands.put("doctor", () -> DoctorCommand.spec(environment));
-    commands.put("get", () -> GetCommand.spec(environment, streams));
-    commands.put("put", () -> PutCommand.spec(environment, streams));
-    commands.put("del", () -> DeleteCommand.spec(environment));
-    commands.put("watch", () -> WatchCommand.spec(environment));
-    commands.put("lease", () -> LeaseCommand.line(environment));
-    commands.put("member", () -> MemberCommand.line(environment, streams));
-    commands.put("snapshot", () -> SnapshotCommand.line(environment, streams));
-    commands.put("wal", WalCommand::new);
-    commands.put("recover", () -> new RecoverCommand(streams));
-    commands.put("import", () -> MigrationCommands.spec(new MigrationCommands.Import(streams)));
-    commands.put("compare", () -> MigrationCommands.spec(new MigrationCommands.Compare(streams)));
-    commands.put("bench", () -> BenchCommand.spec(environment));
-    commands.put("archive", ArchiveCommand::new);
-    commands.put(
-        "completion", () -> new CompletionCommand(() -> line(new String[0], environment, streams)));
-    commands.put("version", VersionCommand::new);
+      String[] arguments, Map<String, Map<String, Supplier<Object>>> groups) {
+    Map<String, Supplier<Object>> commands = commands(groups);
     CommandLine line = new CommandLine(new BalsaCommand());
     // Each command takes time to load, even if it does not run.
     Supplier<Object> named = arguments.length == 0 ? null : commands.get(arguments[0]);

@@ -104,7 +104,7 @@ record ClusterOptions(
         endpoints,
         tls,
         user.isPresent()
-            ? User.of(user.get().origin(), user.get().value(), User::atTerminal)
+            ? User.of(user.get().origin(), user.get().value(), Terminal::password)
             : User.NOBODY);
   }
 

@@ -90,7 +90,8 @@ final class GetCommand implements Callable<Integer> {
     cluster.read(range, reader, item -> take(item, output));
     output.end();
     if (reader.count() == 0 && isOneKey()) {
-      throw CommandException.unmet("the key does not exist", "key-not-found");
+      String hint = keyText.endsWith("/") ? "; for the keys that begin with it, add --prefix" : "";
+      throw CommandException.unmet("the key does not exist" + hint, "key-not-found");
     }
     return BalsaCommand.OK;
   }

@@ -1,12 +1,14 @@
 package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
+import io.balsa.config.Setting;
 import io.balsa.data.Bytes;
 import io.balsa.data.Text;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -25,6 +27,7 @@ import picocli.CommandLine.Spec;
 final class LeaseCommand {
   private static final String LEASES = "/v1/leases";
   private static final String ID = "ID";
+  private static final String SECONDS = "SECONDS";
   private static final String ID_HELP = "Id of the lease.";
   private static final String JSON = "--json";
   private static final String JSON_HELP = "Print JSON.";
@@ -67,15 +70,13 @@ final class LeaseCommand {
       footer = {"", Outcomes.HELP})
   int grant(
       @Parameters(
-              paramLabel = "SECONDS",
-              description = "How long it lasts without being renewed. The cluster may raise it.")
-          long seconds,
+              paramLabel = SECONDS,
+              description =
+                  "How long it lasts without being renewed, such as 60, 60s or 5m. The cluster may raise it.")
+          String ttl,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    if (seconds < 1) {
-      throw BadSettingException.of("SECONDS", Long.toString(seconds), "must be 1 or more");
-    }
-    String body = new JsonObject().put("ttlSeconds", seconds).encode();
+    String body = new JsonObject().put("ttlSeconds", seconds(ttl)).encode();
     JsonObject lease =
         client().write("POST", LEASES, BodyPublishers.ofString(body), Outcomes.JSON_BODY);
     Outcomes.print(spec, json, lease, text(lease));
@@ -132,6 +133,25 @@ final class LeaseCommand {
     JsonObject revoked = client().write("DELETE", path(id), BodyPublishers.noBody());
     Outcomes.print(spec, json, revoked, Text.format("lease %s revoked", SafeText.line(id)));
     return BalsaCommand.OK;
+  }
+
+  /** A number of seconds, or a duration as in flags, which is rounded up. */
+  private static long seconds(String text) throws BadSettingException {
+    if (text.matches("-?[0-9]{1,18}")) {
+      if (Long.parseLong(text) < 1) {
+        throw BadSettingException.of(SECONDS, text, "must be 1 or more");
+      }
+      return Long.parseLong(text);
+    }
+    try {
+      long millis =
+          new Setting(SECONDS, text, true)
+              .millis(Duration.ofMillis(1), Duration.ofMillis(Long.MAX_VALUE));
+      return (millis - 1) / 1_000 + 1;
+    } catch (BadSettingException e) { // Its rule takes a plain number for milliseconds.
+      throw BadSettingException.of(
+          SECONDS, text, "must be a whole number of seconds, or a duration such as 60s or 5m");
+    }
   }
 
   private ClusterClient client() throws BadSettingException {

@@ -202,7 +202,7 @@ final class MemberCommand {
 
   private static List<String> table(JsonObject cluster) {
     Table table = new Table("NAME", "ID", "ROLE", "PEER URLS", "CLIENT URLS");
-    for (JsonObject member : members(cluster)) {
+    for (JsonObject member : StatusCommand.byName(cluster)) {
       table.row(
           member.getString("name"),
           member.getString("id"),

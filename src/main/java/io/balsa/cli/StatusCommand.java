@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.cli.ClusterOptions.Connection;
 import io.balsa.data.Endpoint;
+import io.balsa.data.Text;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -9,7 +10,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -39,6 +43,13 @@ final class StatusCommand implements Callable<Integer> {
 
   private final ClusterOptions options;
   private MemberClient client;
+
+  /**
+   * A connection between two members.
+   *
+   * @param downMillis for how long there is none; negative if there is one, or if it is unknown
+   */
+  private record Link(boolean isConnected, long downMillis) {}
 
   private StatusCommand(ClusterOptions options) {
     this.options = options;
@@ -132,26 +143,31 @@ final class StatusCommand implements Callable<Integer> {
             "INDEX",
             "VERSION");
     List<String> troubles = new ArrayList<>();
-    for (Object item : cluster.getJsonArray("members")) {
-      JsonObject member = (JsonObject) item;
+    List<JsonObject> members = byName(cluster);
+    for (JsonObject member : members) {
+      List<Link> links = links(members, member);
       JsonObject status = member.getJsonObject("status", new JsonObject());
       JsonObject store = status.getJsonObject("store", new JsonObject());
       table.row(
           member.getString("name"),
           member.getString("id"),
           member.getJsonArray("clientUrls").stream().findFirst().orElse("-"),
-          role(member, leader),
+          isSilent(member) ? silence(links) : role(member, leader),
           status.getValue("term", "-"),
           status.getValue("commitIndex", "-"),
           status.getValue("appliedIndex", "-"),
           status.getValue("revision", "-"),
           store.getValue("keys", "-"),
-          store.getValue("bytes", "-"),
-          store.getValue("inUseBytes", "-"),
+          size(store.getLong("bytes")),
+          size(store.getLong("inUseBytes")),
           indexUse(status),
           status.getValue("version", "-"));
       if (member.containsKey("error")) {
-        troubles.add(member.getString("name") + ": " + member.getString("error"));
+        troubles.add(
+            member.getString("name")
+                + ": "
+                + (isSilent(member) ? downSince(links) : "")
+                + member.getString("error"));
       }
       for (Object warning : status.getJsonArray("warnings", new JsonArray())) {
         troubles.add(member.getString("name") + ": " + ((JsonObject) warning).getString("detail"));
@@ -162,6 +178,72 @@ final class StatusCommand implements Callable<Integer> {
     table.lines().forEach(out::println);
     troubles.forEach(out::println);
     out.flush();
+  }
+
+  /** The members of a cluster, in the order of their names. */
+  static List<JsonObject> byName(JsonObject cluster) {
+    return cluster.getJsonArray("members").stream()
+        .map(JsonObject.class::cast)
+        .sorted(Comparator.comparing(member -> member.getString("name", "")))
+        .toList();
+  }
+
+  /** Whether a member that has run before does not answer. */
+  private static boolean isSilent(JsonObject member) {
+    return member.containsKey("error") && !member.getJsonArray("clientUrls").isEmpty();
+  }
+
+  /** What the members that answer say of their connections to this one. */
+  private static List<Link> links(List<JsonObject> members, JsonObject to) {
+    List<Link> links = new ArrayList<>();
+    for (JsonObject member : members) {
+      JsonObject status = member.getJsonObject("status", new JsonObject());
+      for (Object each : status.getJsonArray("links", new JsonArray())) {
+        if (each instanceof JsonObject link && to.getString("id").equals(link.getString("id"))) {
+          long since = link.getLong("downSinceMillis", 0L);
+          links.add(
+              new Link(
+                  link.getBoolean("connected", false),
+                  since == 0 ? -1 : status.getLong("clockMillis") - since));
+        }
+      }
+    }
+    return links;
+  }
+
+  /** A member that others are connected to runs, though it does not answer this command. */
+  private static String silence(List<Link> links) {
+    return links.stream().anyMatch(Link::isConnected) ? "unreachable" : "down";
+  }
+
+  /** Counts from the longest outage of a link: a member that has restarted knows less. */
+  private static String downSince(List<Link> links) {
+    long millis = links.stream().mapToLong(Link::downMillis).max().orElse(-1);
+    if (millis < 0 || links.stream().anyMatch(Link::isConnected)) {
+      return "";
+    }
+    Duration down = Duration.ofMillis(millis);
+    return Text.format(
+        "down since %tF %<tT (%s): ",
+        ZonedDateTime.now(ZoneId.systemDefault()).minus(down), age(down));
+  }
+
+  private static String age(Duration time) {
+    if (time.toMinutes() < 2) {
+      return time.toSeconds() + " s";
+    }
+    if (time.toHours() < 2) {
+      return time.toMinutes() + " min";
+    }
+    return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";
+  }
+
+  private static String size(Long bytes) {
+    if (bytes == null || bytes < 1024) {
+      return bytes == null ? "-" : bytes + " B";
+    }
+    int power = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10;
+    return Text.format("%.1f %ciB", bytes / Math.pow(1024, power), "KMGTPE".charAt(power - 1));
   }
 
   /** How much of its memory limit the index uses. Earlier releases have no limit. */

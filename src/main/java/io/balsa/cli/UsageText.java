@@ -4,6 +4,7 @@ import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -12,10 +13,24 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.OverwrittenOptionException;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Explains in one line why a command line could not be parsed. */
 final class UsageText {
+  // Words of other tools. Of each list, a command has at most one as a subcommand.
+  private static final List<List<String>> SYNONYMS =
+      List.of(
+          List.of("del", "delete", "rm", "remove", "revoke"),
+          List.of("put", "set", "write"),
+          List.of("get", "read", "range"),
+          List.of("list", "ls"),
+          List.of("server", "serve", "start", "run"),
+          List.of("snapshot", "backup", "save"),
+          List.of("status", "endpoint", "health"),
+          List.of("ttl", "timetolive"),
+          List.of("import", "make-mirror"));
+
   private UsageText() {}
 
   static String of(ParameterException refused) {
@@ -27,9 +42,7 @@ final class UsageText {
       ArgSpec argument = missing.getMissing().get(0);
       boolean isGiven = // The parser throws the same for a flag without its value.
           argument instanceof OptionSpec && !refused.getMessage().contains("required option");
-      String name =
-          argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
-      return name
+      return name(argument)
           + (isGiven
               ? ": needs a value"
               : ": is missing, see " + command.qualifiedName() + " --help");
@@ -38,6 +51,13 @@ final class UsageText {
         && twice.getOverwritten() instanceof OptionSpec option) {
       return option.longestName() + ": must be given once";
     }
+    if (refused.getCause() instanceof TypeConversionException cause
+        && refused.getArgSpec() != null) {
+      ArgSpec argument = refused.getArgSpec();
+      return BadSettingException.of(
+              name(argument), refused.getValue(), rule(argument.type(), cause))
+          .getMessage();
+    }
     if (!command.subcommands().isEmpty()) {
       return "a command is missing, one of: "
           + command.subcommands().values().stream()
@@ -45,6 +65,21 @@ final class UsageText {
               .collect(Collectors.joining(", "));
     }
     return refused.getMessage();
+  }
+
+  private static String name(ArgSpec argument) {
+    return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+  }
+
+  /** Picocli's own text has the names of Java's types. */
+  private static String rule(Class<?> type, TypeConversionException cause) {
+    if (type == int.class || type == Integer.class) {
+      return "must be a whole number up to " + Integer.MAX_VALUE;
+    }
+    if (type == long.class || type == Long.class) {
+      return "must be a whole number";
+    }
+    return type == double.class ? "must be a number" : cause.getMessage();
   }
 
   /** Explains the first unknown word. If it is a flag, the other unknown flags are listed too. */
@@ -89,9 +124,18 @@ final class UsageText {
     return shown
         + ": "
         + complaint
-        + Flag.nearest(word, candidates)
+        + synonym(word, candidates)
+            .or(() -> Flag.nearest(word, candidates))
             .map(nearest -> ", did you mean " + nearest + "?")
             .orElse(", see " + command.qualifiedName() + " --help");
+  }
+
+  private static Optional<String> synonym(String word, List<String> candidates) {
+    return SYNONYMS.stream()
+        .filter(words -> words.contains(word))
+        .flatMap(List::stream)
+        .filter(candidates::contains)
+        .findFirst();
   }
 
   /** {@code text} with line breaks and other control characters turned into spaces. */

@@ -1,7 +1,6 @@
 package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
-import java.io.Console;
 
 /**
  * The user of a command, if the cluster has users.
@@ -44,13 +43,6 @@ record User(String name, String password) {
           "must be NAME:PASSWORD, because there is no terminal to ask for the password");
     }
     return new User(name, password);
-  }
-
-  /** Asks at the terminal, if there is one. */
-  static String atTerminal(String name) {
-    Console console = System.console();
-    char[] typed = console == null ? null : console.readPassword("password of %s: ", name);
-    return typed == null ? null : new String(typed);
   }
 
   @Override

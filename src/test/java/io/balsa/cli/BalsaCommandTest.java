@@ -46,6 +46,11 @@ class BalsaCommandTest {
             + " --heartbeat-interval \"100\"",
         "--name n1|--name: is a flag of the server: balsa server --name",
         "srever|\"srever\": unknown command, did you mean server?",
+        "delete x|\"delete\": unknown command, did you mean del?",
+        "member rm n1|\"rm\": unknown command, did you mean remove?",
+        "help frobnicate|\"frobnicate\": unknown command, see balsa --help",
+        "get k --limit ten|--limit \"ten\": must be a whole number",
+        "lease grant soon|SECONDS \"soon\": must be a whole number of seconds, or a duration such as 60s or 5m",
         "frobnicate|\"frobnicate\": unknown command, see balsa --help",
         "dev --ports 1,2,3|--ports \"1,2,3\": must be three numbers from 1 to 65534 separated by"
             + " commas, no two of them adjacent",
@@ -70,13 +75,28 @@ class BalsaCommandTest {
   }
 
   @Test
-  void aMissingCommandIsAskedFor() {
+  void withoutACommandItListsThemInGroupsWithWholeSentences() {
     Console console = Console.run();
 
-    assertThat(console.err())
-        .startsWith("balsa: a command is missing, one of: balsa server, balsa dev, balsa status")
-        .hasLineCount(1);
+    assertThat(console.out())
+        .isEqualTo(Console.run("--help").out())
+        .contains("\nUse keys:\n  get ")
+        .containsPattern("\n  doctor +Say what is wrong .* worst first.\n")
+        .containsPattern("\n  completion +Print a script .* commands and flags.\n");
     assertThat(console.exitCode()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"put", "server", "import", "bench", "member", "lease grant", "snapshot save"})
+  void helpIsACommandTooAndBreaksLinesAtSpacesOnly(String command) {
+    Console console = Console.run(("help " + command).split(" "));
+
+    assertThat(console).isEqualTo(Console.run((command + " --help").split(" ")));
+    assertThat(console.out())
+        .startsWith("Usage: balsa " + command)
+        .doesNotContainPattern("http:(?!//\\S+:\\w)");
+    assertThat(console.out().lines()).allMatch(line -> line.length() <= 100);
   }
 
   @Test

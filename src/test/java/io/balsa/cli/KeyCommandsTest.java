@@ -94,6 +94,10 @@ class KeyCommandsTest {
     assertThat(member.run("del", "c", "--if-revision=" + second).exitCode()).isEqualTo(4);
     assertThat(member.run("del", "c").out()).endsWith(", 0 deleted\n");
     assertEnds(member.run("get", "c"), 4, "refused: the key does not exist");
+    assertEnds(
+        member.run("get", "c/"),
+        4,
+        "refused: the key does not exist; for the keys that begin with it, add --prefix");
   }
 
   @Test

@@ -63,7 +63,7 @@ class MemberAndLeaseCommandsTest {
   @Test
   void theKeysOfALeaseEndWithIt() {
     String id =
-        new JsonObject(cluster.run("lease", "grant", "600", "--json").out()).getString("id");
+        new JsonObject(cluster.run("lease", "grant", "9m60s", "--json").out()).getString("id");
     assertThat(cluster.run("put", "--lease", id, "leased", "1").exitCode()).isZero();
 
     assertThat(cluster.run("lease", "list").out().lines())

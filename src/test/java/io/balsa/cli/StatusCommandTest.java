@@ -63,7 +63,7 @@ class StatusCommandTest {
                 + "  ROLE    TERM  COMMIT  APPLIED  REVISION  KEYS  BYTES  IN USE  INDEX  VERSION",
             "n1    a1  "
                 + url
-                + "  leader  7     42      41       12        3     900    700     -      0.2.0");
+                + "  leader  7     42      41       12        3     900 B  700 B   -      0.2.0");
     assertThat(console.err()).isEmpty();
     assertThat(console.exitCode()).isZero();
   }
@@ -74,6 +74,36 @@ class StatusCommandTest {
 
     assertThat(console.out()).contains("\nn2    b2  -").contains("\nn2: not started yet");
     assertThat(console.exitCode()).isEqualTo(1);
+  }
+
+  @Test
+  void sortsByNameAndSaysSinceWhenAMemberIsDown() throws Exception {
+    String closed = closedUrl();
+    answers.put(
+        "/v1/members",
+        members(member("03", "n3", closed), member("a1", "n1", url), member("b2", "n2", closed))
+            .encode());
+    JsonArray links =
+        new JsonArray()
+            .add(new JsonObject().put("id", "b2").put("connected", true).put("downSinceMillis", 0))
+            .add(
+                new JsonObject()
+                    .put("id", "03")
+                    .put("connected", false)
+                    .put("downSinceMillis", 700_000));
+    JsonObject store = new JsonObject().put("bytes", 4_500_000).put("inUseBytes", 1024);
+    answers.put(
+        "/v1/status",
+        status("a1")
+            .put("clockMillis", 1_000_000)
+            .put("links", links)
+            .put("store", store)
+            .encode());
+
+    assertThat(Console.run("status", "--endpoints", url).out())
+        .containsPattern("\nn1 .* leader .* 4.3 MiB  1.0 KiB .*\nn2 .* unreachable .*\nn3 .* down ")
+        .contains("\nn2: " + closed + " does not answer")
+        .containsPattern("\nn3: down since [-0-9]{10} [:0-9]{8} \\(5 min\\): " + closed);
   }
 
   @Test

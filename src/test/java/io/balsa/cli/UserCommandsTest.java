@@ -2,23 +2,31 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.TestUsers;
 import io.balsa.cluster.Ports;
 import io.balsa.config.BadSettingException;
+import io.balsa.config.ClientTls;
+import io.balsa.data.Endpoint;
+import io.balsa.doctor.Commands;
 import io.vertx.core.Vertx;
 import java.net.URL;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that talk to a cluster which enforces users. */
@@ -80,6 +88,72 @@ class UserCommandsTest {
     Console refused = Console.run(stranger);
     assertThat(refused.out()).contains("\nfailed 5: etcdserver: permission denied\n");
     assertThat(refused.exitCode()).isEqualTo(1);
+  }
+
+  @Test
+  void aLongCommandLogsInAgainWhenItsTokenEnds() throws Exception {
+    ClientTls plain = ClientTls.of(Optional.empty(), Optional.empty(), Optional.empty());
+    ClusterClient client =
+        new ClusterClient(
+            new ClusterOptions.Connection(
+                List.of(Endpoint.parse(URL).orElseThrow()), plain, new User("u", "upw")));
+    String id =
+        client
+            .write(
+                "POST",
+                "/v1/leases",
+                BodyPublishers.ofString("{\"ttlSeconds\":600}"),
+                Outcomes.JSON_BODY)
+            .getString("id");
+    TestUsers users = new TestUsers(URL);
+
+    // That ends the tokens of the user.
+    users.post(users.token("root"), "auth/user/changepw", "{'name':'u','password':'upw'}");
+
+    assertThat(
+            client
+                .write("POST", "/v1/leases/" + id + "/keepalive", BodyPublishers.noBody())
+                .getString("id"))
+        .isEqualTo(id);
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void thePasswordIsAskedForThoughTheOutputGoesToAFile() throws Exception {
+    assumeTrue(
+        Files.isExecutable(Path.of("/usr/bin/script"))
+            && System.getProperty("os.name").equals("Linux"),
+        "script, which makes a terminal");
+    Path out = dir.resolve("out");
+    String java = Commands.word(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            "/usr/bin/script",
+            "-qec",
+            java
+                + " -XX:TieredStopAtLevel=1 io.balsa.Main get knone --count --user u --endpoints "
+                + URL
+                + " >"
+                + Commands.word(out.toString()),
+            "/dev/null");
+    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    Process terminal = builder.start();
+    try {
+      StringBuilder shown = new StringBuilder();
+      while (!shown.toString().endsWith("password of u: ")) {
+        int next = terminal.getInputStream().read();
+        assertThat(next).as("the prompt after " + shown).isNotNegative();
+        shown.append((char) next);
+      }
+      terminal.getOutputStream().write("upw\n".getBytes(StandardCharsets.UTF_8));
+      terminal.getOutputStream().flush();
+
+      assertThat(terminal.getInputStream()).asString(StandardCharsets.UTF_8).doesNotContain("upw");
+      assertThat(terminal.waitFor()).isZero();
+      assertThat(out).hasContent("0");
+    } finally {
+      terminal.destroy();
+    }
   }
 
   @Test
