@@ -58,10 +58,8 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = {
-        "Requests a second, however long the answers take. A request that has to wait for one of",
-        "the --in-flight places counts from when it was due. Default: as many as are answered."
-      })
+      description =
+          "Requests a second, however long the answers take. A request that has to wait for one of the --in-flight places counts from when it was due. Default: as many as are answered.")
   private double rate;
 
   @Option(
