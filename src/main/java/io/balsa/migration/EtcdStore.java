@@ -192,7 +192,7 @@ public final class EtcdStore implements AutoCloseable {
         .request()
         .compose(
             request -> {
-              authorize(request, shown);
+              prepare(request, shown);
               request.headers().set("hasleader", "true");
               request.write(create);
               return request.response();
@@ -320,7 +320,7 @@ public final class EtcdStore implements AutoCloseable {
             .request(address(), call.method())
             .compose(
                 request -> {
-                  authorize(request, shown);
+                  prepare(request, shown);
                   request.headers().addAll(call.metadata());
                   request.end(call.message());
                   return request.response();
@@ -374,7 +374,8 @@ public final class EtcdStore implements AutoCloseable {
             Text.format("%s: %s: %s", name(), url(), response.statusMessage())));
   }
 
-  private static void authorize(GrpcClientRequest<?, ?> request, String token) {
+  private static void prepare(GrpcClientRequest<?, ?> request, String token) {
+    request.connection().exceptionHandler(lost -> {}); // Its calls fail with the reason.
     if (token != null && !token.equals(NO_TOKEN)) {
       request.headers().set("token", token);
     }

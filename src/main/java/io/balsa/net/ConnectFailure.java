@@ -3,6 +3,7 @@ package io.balsa.net;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,6 +31,9 @@ public final class ConnectFailure {
     }
     if (is(failure, ConnectException.class) && !is(failure, HttpTimeoutException.class)) {
       return "does not answer: cannot connect";
+    }
+    if (is(failure, ClosedChannelException.class)) {
+      return "does not answer: connection lost";
     }
     // The stream of a body says only "closed", and has the timeout as its cause.
     Throwable told =
