@@ -294,8 +294,9 @@ public class BalsaOptions {
   }
 
   /**
-   * How members find each other: {@code static} or {@code hazelcast}. This member starts its own
-   * Hazelcast, even if the Vert.x of the application uses Hazelcast too.
+   * How members find each other: {@code static} or {@code hazelcast}. This member uses the
+   * Hazelcast of the application if that has the port of {@link #setHazelcastPort}, or if no option
+   * says how to join; otherwise it starts its own.
    */
   public BalsaOptions setDiscovery(String discovery) {
     return put(Flag.DISCOVERY, discovery);

@@ -94,6 +94,13 @@ class BalsaOptionsTest {
   }
 
   @Test
+  void withoutAWayToJoinItIsLeftToTheHazelcastOfTheApplication() throws Exception {
+    BalsaOptions options = new BalsaOptions().setDiscovery("hazelcast").setFounders(List.of("n1"));
+
+    assertThat(MemberConfig.of(options.settings()).hazelcast().orElseThrow().join()).isEmpty();
+  }
+
+  @Test
   void jsonTakesTheNameOfEachSetter() {
     List<String> names =
         Arrays.stream(BalsaOptions.class.getMethods())

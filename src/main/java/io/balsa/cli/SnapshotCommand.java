@@ -41,7 +41,7 @@ final class SnapshotCommand {
   static CommandLine line(Map<String, String> environment, Streams streams) {
     return new CommandLine(new SnapshotCommand(streams))
         .addSubcommand(SnapshotSaveCommand.spec(environment, streams))
-        .addSubcommand(SnapshotRestoreCommand.spec(streams));
+        .addSubcommand(SnapshotRestoreCommand.spec(environment, streams));
   }
 
   @Command(description = "Check a snapshot file of Balsa or etcd and print a summary.")

@@ -2,14 +2,13 @@ package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
-import io.balsa.config.MemberConfig;
+import io.balsa.config.RestoreConfig;
 import io.balsa.config.Settings;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.Restoration;
+import io.balsa.verticle.Restoration.Contents;
 import io.balsa.verticle.Restoration.Reading;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,7 +26,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     footer = {
       "",
-      "Run this command for each member with the same file, then start the members with the same flags."
+      "Run this command for each member with the same file, then start the members with the same flags.",
+      "The settings are read as by the server: from flags, variables (BALSA_DATA_DIR) and the file."
     })
 final class SnapshotRestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -43,40 +43,45 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
   @Option(names = ProgressLines.OPTION, description = ProgressLines.HELP)
   private boolean progress;
 
+  private final Map<String, String> environment;
   private final Streams streams;
 
-  private SnapshotRestoreCommand(Streams streams) {
+  private SnapshotRestoreCommand(Map<String, String> environment, Streams streams) {
+    this.environment = environment;
     this.streams = streams;
   }
 
-  static CommandSpec spec(Streams streams) {
-    CommandSpec spec = CommandSpec.forAnnotatedObject(new SnapshotRestoreCommand(streams));
-    FlagOptions.add(
-        spec,
-        List.of(
-            Flag.NAME,
-            Flag.DATA_DIR,
-            Flag.INITIAL_CLUSTER,
-            Flag.INITIAL_CLUSTER_TOKEN,
-            Flag.INITIAL_ADVERTISE_PEER_URLS));
+  static CommandSpec spec(Map<String, String> environment, Streams streams) {
+    CommandSpec spec =
+        CommandSpec.forAnnotatedObject(new SnapshotRestoreCommand(environment, streams));
+    FlagOptions.add(spec, RestoreConfig.FLAGS);
     return spec;
   }
 
   @Override
   public Integer call() throws BadSettingException, StorageException {
     SnapshotCommand.checkExists(file);
-    Map<Flag, String> flags = new HashMap<>(FlagOptions.values(spec));
-    flags.put(Flag.MAX_REQUEST_BYTES, "1KiB"); // A restore serves none, and needs no heap for them.
-    MemberConfig config = MemberConfig.of(Settings.of(flags, Map.of()));
-    SnapshotCommand.print(
-        spec,
+    Settings settings = FlagOptions.settings(spec, environment);
+    RestoreConfig config = RestoreConfig.of(settings);
+    DevCommand.refuseItsDirectory(settings.get(Flag.DATA_DIR));
+    for (String line : FlagOptions.warnings(settings)) {
+      spec.commandLine().getErr().println("warning: " + UsageText.oneLine(line));
+    }
+    Contents contents =
         Restoration.restore(
             file,
             config,
             new Reading(
                 skipHashCheck,
-                new ProgressLines(spec, streams, progress, SnapshotCommand.READING))),
-        "restored member " + config.name() + " into " + config.dataDir());
+                new ProgressLines(spec, streams, progress, SnapshotCommand.READING)));
+    SnapshotCommand.print(
+        spec, contents, "restored member " + config.name() + " into " + config.dataDir());
+    spec.commandLine()
+        .getOut()
+        .println(
+            "keys keep their revisions; new ones begin at about "
+                + contents.nextRevision(System.currentTimeMillis())
+                + ", by the clock at the cluster's first start");
     return BalsaCommand.OK;
   }
 }

@@ -81,7 +81,7 @@ public enum Flag {
   HAZELCAST_CONFIG(
       null,
       "FILE",
-      "Hazelcast's own configuration file (XML or YAML). The flags above override it"),
+      "Hazelcast's own configuration file (XML or YAML). Flags that are given override it"),
   /** {@link MemberConfig.Timing#heartbeatMillis}. */
   HEARTBEAT_INTERVAL("100", "MS", "Milliseconds between two heartbeats of the leader"),
   /** {@link MemberConfig.Timing#electionMillis}. */

@@ -303,13 +303,13 @@ public record MemberConfig(
       Settings settings, List<Endpoint> listenClientUrls, Endpoint listenPeerUrl)
       throws BadSettingException {
     Setting port = settings.get(Flag.HAZELCAST_PORT);
-    int number = port.port();
+    Optional<Setting> file = settings.find(Flag.HAZELCAST_CONFIG);
+    int number = file.isPresent() && !port.given() ? HazelcastOptions.PORT_OF_FILE : port.port();
     if (Stream.concat(listenClientUrls.stream(), Stream.of(listenPeerUrl))
         .anyMatch(url -> url.port() == number)) {
       throw port.refused("must be another port than those for clients and members");
     }
     Optional<Setting> address = settings.find(Flag.HAZELCAST_INTERFACE);
-    Optional<Setting> file = settings.find(Flag.HAZELCAST_CONFIG);
     return new HazelcastOptions(
         settings.get(Flag.INITIAL_CLUSTER_TOKEN).name(),
         number,
@@ -318,7 +318,7 @@ public record MemberConfig(
         hazelcastJoin(settings, file.isPresent()));
   }
 
-  /** Empty if only the Hazelcast file configures it. */
+  /** Empty if it is left to the Hazelcast file, or to the application's Hazelcast. */
   private static Optional<HazelcastOptions.Join> hazelcastJoin(Settings settings, boolean hasFile)
       throws BadSettingException {
     Setting way = settings.get(Flag.HAZELCAST_JOIN);
@@ -331,7 +331,7 @@ public record MemberConfig(
     if (dns.isPresent() && join != HazelcastJoin.KUBERNETES) {
       throw dns.get().refused("needs " + Flag.HAZELCAST_JOIN.option() + " kubernetes");
     }
-    if (hasFile && !way.given() && members.isEmpty()) {
+    if ((hasFile || settings.isEmbedded()) && !way.given() && members.isEmpty()) {
       return Optional.empty();
     }
     if (join == HazelcastJoin.TCP_IP) {

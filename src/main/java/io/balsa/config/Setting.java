@@ -2,6 +2,7 @@ package io.balsa.config;
 
 import io.balsa.data.Endpoint;
 import io.balsa.data.Names;
+import io.balsa.data.PathText;
 import io.balsa.data.PemKeys;
 import io.balsa.data.Text;
 import java.io.IOException;
@@ -36,8 +37,6 @@ import java.util.stream.Collectors;
  */
 public record Setting(String origin, String value, boolean given) {
   private static final int PEM_BYTES_MAX = 1 << 20;
-  private static final String UNENCODABLE =
-      "must be a path in the character set of the locale: set LC_ALL=C.UTF-8";
   private static final String HOME = "~";
   private static final int PORT_MAX = 65_535;
   private static final int URLS_MAX = 16; // Members send their URLs in every handshake.
@@ -458,19 +457,12 @@ public record Setting(String origin, String value, boolean given) {
 
   /** A path. A leading {@code ~} is the home directory. */
   public Path path() throws BadSettingException {
-    if (value.isBlank()) {
-      throw refused("must be a path");
-    }
-    if (value.indexOf('\uFFFD') >= 0) {
-      throw refused(UNENCODABLE);
-    }
     try {
-      Path path = Path.of(value);
+      Path path = PathText.parse(value);
       // Releases up to 0.2.0 created a directory named ~, which may have a member's data.
       return path.startsWith(HOME) && !Files.exists(path) ? inHome(path) : path;
     } catch (InvalidPathException e) {
-      throw refused(
-          value.chars().anyMatch(c -> c > Byte.MAX_VALUE) ? UNENCODABLE : "must be a path");
+      throw refused(e.getReason());
     }
   }
 

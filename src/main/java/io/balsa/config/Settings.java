@@ -22,6 +22,7 @@ public final class Settings {
   private final List<String> etcdVariables = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private int heapParts = 1;
+  private boolean isEmbedded;
 
   private Settings() {}
 
@@ -117,7 +118,12 @@ public final class Settings {
     Settings settings = new Settings();
     options.forEach(
         (flag, value) -> settings.given.put(flag, new Setting(flag.property(), value, true)));
+    settings.isEmbedded = true;
     return settings.sharingHeap(EMBEDDED_HEAP_PARTS);
+  }
+
+  boolean isEmbedded() {
+    return isEmbedded;
   }
 
   /** Makes the default memory budget one of so many equal parts of the heap. */

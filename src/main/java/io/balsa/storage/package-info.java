@@ -4,6 +4,7 @@
  *
  * <pre>
  * data-dir/lock                          held while the member runs
+ * data-dir/advertised                    the peer URLs of the last start's settings
  * data-dir/member/identity               whose directory this is
  * data-dir/member/wal/SEQUENCE.wal       the log: {@link io.balsa.storage.wal}
  * data-dir/member/snap/TERM-INDEX.snap   the states: {@link io.balsa.storage.snapshot}

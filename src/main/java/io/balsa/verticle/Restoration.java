@@ -1,7 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.config.InitialCluster;
-import io.balsa.config.MemberConfig;
+import io.balsa.config.RestoreConfig;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
 import io.balsa.engine.backup.Progress;
@@ -36,7 +36,12 @@ public final class Restoration {
    * @param sha256 in hexadecimal
    */
   public record Contents(
-      long clusterId, long index, long revision, long keys, long bytes, String sha256) {}
+      long clusterId, long index, long revision, long keys, long bytes, String sha256) {
+    /** Roughly the first revision of a cluster that is restored from it and starts at this time. */
+    public long nextRevision(long clockMillis) {
+      return Math.max(revision + Backup.REVISIONS_LEFT_OUT, Backup.revisionAt(clockMillis));
+    }
+  }
 
   /**
    * How to read a snapshot file.
@@ -88,8 +93,8 @@ public final class Restoration {
     }
   }
 
-  /** As {@link #restore(Path, MemberConfig, Reading)}, by default. */
-  public static Contents restore(Path file, MemberConfig config) throws StorageException {
+  /** As {@link #restore(Path, RestoreConfig, Reading)}, by default. */
+  public static Contents restore(Path file, RestoreConfig config) throws StorageException {
     return restore(file, config, Reading.DEFAULT);
   }
 
@@ -104,7 +109,7 @@ public final class Restoration {
    * @throws StorageException if the file is damaged, or the directory has data of a member; then
    *     nothing is changed
    */
-  public static Contents restore(Path file, MemberConfig config, Reading reading)
+  public static Contents restore(Path file, RestoreConfig config, Reading reading)
       throws StorageException {
     Path directory = config.dataDir().toAbsolutePath().normalize();
     refuseUsed(directory);
@@ -154,15 +159,21 @@ public final class Restoration {
   }
 
   private static void refuseUsed(Path directory) throws StorageException {
+    try {
+      DataDir.refuseForeign(new LocalFileSystem(), directory);
+    } catch (IOException e) {
+      throw new StorageException("snapshot: cannot read " + directory, e);
+    }
     if (Files.exists(directory.resolve("member"))) {
       throw new StorageException(
           Text.format(
-              "data directory %s already has data: choose another one, or empty it", directory));
+              "data directory %s already has data: choose another one, or move %s aside",
+              directory, directory.resolve("member")));
     }
   }
 
   private static void write(
-      Path path, Contents contents, MemberConfig config, Reading reading, Path draft)
+      Path path, Contents contents, RestoreConfig config, Reading reading, Path draft)
       throws StorageException {
     InitialCluster named = config.initialCluster();
     InitialCluster cluster = named.restoredFrom(startOf(contents));

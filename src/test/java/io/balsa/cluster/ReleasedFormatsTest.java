@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;
+import io.balsa.config.RestoreConfig;
 import io.balsa.config.Settings;
 import io.balsa.verticle.Member;
 import io.balsa.verticle.Restoration;
@@ -76,8 +77,8 @@ class ReleasedFormatsTest {
   void aBackupIsRestoredWhole(String release) throws Exception {
     unpack(release, directory);
     Path restored = directory.resolve("restored");
-    MemberConfig config =
-        MemberConfig.of(
+    RestoreConfig config =
+        RestoreConfig.of(
             Settings.of(Map.of(Flag.NAME, "n1", Flag.DATA_DIR, restored.toString()), Map.of()));
 
     assertThat(Restoration.restore(directory.resolve("backup.snap"), config).revision())

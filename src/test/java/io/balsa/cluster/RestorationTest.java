@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.config.Flag;
-import io.balsa.config.MemberConfig;
+import io.balsa.config.RestoreConfig;
 import io.balsa.config.Settings;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.LocalFileSystem;
@@ -38,8 +38,8 @@ class RestorationTest {
   }
 
   private void restore(Restoration.Reading reading) throws Exception {
-    MemberConfig config =
-        MemberConfig.of(
+    RestoreConfig config =
+        RestoreConfig.of(
             Settings.of(Map.of(Flag.NAME, "n1", Flag.DATA_DIR, volume.toString()), Map.of()));
     Restoration.restore(directory.resolve("backup.snap"), config, reading);
   }
@@ -94,7 +94,9 @@ class RestorationTest {
     restore();
     assertThatThrownBy(this::restore)
         .isInstanceOf(StorageException.class)
-        .hasMessage("data directory %s already has data: choose another one, or empty it", volume);
+        .hasMessage(
+            "data directory %s already has data: choose another one, or move %s aside",
+            volume, volume.resolve("member"));
   }
 
   @Test

@@ -594,6 +594,7 @@ class MemberConfigTest {
             .orElseThrow();
 
     assertThat(plain.configFile()).contains(file);
+    assertThat(plain.port()).isEqualTo(HazelcastOptions.PORT_OF_FILE);
     assertThat(plain.join()).isEmpty();
     assertThat(plain.listenAddress()).contains("::1");
     assertThat(overridden.join()).contains(new HazelcastOptions.TcpIp(List.of("h:1")));

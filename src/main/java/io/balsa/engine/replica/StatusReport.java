@@ -136,6 +136,11 @@ final class StatusReport {
     if (state.machine.cluster().awaitsHistory()) {
       reasons.add("the restored cluster has not begun its history yet");
     }
+    MemberInfo own = state.options.self;
+    MemberInfo listed = state.machine.membership().members().get(own.id());
+    if (state.knowsLeader() && listed != null && !listed.clientUrls().equals(own.clientUrls())) {
+      reasons.add("the member's client URLs are not published yet");
+    }
     if (isInstalling) {
       reasons.add("a snapshot is being restored");
     }

@@ -243,6 +243,20 @@ class ReplicaMaintenanceTest {
     assertThat(restarted.proposed()).isEmpty();
   }
 
+  @Test
+  void aMemberIsReadyOnlyWhenItsClientUrlsAreListed() {
+    SoloReplica.Settings settings = new SoloReplica.Settings();
+    settings.self = new MemberInfo(1, "m1", List.of("http://peer1"), List.of("http://client"));
+    SoloReplica fresh = settings.start();
+    fresh.leader(2, 1);
+    assertThat(fresh.status().ready())
+        .containsExactly("the member's client URLs are not published yet");
+
+    fresh.commitProposed();
+
+    assertThat(fresh.status().ready()).isEmpty();
+  }
+
   private static void commitPublished(SoloReplica replica, MemberInfo member) {
     long index = ++replica.index;
     replica.commit(

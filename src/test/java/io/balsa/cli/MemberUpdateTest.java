@@ -1,0 +1,65 @@
+package io.balsa.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.Balsa;
+import io.balsa.BalsaOptions;
+import io.balsa.cluster.Await;
+import io.balsa.cluster.Ports;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Of {@code member update} and a change of the settings, the later one counts. */
+class MemberUpdateTest {
+  private final Vertx vertx = Vertx.vertx();
+  @TempDir private Path directory;
+  private String url;
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+  }
+
+  @Test
+  void anUpdateSurvivesRestartsUntilTheSettingsChange() {
+    Balsa member = start("http://first:1");
+    assertThat(run("update", "default", "http://updated:1")).contains("updated");
+    member.stop().await();
+
+    member = start("http://first:1");
+    assertThat(run("list")).contains("http://updated:1");
+    member.stop().await();
+
+    start("http://second:1");
+    assertThat(run("list")).contains("http://second:1");
+  }
+
+  /** With a new client URL each time, which shows when the member has published its URLs. */
+  private Balsa start(String peerUrl) {
+    url = "http://127.0.0.1:" + Ports.free();
+    Balsa member =
+        Balsa.start(
+                vertx,
+                new BalsaOptions()
+                    .setDataDir(directory.toString())
+                    .setListenClientUrls(List.of(url))
+                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free())
+                    .setInitialAdvertisePeerUrls(List.of(peerUrl)))
+            .await();
+    Await.until("its URLs are published", Duration.ofSeconds(30), () -> run("list").contains(url));
+    return member;
+  }
+
+  private String run(String... words) {
+    List<String> line = new ArrayList<>(List.of("member"));
+    line.addAll(List.of(words));
+    line.addAll(List.of("--endpoints", url));
+    return Console.run(line.toArray(String[]::new)).out();
+  }
+}
