@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "archive",
     description = {
-      "Write a class archive beside the jar, with which members start faster.",
+      "Write a class archive beside the jar, with which members and commands start faster.",
       "It fits this jar and this JVM: write it again when one of them has changed."
     })
 final class ArchiveCommand implements Callable<Integer> {
@@ -94,13 +94,9 @@ final class ArchiveCommand implements Callable<Integer> {
       throws IOException, CommandException, InterruptedException {
     String clients = "http://" + LOOPBACK + ":" + freePort();
     Process member =
-        java(
-                "-Xshare:off",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:DumpLoadedClassList=" + classes,
-                "-Xlog:disable",
-                "-jar",
-                jar.toString(),
+        listing(
+                jar,
+                classes,
                 "server",
                 "--data-dir",
                 directory.resolve("data").toString(),
@@ -113,7 +109,9 @@ final class ArchiveCommand implements Callable<Integer> {
         new BufferedReader(
             new InputStreamReader(member.getInputStream(), StandardCharsets.UTF_8))) {
       awaitServing(log);
-      boolean isLoaded = load("mixed", clients) && load("watch", clients);
+      Path ofCommand = directory.resolve("command-classes");
+      boolean isLoaded =
+          load("mixed", clients) && load("watch", clients) && put(jar, ofCommand, clients);
       member.toHandle().destroy(); // Process.destroy would close the log too.
       while (log.readLine() != null) {
         // Until the member has ended.
@@ -123,9 +121,52 @@ final class ArchiveCommand implements Callable<Integer> {
           || !Files.exists(classes)) {
         throw new CommandException("this JVM has not listed the classes of a member");
       }
+      merge(ofCommand, classes);
     } finally {
       member.destroyForcibly();
     }
+  }
+
+  /** The short commands have an HTTP client of their own. */
+  private static boolean put(Path jar, Path classes, String clients)
+      throws IOException, InterruptedException {
+    Process put =
+        listing(jar, classes, "put", "key", "value", "--endpoints", clients)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try {
+      return put.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS) && Files.exists(classes);
+    } finally {
+      put.destroyForcibly();
+    }
+  }
+
+  /**
+   * Adds one list of classes to another. The JVM takes no line and no id twice. Only classes with a
+   * source, which no built-in loader has loaded, need ids.
+   */
+  private static void merge(Path from, Path to) throws IOException {
+    List<String> lines =
+        Stream.concat(Files.readAllLines(to).stream(), Files.readAllLines(from).stream())
+            .filter(line -> !line.contains(" source: "))
+            .map(line -> line.replaceFirst(" id: \\d+$", ""))
+            .distinct()
+            .toList();
+    Files.write(to, lines);
+  }
+
+  /** A command that lists the classes that it loads. */
+  private static ProcessBuilder listing(Path jar, Path classes, String... arguments) {
+    ProcessBuilder builder =
+        java(
+            "-Xshare:off",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:DumpLoadedClassList=" + classes,
+            "-Xlog:disable",
+            "-jar",
+            jar.toString());
+    builder.command().addAll(List.of(arguments));
+    return builder;
   }
 
   /** A JVM without the settings of the operator's member, whose ports and files may be in use. */
