@@ -4,6 +4,7 @@ import io.balsa.cli.BalsaCommand;
 import io.balsa.cli.Streams;
 import io.balsa.cli.TypedArguments;
 import java.security.Security;
+import java.util.List;
 
 /** The main class of the jar: runs a command and exits with its code. */
 public final class Main {
@@ -14,6 +15,9 @@ public final class Main {
   // Netty's flight recorder events are not used, and loading their classes slows each start.
   private static final String RECORDING_PROPERTY = "io.netty.jfr.enabled";
 
+  // Vert.x would unpack and load Netty's native library, which only systemd's datagram needs.
+  private static final String NO_NATIVE_PROPERTY = "io.netty.transport.noNative";
+
   // Vert.x asks for a logger even to read JSON. Log4j loads slower than a small command runs.
   private static final String VERTX_LOGGING = "vertx.logger-delegate-factory-class-name";
   private static final String JDK_LOGGING = "io.vertx.core.logging.JULLogDelegateFactory";
@@ -22,6 +26,8 @@ public final class Main {
   private static final String ADDRESSES_KEPT = "networkaddress.cache.ttl";
   private static final String FAILURES_KEPT = "networkaddress.cache.negative.ttl";
 
+  private static final List<String> SERVERS = List.of("server", "dev");
+
   private Main() {}
 
   /** Runs one command. That of a server ends when the server stops. */
@@ -29,6 +35,9 @@ public final class Main {
 
     setUnlessSet(LOGGING_PROPERTY, LOGGING);
     setUnlessSet(RECORDING_PROPERTY, "false");
+    if (System.getenv("NOTIFY_SOCKET") == null) {
+      setUnlessSet(NO_NATIVE_PROPERTY, "true");
+    }
     if (BalsaCommand.isShort(arguments)) {
       setUnlessSet(VERTX_LOGGING, JDK_LOGGING);
     }
@@ -36,8 +45,9 @@ public final class Main {
       Security.setProperty(ADDRESSES_KEPT, "0");
       Security.setProperty(FAILURES_KEPT, "0");
     }
-    System.exit(
-        BalsaCommand.run(TypedArguments.of(arguments), System.getenv(), Streams.ofProcess()));
+    boolean isServer = arguments.length > 0 && SERVERS.contains(arguments[0]);
+    Streams streams = isServer ? Streams.ofServer() : Streams.ofProcess();
+    System.exit(BalsaCommand.run(TypedArguments.of(arguments), System.getenv(), streams));
   }
 
   private static void setUnlessSet(String property, String value) {
