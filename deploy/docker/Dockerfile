@@ -1,4 +1,4 @@
-# docker build -f deploy/docker/Dockerfile -t balsa:0.3.0 .
+# docker build --pull -f deploy/docker/Dockerfile -t balsa:0.3.0 .
 FROM maven:3.9.9-eclipse-temurin-17 AS build
 WORKDIR /build
 COPY pom.xml LICENSE ./
@@ -6,16 +6,18 @@ COPY .mvn .mvn
 COPY src/main src/main
 COPY deploy/docker deploy/docker
 RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -Dmaven.test.skip=true package \
-    && deploy/docker/layout.sh target/balsa.jar /layout
+    && deploy/docker/layout.sh target /layout
 
-FROM eclipse-temurin:17.0.15_6-jre-jammy
+# The tag follows the security updates of Java 25. Older ones may miss a container's memory limit on
+# Linux 6.12 and later.
+FROM eclipse-temurin:25-jre-noble
 ARG VERSION=0.3.0
 LABEL org.opencontainers.image.title="Balsa" \
       org.opencontainers.image.description="A strongly consistent replicated key-value store" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=build /layout/opt/balsa /opt/balsa
-RUN ["java", "-jar", "/opt/balsa/balsa.jar", "archive"]
+RUN ln -s /opt/balsa/balsa /usr/local/bin/balsa && balsa archive
 COPY --from=build --chown=10001:10001 /layout/var/lib/balsa /var/lib/balsa
 # Defaults for one member with clients on this host. For a cluster, set the URLs for peers too.
 ENV BALSA_DATA_DIR=/var/lib/balsa/data \
@@ -30,6 +32,7 @@ STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
     CMD ["/opt/balsa/probe.sh", "2379", "/livez"]
 # The other 40% of the memory are for buffers and threads. A value larger than half a region would take
-# whole regions, up to twice its size. Set more options for Java in JDK_JAVA_OPTIONS.
-ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:G1HeapRegionSize=16m", "-XX:+ExitOnOutOfMemoryError", "-XX:SharedArchiveFile=/opt/balsa/balsa.jsa", "-jar", "/opt/balsa/balsa.jar"]
+# whole regions, up to twice its size. Options in JAVA_OPTS or JDK_JAVA_OPTIONS win over these.
+ENV DEFAULT_JAVA_OPTS="-XX:MaxRAMPercentage=60 -XX:G1HeapRegionSize=16m -XX:+ExitOnOutOfMemoryError"
+ENTRYPOINT ["/opt/balsa/balsa"]
 CMD ["server"]

@@ -3,9 +3,7 @@ name: balsa
 
 x-member: &member
   image: balsa:0.3.0
-  build:
-    context: ../..
-    dockerfile: deploy/docker/Dockerfile
+  pull_policy: never
   environment:
     BALSA_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
     BALSA_LISTEN_PEER_URLS: http://0.0.0.0:2380
@@ -35,6 +33,10 @@ x-member: &member
 services:
   n1:
     <<: *member
+    # For all three: parallel builds of one tag can fail.
+    build:
+      context: ../..
+      dockerfile: deploy/docker/Dockerfile
     command:
       - server
       - --name=n1

@@ -9,11 +9,10 @@ spec:
   replicas: 3
   # The founders wait for each other, so they must start together.
   podManagementPolicy: Parallel
-  # An update stops one pod after the other. Each must have been ready for some seconds before the next
-  # one: the last entries arrive, and clients connect again.
+  # rollout.sh replaces the pods. A RollingUpdate of parallel pods would stop one while another is down.
   updateStrategy:
-    type: RollingUpdate
-  minReadySeconds: 10
+    type: OnDelete
+    rollingUpdate: null # Removes the defaults that an earlier RollingUpdate has left.
   selector:
     matchLabels:
       app.kubernetes.io/name: balsa

@@ -79,6 +79,22 @@ tests:
         values: 0+15000x80
       - series: balsa_http_requests_seconds_bucket{job="balsa",instance="n1",route="/v1/kv/{key}",status="200",le="+Inf"}
         values: 0+15000x80
+      - series: grpc_server_handled_total{job="balsa",instance="n1",grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",grpc_code="OK"}
+        values: 0+100x80
+      - series: grpc_server_handled_total{job="balsa",instance="n1",grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",grpc_code="InvalidArgument"}
+        values: 0+10x80
+      - series: grpc_server_handled_total{job="balsa",instance="n1",grpc_type="unary",grpc_service="v3lockpb.Lock",grpc_method="Lock",grpc_code="DeadlineExceeded"}
+        values: 0+10x80
+      - series: grpc_server_handling_seconds_bucket{job="balsa",instance="n1",grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",le="0.01"}
+        values: 0+110x80
+      - series: grpc_server_handling_seconds_bucket{job="balsa",instance="n1",grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",le="+Inf"}
+        values: 0+110x80
+      - series: grpc_server_handling_seconds_bucket{job="balsa",instance="n1",grpc_type="unary",grpc_service="v3lockpb.Lock",grpc_method="Lock",le="0.01"}
+        values: 0x80
+      - series: grpc_server_handling_seconds_bucket{job="balsa",instance="n1",grpc_type="unary",grpc_service="v3lockpb.Lock",grpc_method="Lock",le="10.0"}
+        values: 0+10x80
+      - series: grpc_server_handling_seconds_bucket{job="balsa",instance="n1",grpc_type="unary",grpc_service="v3lockpb.Lock",grpc_method="Lock",le="+Inf"}
+        values: 0+10x80
       - series: balsa_watches_cut_off_total{job="balsa",instance="n1"}
         values: 1x80
       - series: balsa_snapshots_installed_total{job="balsa",instance="n1"}
@@ -443,5 +459,34 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa}
             exp_annotations:
-              summary: more than 1% of the requests end with a status of 5xx
+              summary: more than 1% of the HTTP requests or of the gRPC calls end with a server error
               description: Those answers say whether the request was refused or its outcome is unknown.
+
+  # All clients use gRPC: one call in fifty fails, and all are slow.
+  - interval: 15s
+    input_series:
+      - series: grpc_server_handled_total{job="balsa",instance="n1",grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",grpc_code="OK"}
+        values: 0+49x60
+      - series: grpc_server_handled_total{job="balsa",instance="n1",grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",grpc_code="Unavailable"}
+        values: 0+1x60
+      - series: grpc_server_handling_seconds_bucket{job="balsa",instance="n1",grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",le="2.5"}
+        values: 0x60
+      - series: grpc_server_handling_seconds_bucket{job="balsa",instance="n1",grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",le="5.0"}
+        values: 0+50x60
+      - series: grpc_server_handling_seconds_bucket{job="balsa",instance="n1",grpc_type="unary",grpc_service="etcdserverpb.KV",grpc_method="Put",le="+Inf"}
+        values: 0+50x60
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: BalsaServerErrors
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa}
+            exp_annotations:
+              summary: more than 1% of the HTTP requests or of the gRPC calls end with a server error
+              description: Those answers say whether the request was refused or its outcome is unknown.
+      - eval_time: 14m
+        alertname: BalsaRequestsSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa}
+            exp_annotations:
+              summary: one in a hundred requests takes longer than 4.975s
+              description: Compare with the time to force the log, and with the processor.

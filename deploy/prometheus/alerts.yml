@@ -219,18 +219,23 @@ groups:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} writes per second"
           description: Look for a missing leader, a full store or a full disk.
       - alert: BalsaServerErrors
+        # Of gRPC, not streams, locks and elections, which clients end by deadlines of their own.
         expr: >-
           sum by (job) (rate(balsa_http_requests_seconds_count{status=~"5..",route!~"/livez|/readyz|/health"}[5m]))
           > 0.01 * sum by (job) (rate(balsa_http_requests_seconds_count[5m]))
+          or sum by (job) (rate(grpc_server_handled_total{job="balsa",grpc_type="unary",grpc_service=~"etcdserverpb.*",grpc_code=~"Unavailable|Internal|DataLoss|DeadlineExceeded|ResourceExhausted"}[5m]))
+          > 0.01 * sum by (job) (rate(grpc_server_handled_total{job="balsa",grpc_type="unary",grpc_service=~"etcdserverpb.*"}[5m]))
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: more than 1% of the requests end with a status of 5xx
+          summary: more than 1% of the HTTP requests or of the gRPC calls end with a server error
           description: Those answers say whether the request was refused or its outcome is unknown.
       - alert: BalsaRequestsSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, le) (rate(balsa_http_requests_seconds_bucket{route=~"/v1/kv.*|/v1/txn"}[5m])))
+          > 1
+          or histogram_quantile(0.99, sum by (job, le) (rate(grpc_server_handling_seconds_bucket{job="balsa",grpc_service="etcdserverpb.KV",grpc_method!="Compact"}[5m])))
           > 1
         for: 5m
         labels:

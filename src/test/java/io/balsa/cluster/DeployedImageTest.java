@@ -7,6 +7,12 @@ import io.balsa.deploy.DeployFiles;
 import io.balsa.deploy.Dockerfile;
 import io.balsa.deploy.ExposedMetrics;
 import io.balsa.deploy.Monitoring;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +44,7 @@ class DeployedImageTest {
   private static final ClientPort MEMBER = ClientPort.ofPort(PORT);
 
   private static Path root;
+  private static Path log;
   private static Process process;
 
   @BeforeAll
@@ -46,10 +53,7 @@ class DeployedImageTest {
     root = Files.createTempDirectory(Path.of("/tmp"), "balsa-image");
     Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
     Command layout =
-        Command.run(
-            DeployFiles.path("docker/layout.sh").toString(),
-            Path.of("target/balsa.jar").toString(),
-            root.toString());
+        Command.run(DeployFiles.path("docker/layout.sh").toString(), "target", root.toString());
     assertThat(layout.exitCode()).as(layout.output()).isZero();
 
     List<String> command = new ArrayList<>();
@@ -65,7 +69,7 @@ class DeployedImageTest {
   }
 
   private static Process start(List<String> command) throws IOException {
-    Path log = Files.createDirectories(servers.directory()).resolve("output.log");
+    log = Files.createDirectories(servers.directory()).resolve("output.log");
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(Path.of(root + DATA).toFile())
@@ -73,7 +77,9 @@ class DeployedImageTest {
             .redirectOutput(log.toFile());
     Map<String, String> environment = builder.environment();
     IMAGE.environment().forEach((name, value) -> environment.put(name, here(value)));
-    environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+    environment.put(
+        "JDK_JAVA_OPTIONS",
+        "-XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=40 -XX:+PrintCommandLineFlags");
     environment.put("BALSA_LISTEN_PEER_URLS", "http://127.0.0.1:" + Ports.free());
     return builder.start();
   }
@@ -117,6 +123,11 @@ class DeployedImageTest {
   }
 
   @Test
+  void theOptionsOfTheOperatorWinOverThoseOfTheImage() {
+    assertThat(log).content().contains("-XX:MaxRAMPercentage=40.0", "-XX:+ExitOnOutOfMemoryError");
+  }
+
+  @Test
   void answersTheProbes() {
     List<String> check = IMAGE.healthCheck();
     assertThat(probe(check.get(0), check.get(2))).isZero();
@@ -134,10 +145,33 @@ class DeployedImageTest {
   void exposesWhatAlertsAndDashboardAskFor() {
     MEMBER.put("metric", "1");
     MEMBER.get("/livez");
+    putOverGrpc();
     ExposedMetrics metrics = new ExposedMetrics(MEMBER.get("/metrics").text());
     assertThat(Monitoring.queries().stream().flatMap(query -> metrics.missing(query).stream()))
         .isEmpty();
     assertThat(MEMBER.get("/metrics").text()).contains("\nbalsa_store_quota_bytes 2.147483648E9\n");
+  }
+
+  private static void putOverGrpc() {
+    Vertx vertx = Vertx.vertx();
+    try {
+      HttpClient client =
+          vertx.createHttpClient(
+              new HttpClientOptions()
+                  .setProtocolVersion(HttpVersion.HTTP_2)
+                  .setHttp2ClearTextUpgrade(false));
+      Buffer keyA = Buffer.buffer(new byte[] {0, 0, 0, 0, 3, 0x0a, 1, 'a'});
+      client
+          .request(HttpMethod.POST, PORT, "127.0.0.1", "/etcdserverpb.KV/Put")
+          .onSuccess(request -> request.putHeader("content-type", "application/grpc").end(keyA));
+      Await.until(
+          "the call is counted",
+          READY_LIMIT,
+          () -> MEMBER.get("/metrics").text().contains("grpc_server_handled_total{"));
+      client.close();
+    } finally {
+      vertx.close();
+    }
   }
 
   private static boolean isRoot() {

@@ -13,6 +13,7 @@ record ComposeFile(
 
   record Service(
       String image,
+      String pullPolicy,
       Build build,
       List<String> command,
       Map<String, String> environment,

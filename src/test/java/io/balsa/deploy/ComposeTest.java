@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -65,12 +66,22 @@ class ComposeTest {
   }
 
   @Test
-  void eachMemberIsBuiltWatchedAndStoppedAsTheImageWants() {
+  void oneServiceBuildsTheImage() {
+    assertThat(file.services().values().stream().map(Service::build).filter(Objects::nonNull))
+        .singleElement()
+        .satisfies(
+            build -> {
+              assertThat(DeployFiles.path("docker").resolve(build.context()).normalize())
+                  .isEqualTo(Path.of("").toAbsolutePath());
+              assertThat(Path.of(build.dockerfile())).isRegularFile();
+            });
+  }
+
+  @Test
+  void eachMemberIsWatchedAndStoppedAsTheImageWants() {
     for (Service service : file.services().values()) {
       assertThat(service.image()).isEqualTo("balsa:" + DeployFiles.version());
-      assertThat(DeployFiles.path("docker").resolve(service.build().context()).normalize())
-          .isEqualTo(Path.of("").toAbsolutePath());
-      assertThat(Path.of(service.build().dockerfile())).isRegularFile();
+      assertThat(service.pullPolicy()).isEqualTo("never");
       assertThat(service.healthcheck().test())
           .containsExactly("CMD", image.healthCheck().get(0), "2379", "/readyz");
       assertThat(service.restart()).isEqualTo("unless-stopped");

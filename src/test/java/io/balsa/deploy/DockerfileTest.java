@@ -25,17 +25,18 @@ class DockerfileTest {
   private static final String TEXT = DeployFiles.text("docker/Dockerfile");
   private static final String LAYOUT = "/layout";
 
-  /** A tag that names a version: it starts with a number and is not only one. */
-  private static final Pattern PINNED = Pattern.compile("[a-z0-9/.-]+:\\d+\\.\\d+[\\w.-]*");
+  /** A tag that names a release line at least. */
+  private static final Pattern PINNED = Pattern.compile("[a-z0-9/.-]+:\\d+[.-][\\w.-]+");
 
   @TempDir static Path layout;
 
   @BeforeAll
   static void layOut() throws IOException {
-    Path jar = Files.writeString(layout.resolve("any.jar"), "a jar");
+    Files.writeString(layout.resolve("balsa.jar"), "a jar");
+    Files.writeString(layout.resolve("balsa"), "a launcher");
     Command command =
         Command.run(
-            DeployFiles.path("docker/layout.sh").toString(), jar.toString(), layout + LAYOUT);
+            DeployFiles.path("docker/layout.sh").toString(), layout.toString(), layout + LAYOUT);
     assertThat(command.exitCode()).as(command.output()).isZero();
   }
 
@@ -46,8 +47,8 @@ class DockerfileTest {
 
   @Test
   void eachRuleIsAbleToFail() {
-    assertComplaint(changed("eclipse-temurin:17.0.15_6-jre-jammy", "eclipse-temurin"), "tag");
-    assertComplaint(changed("17.0.15_6-jre-jammy", "latest"), "tag");
+    assertComplaint(changed("eclipse-temurin:25-jre-noble", "eclipse-temurin"), "tag");
+    assertComplaint(changed("25-jre-noble", "latest"), "tag");
     assertComplaint(changed("USER 10001:10001", "USER 0:0"), "root");
     assertComplaint(changed("USER 10001:10001", "USER balsa"), "root");
     assertComplaint(changed("--chown=10001:10001", "--chown=1:1"), "owner");
@@ -59,7 +60,7 @@ class DockerfileTest {
     assertComplaint(changed("COPY pom.xml", "COPY pom.yaml"), "does not exist");
     assertComplaint(
         changed("COPY pom.xml LICENSE ./", "ADD https://example.com/pom.xml ./"), "ADD");
-    assertComplaint(changed("/opt/balsa/balsa.jar", "/opt/balsa.jar"), "does not exist");
+    assertComplaint(changed("/opt/balsa/balsa", "/opt/balsa/run"), "does not exist");
     assertComplaint(changed("VOLUME /var/lib/balsa", "VOLUME /data"), "volume");
     assertComplaint(changed("SIGTERM", "SIGKILL"), "SIGTERM");
     assertComplaint(TEXT.substring(TEXT.lastIndexOf("FROM ")), "stages");
@@ -84,12 +85,12 @@ class DockerfileTest {
     Dockerfile file = Dockerfile.parse(TEXT);
     List<String> command = file.command();
     assertThat(command)
-        .startsWith("java")
-        .contains("-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError");
-    MemberConfig config =
-        ServerFlags.config(
-            command.subList(command.indexOf("-jar") + 2, command.size()), file.environment());
-    Heap.checkRegions(command, config.limits());
+        .as("options here would win over the operator's")
+        .containsExactly("/opt/balsa/balsa", "server");
+    List<String> options = List.of(file.environment().get("DEFAULT_JAVA_OPTS").split(" "));
+    assertThat(options).contains("-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError");
+    MemberConfig config = ServerFlags.config(List.of("server"), file.environment());
+    Heap.checkRegions(options, config.limits());
     assertThat(config.listenClientUrls()).allMatch(Endpoint::isWildcard);
     assertThat(file.healthCheck())
         .containsSubsequence("/opt/balsa/probe.sh", port(Flag.LISTEN_CLIENT_URLS), "/livez");

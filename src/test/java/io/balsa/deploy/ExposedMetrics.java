@@ -18,7 +18,7 @@ public final class ExposedMetrics {
   private static final Set<String> TARGET_LABELS = Set.of("job", "instance");
 
   /** Labels of which a page need not have every value that may occur. */
-  private static final Set<String> OPEN_LABELS = Set.of("job", "instance", "status");
+  private static final Set<String> OPEN_LABELS = Set.of("job", "instance", "status", "grpc_code");
 
   private final Map<String, List<Map<String, String>>> series = new HashMap<>();
 

@@ -24,8 +24,8 @@ final class Heap {
   }
 
   /** No value may take regions of its own: those of half a region or more do. */
-  static void checkRegions(List<String> command, MemberConfig.Limits limits) {
-    assertThat(command).contains("-XX:G1HeapRegionSize=16m");
+  static void checkRegions(List<String> options, MemberConfig.Limits limits) {
+    assertThat(options).contains("-XX:G1HeapRegionSize=16m");
     assertThat(limits.requestBytesMax()).isLessThan(16 << 20 >> 1);
   }
 

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -27,6 +28,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 class KubernetesTest {
   private static final String FOLDER = "kubernetes/";
+  private static final String MAINTENANCE = "maintenance-pod.yaml";
   private static final String NAMESPACE = "storage";
 
   private static final Kustomization kustomization =
@@ -74,7 +77,7 @@ class KubernetesTest {
             DeployFiles.endingWith(".yaml").stream()
                 .filter(file -> file.startsWith(DeployFiles.path(FOLDER)))
                 .map(file -> file.getFileName().toString())
-                .filter(file -> !file.equals("kustomization.yaml"))
+                .filter(file -> !Set.of("kustomization.yaml", MAINTENANCE).contains(file))
                 .toList());
     assertThat(kustomization.images()).containsExactly(new Image("balsa", DeployFiles.version()));
     assertThat(container.getImage()).isEqualTo("balsa:" + DeployFiles.version());
@@ -186,8 +189,8 @@ class KubernetesTest {
 
   @Test
   void oneMemberIsAwayAtATime() {
-    assertThat(set.getSpec().getUpdateStrategy().getType()).isEqualTo("RollingUpdate");
-    assertThat(set.getSpec().getMinReadySeconds()).isEqualTo(10);
+    assertThat(set.getSpec().getUpdateStrategy().getType()).isEqualTo("OnDelete");
+
     PodDisruptionBudgetSpec budget = manifests.only(PodDisruptionBudget.class).getSpec();
     assertThat(budget.getMaxUnavailable().getIntVal()).isEqualTo(1);
     assertThat(budget.getMinAvailable()).isNull();
@@ -215,6 +218,30 @@ class KubernetesTest {
     assertThat(account.getAutomountServiceAccountToken()).isFalse();
     assertThat(pod.getAutomountServiceAccountToken()).isFalse();
     assertThat(pod.getEnableServiceLinks()).isFalse();
+  }
+
+  @Test
+  void theMaintenancePodHasTheRightsAndTheVolumeOfAMemberButIsNone() {
+    Pod maintenance =
+        StrictYaml.model(
+            StrictYaml.documents(DeployFiles.text(FOLDER + MAINTENANCE)).get(0), Pod.class);
+    PodSpec spec = maintenance.getSpec();
+
+    assertThat(maintenance.getMetadata().getLabels()).isEmpty();
+    assertThat(spec)
+        .usingRecursiveComparison()
+        .comparingOnlyFields(
+            "securityContext",
+            "serviceAccountName",
+            "automountServiceAccountToken",
+            "enableServiceLinks")
+        .isEqualTo(pod);
+    assertThat(spec.getContainers().get(0))
+        .usingRecursiveComparison()
+        .comparingOnlyFields("name", "securityContext", "resources", "volumeMounts")
+        .isEqualTo(container);
+    assertThat(spec.getVolumes().get(0).getPersistentVolumeClaim().getClaimName())
+        .isEqualTo("data-balsa-0");
   }
 
   @Test

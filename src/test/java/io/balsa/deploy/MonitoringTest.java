@@ -13,6 +13,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MonitoringTest {
@@ -60,6 +61,19 @@ class MonitoringTest {
       assertThat(alert.annotations()).containsOnlyKeys("summary", "description");
     }
     assertThat(Monitoring.alerts()).extracting(Alert::alert).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void whatWatchesHttpRequestsWatchesGrpcCallsToo() {
+    Stream<String> alerts = Monitoring.alerts().stream().map(Alert::expr);
+    Stream<String> panels =
+        dashboard.panels().stream()
+            .filter(panel -> !panel.type().equals("row"))
+            .map(panel -> panel.queries().toString());
+
+    assertThat(Stream.concat(alerts, panels).filter(text -> text.contains("balsa_http_requests")))
+        .hasSize(5)
+        .allMatch(text -> text.contains("grpc_server_handl"));
   }
 
   @Test
@@ -127,7 +141,7 @@ class MonitoringTest {
             .map(PromQuery.Selector::metric)
             .collect(Collectors.toSet());
     assertThat(metrics).contains("up", "balsa_has_leader", "balsa_http_requests_seconds_bucket");
-    assertThat(metrics).allMatch(metric -> metric.matches("up|(balsa|etcd)_.+"));
+    assertThat(metrics).allMatch(metric -> metric.matches("up|(balsa|etcd|grpc_server)_.+"));
   }
 
   @Test

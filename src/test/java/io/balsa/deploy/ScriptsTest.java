@@ -14,7 +14,7 @@ class ScriptsTest {
 
   @Test
   void areBashThatStopsAtTheFirstError() throws IOException {
-    assertThat(scripts).hasSize(4);
+    assertThat(scripts).hasSize(5);
     for (Path script : scripts) {
       assertThat(script).isExecutable();
       assertThat(Files.readString(script))
@@ -29,6 +29,7 @@ class ScriptsTest {
   void passShellcheck() {
     List<String> command = new ArrayList<>(List.of("shellcheck", "--severity=warning"));
     scripts.forEach(script -> command.add(script.toString()));
+    command.add("src/main/sh/balsa");
     Command.checkIfInstalled(command.toArray(String[]::new));
   }
 

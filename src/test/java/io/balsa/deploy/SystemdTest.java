@@ -32,23 +32,24 @@ class SystemdTest {
 
   @Test
   void startsAMemberWithItsDataInTheStateDirectory() {
-    List<String> command = List.of(unit.get("ExecStart").split(" "));
-    assertThat(command).startsWith("/usr/bin/java").contains("-XX:+ExitOnOutOfMemoryError");
-    MemberConfig config = config(command);
+    assertThat(unit.get("ExecStart")).isEqualTo("/opt/balsa/balsa server");
+    assertThat(unit.get("Environment")).startsWith("\"DEFAULT_JAVA_OPTS=");
+    List<String> options = List.of(unit.get("Environment").split("_OPTS=|[ \"]"));
+    assertThat(options).contains("-XX:+ExitOnOutOfMemoryError");
+    MemberConfig config = config();
     assertThat(config.name()).isEqualTo("n1");
     assertThat(config.initialCluster().members()).hasSize(3);
     assertThat(config.dataDir()).hasToString("/var/lib/" + unit.get("StateDirectory"));
-    assertThat(variables.get("JDK_JAVA_OPTIONS")).isEqualTo("-Xmx3456m");
+    assertThat(variables.get("JAVA_OPTS")).isEqualTo("-Xmx3456m");
     Heap.checkHeap(3_456L << 20, config.limits());
-    Heap.checkRegions(command, config.limits());
+    Heap.checkRegions(options, config.limits());
   }
 
-  private MemberConfig config(List<String> command) {
+  private MemberConfig config() {
     Map<String, String> environment = new HashMap<>(variables);
-    environment.remove("JDK_JAVA_OPTIONS");
+    environment.remove("JAVA_OPTS");
     assertThat(environment.keySet()).allMatch(name -> name.startsWith("BALSA_"));
-    return ServerFlags.config(
-        command.subList(command.indexOf("-jar") + 2, command.size()), environment);
+    return ServerFlags.config(List.of("server"), environment);
   }
 
   @Test
@@ -72,7 +73,7 @@ class SystemdTest {
     Command.checkIfInstalled(
         "systemd-analyze", "security", "--offline=true", "--threshold=25", file);
     if (Command.exists("systemd-analyze")) {
-      // It also complains that /usr/bin/java is missing: only its words on our file count.
+      // It also complains that /opt/balsa/balsa is missing: only its words on our file count.
       assertThat(Command.run("systemd-analyze", "verify", file).output())
           .doesNotContain(file + ":");
     }

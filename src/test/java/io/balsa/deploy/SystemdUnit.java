@@ -18,6 +18,7 @@ final class SystemdUnit {
                   "Type",
                   "User",
                   "Group",
+                  "Environment",
                   "EnvironmentFile",
                   "ExecStart",
                   "StateDirectory",
