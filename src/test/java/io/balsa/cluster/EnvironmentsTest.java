@@ -3,10 +3,14 @@ package io.balsa.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.Socket;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * In each {@link Environment}, the launcher founds a cluster, every command and client is used, and
  * all members restart. Commands go through shell scripts, because this JVM may be unable to pass on
- * what is not ASCII.
+ * what is not ASCII. {@code -Denvironments=IPV6|ARABIC} chooses some.
  */
 @Tag("slow")
 class EnvironmentsTest {
@@ -38,6 +43,7 @@ class EnvironmentsTest {
   private Path directory;
   private int scripts;
   private String endpoints = "";
+  private String notifySocket = "";
 
   /** A shell script that runs. */
   private record Job(String line, Process process, Path log) implements AutoCloseable {
@@ -75,6 +81,7 @@ class EnvironmentsTest {
   @ParameterizedTest
   @EnumSource
   void everyCommandAndClientWorks(Environment in) throws IOException {
+    assumeTrue(in.name().matches(System.getProperty("environments", ".*")), "not chosen");
     assumeTrue(in.obstacle().isEmpty(), () -> "skipped: " + in.obstacle().orElseThrow());
     environment = in;
     directory = Files.createDirectories(servers.directory().resolve(in.name()));
@@ -87,7 +94,8 @@ class EnvironmentsTest {
 
     List<Member> members = IntStream.of(1, 2, 3).mapToObj(i -> member("n" + i)).toList();
     endpoints = members.stream().map(Member::clientUrl).collect(Collectors.joining(","));
-    List<Job> running = serve(members, "data");
+    List<Job> running =
+        in == Environment.ETCD_UNIT ? serveAndAwaitNotices(members) : serve(members, "data");
     useKeysAndLeases();
     useTheClusterCommands(members);
     useTheJavaClients(members.get(0));
@@ -154,6 +162,34 @@ class EnvironmentsTest {
     await(dev, () -> dev.output().contains("three members serve"));
     assertThat(dev.output()).contains(":" + ports.get(0));
     dev.stop();
+  }
+
+  /** Listens as systemd does. */
+  private List<Job> serveAndAwaitNotices(List<Member> members) throws IOException {
+    Epoll.ensureAvailability();
+    Socket systemd = Socket.newSocketDomainDgram();
+    servers.closeLater(systemd::close);
+    String name = "balsa-unit-" + ProcessHandle.current().pid();
+    systemd.bind(new DomainSocketAddress('\0' + name));
+    notifySocket = "@" + name;
+    List<Job> jobs = serve(members, "data");
+    for (Member member : members) {
+      assertThat(Await.value("a notice of " + member.name(), LIMIT, () -> receive(systemd)))
+          .isEqualTo("READY=1");
+    }
+    notifySocket = "";
+    return jobs;
+  }
+
+  private static Optional<String> receive(Socket socket) {
+    try {
+      ByteBuffer datagram = ByteBuffer.allocateDirect(64);
+      datagram.limit(Math.max(0, socket.recv(datagram, 0, 64)));
+      return Optional.of(StandardCharsets.US_ASCII.decode(datagram).toString())
+          .filter(text -> !text.isEmpty());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private List<Job> serve(List<Member> members, String folder) {
@@ -229,15 +265,16 @@ class EnvironmentsTest {
     String text =
         """
         set -e
-        export LC_ALL=C.UTF-8 JAVA_HOME='%s' BALSA_ENDPOINTS='%s'
+        export LC_ALL=C.UTF-8 JAVA_HOME='%s' BALSA_ENDPOINTS='%s' NOTIFY_SOCKET='%s'
         export JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1'
-        mkdir -p "%s" && cd "%3$s"
+        mkdir -p "%s" && cd "%4$s"
         %s
         %s
         """
             .formatted(
                 System.getProperty("java.home"),
                 endpoints,
+                notifySocket,
                 environment.home(),
                 environment.setUp(),
                 line);
