@@ -1,5 +1,6 @@
 package io.balsa;
 
+import java.util.Locale;
 import io.balsa.cli.BalsaCommand;
 import io.balsa.cli.Streams;
 import io.balsa.cli.TypedArguments;
@@ -32,6 +33,7 @@ public final class Main {
 
   /** Runs one command. That of a server ends when the server stops. */
   public static void main(String[] arguments) {
+    Locale.setDefault(Locale.ROOT); // Libraries format in it: picocli does the completion script.
 
     setUnlessSet(LOGGING_PROPERTY, LOGGING);
     setUnlessSet(RECORDING_PROPERTY, "false");
