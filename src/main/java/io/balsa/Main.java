@@ -1,11 +1,11 @@
 package io.balsa;
 
-import java.util.Locale;
 import io.balsa.cli.BalsaCommand;
 import io.balsa.cli.Streams;
 import io.balsa.cli.TypedArguments;
 import java.security.Security;
 import java.util.List;
+import java.util.Locale;
 
 /** The main class of the jar: runs a command and exits with its code. */
 public final class Main {

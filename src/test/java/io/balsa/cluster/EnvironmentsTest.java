@@ -84,7 +84,9 @@ class EnvironmentsTest {
     assumeTrue(in.name().matches(System.getProperty("environments", ".*")), "not chosen");
     assumeTrue(in.obstacle().isEmpty(), () -> "skipped: " + in.obstacle().orElseThrow());
     environment = in;
-    directory = Files.createDirectories(servers.directory().resolve(in.name()));
+    directory = servers.directory().resolveSibling(in.name());
+    Servers.deleteAll(directory);
+    Files.createDirectories(directory);
     // This JVM may be unable to name these files.
     servers.closeLater(
         () -> Command.run(List.of("sh", "-c", "rm -rf \"$0\"/*/", directory.toString())));
