@@ -57,10 +57,6 @@ final class DevCommand implements Callable<Integer> {
 
   private final Map<String, String> environment;
 
-  DevCommand() {
-    this(Map.of());
-  }
-
   DevCommand(Map<String, String> environment) {
     this.environment = environment;
   }

@@ -59,10 +59,6 @@ final class RecoverCommand implements Callable<Integer> {
   private final Map<String, String> environment;
   private final Streams streams;
 
-  RecoverCommand(Streams streams) {
-    this(Map.of(), streams);
-  }
-
   RecoverCommand(Map<String, String> environment, Streams streams) {
     this.environment = environment;
     this.streams = streams;

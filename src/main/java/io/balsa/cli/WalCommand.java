@@ -33,10 +33,6 @@ final class WalCommand {
 
   private final Map<String, String> environment;
 
-  WalCommand() {
-    this(Map.of());
-  }
-
   WalCommand(Map<String, String> environment) {
     this.environment = environment;
   }
