@@ -10,8 +10,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,9 +45,10 @@ final class StatusCommand implements Callable<Integer> {
   /**
    * A connection between two members.
    *
-   * @param downMillis for how long there is none; negative if there is one, or if it is unknown
+   * @param downSinceMillis since when there is none; 0 if there is one, or if it is unknown
+   * @param nowMillis by the same clock, that of the member that reports it
    */
-  private record Link(boolean isConnected, long downMillis) {}
+  private record Link(boolean isConnected, long downSinceMillis, long nowMillis) {}
 
   private StatusCommand(ClusterOptions options) {
     this.options = options;
@@ -200,11 +199,11 @@ final class StatusCommand implements Callable<Integer> {
       JsonObject status = member.getJsonObject("status", new JsonObject());
       for (Object each : status.getJsonArray("links", new JsonArray())) {
         if (each instanceof JsonObject link && to.getString("id").equals(link.getString("id"))) {
-          long since = link.getLong("downSinceMillis", 0L);
           links.add(
               new Link(
                   link.getBoolean("connected", false),
-                  since == 0 ? -1 : status.getLong("clockMillis") - since));
+                  link.getLong("downSinceMillis", 0L),
+                  status.getLong("clockMillis", 0L)));
         }
       }
     }
@@ -218,14 +217,19 @@ final class StatusCommand implements Callable<Integer> {
 
   /** Counts from the longest outage of a link: a member that has restarted knows less. */
   private static String downSince(List<Link> links) {
-    long millis = links.stream().mapToLong(Link::downMillis).max().orElse(-1);
-    if (millis < 0 || links.stream().anyMatch(Link::isConnected)) {
+    if (links.stream().anyMatch(Link::isConnected)) {
       return "";
     }
-    Duration down = Duration.ofMillis(millis);
-    return Text.format(
-        "down since %tF %<tT (%s): ",
-        ZonedDateTime.now(ZoneId.systemDefault()).minus(down), age(down));
+    return links.stream()
+        .filter(link -> link.downSinceMillis() > 0)
+        .min(Comparator.comparingLong(Link::downSinceMillis))
+        .map(
+            link ->
+                Text.format(
+                    "down since %tF %<tT (%s): ",
+                    link.downSinceMillis(),
+                    age(Duration.ofMillis(link.nowMillis() - link.downSinceMillis()))))
+        .orElse("");
   }
 
   private static String age(Duration time) {

@@ -24,11 +24,13 @@ final class GrpcConnection {
   private final HttpClientConnection http;
   private final Endpoint endpoint;
   private final String token;
+  private volatile boolean isClosed;
 
   private GrpcConnection(HttpClientConnection http, Endpoint endpoint, String token) {
     this.http = http;
     this.endpoint = endpoint;
     this.token = token;
+    http.closeHandler(none -> isClosed = true).exceptionHandler(lost -> {}); // Its calls fail.
   }
 
   /**
@@ -62,6 +64,9 @@ final class GrpcConnection {
 
   /** Makes a call with one message each way; returns the answer. */
   Future<Buffer> call(RequestOptions method, byte[] message) {
+    if (isClosed) { // Vert.x would log an error for each call.
+      return Future.failedFuture(endpoint + " has closed the connection");
+    }
     return http.request(method)
         .compose(request -> request.send(frame(message)))
         .compose(response -> response.body().compose(body -> answer(response, body)));
