@@ -8,10 +8,10 @@ import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
-import org.openqa.selenium.Dimension;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -69,13 +69,20 @@ final class Browser implements AutoCloseable {
     driver.get(url);
   }
 
+  /** Sets the size of the viewport: a window cannot be as narrow as a phone. */
   void resize(int width, int height) {
-    driver.manage().window().setSize(new Dimension(width, height));
+    driver.executeCdpCommand(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
   }
 
   /** Waits until the page shows a text. */
   void await(String text) {
-    Await.until("the page shows " + text, LIMIT, () -> text().contains(text));
+    try {
+      Await.until("the page shows " + text, LIMIT, () -> text().contains(text));
+    } catch (AssertionError late) {
+      throw new AssertionError(late.getMessage() + "; it shows:\n" + text(), late);
+    }
   }
 
   /** What the page shows, as a person reads it. */
@@ -83,8 +90,18 @@ final class Browser implements AutoCloseable {
     return String.valueOf(script("return document.body.innerText"));
   }
 
-  Object script(String script) {
-    return driver.executeScript(script);
+  /** The text of each element that a CSS selector finds, on one line. */
+  List<String> texts(String selector) {
+    List<?> found =
+        (List<?>)
+            script(
+                "return [...document.querySelectorAll(arguments[0])].map(each => each.innerText)",
+                selector);
+    return found.stream().map(text -> text.toString().strip().replaceAll("\\s+", " ")).toList();
+  }
+
+  Object script(String script, Object... arguments) {
+    return driver.executeScript(script, arguments);
   }
 
   /** Types keys, as at a keyboard. */
@@ -96,16 +113,24 @@ final class Browser implements AutoCloseable {
     return driver.switchTo().activeElement();
   }
 
+  /** Clicks the link or button whose first line is this text. */
   void click(String text) {
-    WebElement found =
-        Await.value(
+    String find =
+        "return [...document.querySelectorAll('a, button')].find(each => each.checkVisibility() && each.innerText.split('\\n')[0] === arguments[0])";
+    Await.value(
             "something to click: " + text,
             LIMIT,
-            () ->
-                driver.findElements(By.cssSelector("a, button")).stream()
-                    .filter(each -> each.isDisplayed() && each.getText().equals(text))
-                    .findFirst());
-    found.click();
+            () -> Optional.ofNullable((WebElement) script(find, text)))
+        .click();
+  }
+
+  /** Types at the end of the field that a CSS selector finds. */
+  void append(String selector, String text) {
+    Await.value(
+            "a field " + selector,
+            LIMIT,
+            () -> driver.findElements(By.cssSelector(selector)).stream().findFirst())
+        .sendKeys(text);
   }
 
   /** What keeps people with disabilities from using the page: serious findings only. */

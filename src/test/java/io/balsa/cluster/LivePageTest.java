@@ -2,10 +2,14 @@ package io.balsa.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +30,17 @@ class LivePageTest {
   @BeforeAll
   static void start() {
     browser = servers.closeLater(Browser.open());
-    cluster = servers.cluster(3);
+    cluster =
+        servers.closeLater(
+            TestCluster.prepare(3, servers.directory(), List.of(), List.of("--page-writes=false")));
+    cluster.members().forEach(LivePageTest::launch);
+    cluster.members().forEach(ServerProcess::awaitReady);
+  }
+
+  /** Only the page of n2 writes. */
+  private static void launch(ServerProcess member) {
+    String writes = "--page-writes=" + member.name().equals("n2");
+    member.start(List.of(), flag -> flag.startsWith("--page-writes") ? writes : flag);
   }
 
   @BeforeEach
@@ -42,18 +56,187 @@ class LivePageTest {
     ServerProcess leader = cluster.leader();
 
     browser.go(follower.endpoint().base().toString());
-    browser.await(leader.name() + " leads, all 3 members answer");
+    browser.await("All 3 members are up");
+    browser.await(leader.name() + " is the leader");
+    assertThat(browser.text()).contains("The last ten minutes of " + follower.name());
+    assertThat(browser.texts(".figures > div"))
+        .satisfiesExactly(
+            keys -> assertThat(keys).matches("Keys [\\d,]+"),
+            quota -> assertThat(quota).matches("Quota used .+B of .+ GiB"),
+            disk -> assertThat(disk).matches("Least free disk \\(n.\\) .+iB"),
+            watches -> assertThat(watches).matches("Watches \\d+"),
+            failed -> assertThat(failed).matches("Failed requests since start \\d+"));
+
     leader.kill();
-    long killedNanos = System.nanoTime();
-    browser.await(leader.name() + " does not answer");
-    System.out.println(
-        "the page showed the killed leader after ms="
-            + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNanos));
-    ServerProcess next = cluster.leader();
-    browser.await(next.name() + " leads since term ");
-    leader.start();
-    browser.await(next.name() + " leads, all 3 members answer");
-    assertThat(browser.text()).contains(leader.name() + " answers again");
+    String down = leader.name() + " is down";
+    browser.await(down + " since ");
+    browser.await(cluster.leader().name() + " became leader in term ");
+    assertThat(browser.script("return document.title")).asString().contains(down);
+    assertThat(browser.texts(".dot.bad"))
+        .singleElement()
+        .asString()
+        .matches("down since [\\d:]{8} \\(\\d+ s\\)");
+    assertThat(browser.text()).contains("Start " + leader.name(), "Only 2 of 3 voters are up");
+
+    browser.script("location.reload()");
+    browser.await(down + " since ");
+    assertThat(browser.texts("ol li"))
+        .as("the changes, for a later visitor")
+        .anyMatch(line -> line.endsWith(down));
+
+    launch(leader);
+    leader.awaitReady();
+    browser.await("All 3 members are up");
+    assertThat(browser.texts("ol li")).anyMatch(line -> line.endsWith(leader.name() + " is up"));
+    assertThat(browser.script("return document.title")).isEqualTo("Balsa");
+  }
+
+  /** No member diverges on request, so the statuses are changed on their way into the page. */
+  @Test
+  void showsBudgetsDivergenceAndWarnings() {
+    browser.resize(390, 800);
+    browser.go(cluster.members().get(0).endpoint().base() + "/#/keys");
+    browser.script(
+        """
+    const members = fetch("/v1/members").then(answer => answer.json());
+    const real = fetch;
+    window.fetch = async (path, options) => {
+      const answer = await real(path, options);
+      if (!path.startsWith("/v1/status")) return answer;
+      const status = await answer.json();
+      const { id } = (await members).members.find(each => each.name === "n3");
+      status.hashes.diverged = [{ id, sinceIndex: 7 }];
+      status.memory.indexLimitBytes = 8 << 20;
+      status.memory.shares = {
+        index: { usedBytes: 2 << 20, limitBytes: 64 << 20 }, log: { limitBytes: 1024 } };
+      status.memory.budgetBytes = 100 << 20;
+      status.warnings = [{ name: "no-discovery", detail: "Hazelcast is down" }];
+      if (status.self.name === "n2") { // As release 0.1.0 reports.
+        ["hashes", "watches", "requestsFailed", "warnings"].forEach(name => delete status[name]);
+        delete status.memory.shares;
+      }
+      if (status.self.id !== status.leader.id) status.commitIndex += 4; // Read a moment later.
+      return Response.json(status);
+    };
+    """);
+    browser.click("Cluster");
+
+    browser.await("n3 has diverged · 1 warning");
+    assertThat(browser.texts(".dot.bad")).singleElement().asString().endsWith(", diverged");
+    assertThat(browser.texts(".findings li"))
+        .containsExactly("Warning no-discovery, from n1 and n3 Hazelcast is down");
+    assertThat(browser.texts("[aria-label='Memory budget'] tbody tr"))
+        .containsExactly(
+            "n1 100 MiB 2.0 MiB of 8.0 MiB up to 1.0 KiB",
+            "n2 – – –",
+            "n3 100 MiB 2.0 MiB of 8.0 MiB up to 1.0 KiB");
+    assertThat(browser.texts("tr:has(.dot) td:is(:has(.dot), [data-title='Entries behind'])"))
+        .as("the leader is never behind")
+        .containsSequence(
+            cluster.leader().name().equals("n3") ? "leader, diverged" : "leader", "0");
+    assertFitsTheScreen();
+  }
+
+  @Test
+  void saveChangesOnlyWhatWasTyped() {
+    ClientPort member = cluster.members().get(1).endpoint();
+    String lease = grant(member);
+    member.send("PUT", "/v1/kv/edit/binary", new byte[] {8, (byte) 0x96, 1, (byte) 0xff});
+    member.put("edit/control", "\b\1a");
+    member.put("edit/mixed", "a\r\nb\n");
+    member.send(
+        "PUT",
+        "/v1/kv/edit/leased?lease=" + lease,
+        "\uFEFFa=1\r\nb=2\r\n".getBytes(StandardCharsets.UTF_8));
+    browser.go(member.base() + "/#/keys?prefix=edit/");
+
+    for (String key : List.of("binary", "control", "mixed")) {
+      browser.click(key);
+      browser.await("edit/" + key);
+      assertThat(browser.text()).contains("cannot be edited here").doesNotContain("Save");
+    }
+
+    browser.click("leased");
+    browser.await("edit/leased");
+    assertThat(browser.texts("button:disabled")).as("nothing was typed").contains("Save");
+    browser.append("textarea", "c=3\n");
+    browser.click("Save");
+    browser.await("+ c=3");
+    Answer saved = member.get("/v1/kv/edit/leased");
+    assertThat(saved.text()).isEqualTo("\uFEFFa=1\r\nb=2\r\nc=3\r\n");
+    assertThat(saved.header("Balsa-Lease")).isEqualTo(lease);
+
+    member.put("edit/leased", "newer");
+    browser.append("textarea", "d=4");
+    browser.click("Save");
+    browser.await("the key was changed or deleted after you opened it");
+    assertThat(member.get("/v1/kv/edit/leased").text()).isEqualTo("newer");
+    assertThat(browser.script("return document.querySelector('textarea').value"))
+        .asString()
+        .endsWith("d=4");
+
+    browser.append("[name=key]", "leased\n");
+    browser.await("Not done: the key exists");
+  }
+
+  @Test
+  void browsesByFolderAndPageWithoutReadingAllKeys() {
+    ClientPort member = cluster.members().get(0).endpoint();
+    List<String> keys = new ArrayList<>(List.of("tree/a", "tree/a/", "tree/bulk0", "tree/z/y/x"));
+    IntStream.range(1_000, 2_050).forEach(i -> keys.add("tree/bulk/" + i));
+    for (int from = 0; from < keys.size(); from += 100) {
+      JsonArray puts = new JsonArray();
+      keys.stream()
+          .skip(from)
+          .limit(100)
+          .forEach(key -> puts.add(JsonObject.of("put", JsonObject.of("key", key, "value", ""))));
+      assertThat(member.post("/v1/txn", JsonObject.of("then", puts).encode()).status())
+          .isEqualTo(200);
+    }
+    member.send("PUT", "/v1/kv/tree/%FF/inner", new byte[0]);
+
+    browser.go(member.base() + "/#/keys?prefix=tree/");
+    browser.await("4 folders, 2 keys");
+    assertThat(browser.texts(".entry"))
+        .containsExactly("a", "a/ 1 key", "bulk/ 1,050 keys", "bulk0", "z/ 1 key", "0xff2f 1 key");
+    assertThat(
+            browser.script(
+                "return performance.getEntriesByName(location.origin + '/v3/kv/range').length"))
+        .as("requests, of 100 keys each")
+        .isEqualTo(2L);
+
+    browser.click("0xff2f");
+    browser.await("inner");
+    browser.click("tree/");
+    browser.click("bulk/");
+    browser.await("Page 1: 100 keys");
+    browser.click("Next");
+    browser.await("Page 2: 100 keys");
+    assertThat(browser.texts(".entry")).startsWith("1100").endsWith("1199");
+    browser.click("Previous");
+    browser.await("Page 1: 100 keys");
+    assertThat(browser.texts(".entry")).startsWith("1000").endsWith("1099");
+
+    browser.append("[name=part]", "2049\n");
+    browser.await("1 key found among 1,050");
+  }
+
+  @Test
+  void showsWhoHoldsALockOnAnyScreen() {
+    ClientPort member = cluster.members().get(0).endpoint();
+    for (String holder : List.of("web-1 pid 4711", "web-2 pid 815")) {
+      String lease = grant(member);
+      member.send(
+          "PUT",
+          "/v1/kv/balsa/lock/nightly/" + lease + "?lease=" + lease,
+          holder.getBytes(StandardCharsets.UTF_8));
+    }
+    browser.go(member.base() + "/#/leases");
+
+    browser.await("balsa/lock/nightly");
+    assertThat(browser.texts("[data-title='Held by'], [data-title=Waiting]"))
+        .containsExactly("web-1 pid 4711", "1");
+    assertKeysTakeOneLine();
   }
 
   @Test
@@ -76,8 +259,7 @@ class LivePageTest {
     assertThat(browser.script("return document.querySelector('main pre').textContent"))
         .isEqualTo(MARKUP);
     assertThat(browser.script("return document.title")).isEqualTo("Balsa");
-    assertThat(browser.script("return document.documentElement.scrollWidth <= innerWidth"))
-        .isEqualTo(true);
+    assertFitsTheScreen();
     assertThat(browser.text()).doesNotContain("New key");
   }
 
@@ -91,14 +273,51 @@ class LivePageTest {
     }
     browser.click("Watch");
     browser.script("document.querySelector('main button').click()");
-    browser.await("Everything up to revision");
-    member.put("watched", "new value");
+    browser.await("Received all changes up to revision");
+    long revision = member.put("watched/settings/database", "new value ".repeat(50)).revision();
     browser.await("new value");
+    assertThat(browser.text()).contains("Received all changes up to revision " + revision);
+    assertKeysTakeOneLine();
     assertThat(
             browser.script(
                 "return performance.getEntriesByType('resource').map(each => each.name)"
                     + ".filter(name => !name.startsWith(location.origin)).length"))
         .isEqualTo(0L);
+  }
+
+  @Test
+  @Tag("slow")
+  void saysWhenItsMemberIsCutOffOrFrozenAndResumesTheWatch() {
+    ServerProcess member = cluster.followers().get(0);
+    List<ServerProcess> others = cluster.members().stream().filter(each -> each != member).toList();
+    browser.go(member.endpoint().base() + "/#/watch");
+    browser.append("[name=prefix]", "resumed/\n");
+    browser.await("Received all changes");
+
+    member.pause();
+    browser.await("Interrupted: the member does not answer");
+    Await.until(
+        "a write without it",
+        Duration.ofSeconds(30),
+        () -> others.get(0).endpoint().put("resumed/a", "meanwhile").isApplied());
+    member.resume();
+    browser.await("meanwhile");
+
+    others.forEach(ServerProcess::kill);
+    browser.await("Interrupted: ");
+    assertThat(browser.texts("[role=status]")).singleElement().asString().contains("leader");
+    browser.click("Cluster");
+    browser.await("No majority: " + member.name() + " reaches 1 of 3 voters");
+    others.forEach(LivePageTest::launch);
+    others.forEach(ServerProcess::awaitReady);
+    browser.await("All 3 members are up");
+
+    member.pause();
+    browser.await(member.name() + " does not answer");
+    assertThat(browser.texts(".dot")).as("stale states").isEmpty();
+    member.resume();
+    browser.await("All 3 members are up");
+    cluster.members().forEach(ServerProcess::awaitReady);
   }
 
   /**
@@ -110,7 +329,7 @@ class LivePageTest {
     int minutes = Integer.getInteger("page.minutes", 60);
     ServerProcess member = cluster.members().get(0);
     browser.go(member.endpoint().base().toString());
-    browser.await("all 3 members answer");
+    browser.await("All 3 members are up");
     long before = 0;
     for (int minute = 1; minute <= minutes; minute++) {
       member.endpoint().put("minute", "value " + minute);
@@ -120,6 +339,28 @@ class LivePageTest {
       System.out.println("minute=" + minute + " liveKib=" + (live >> 10));
       assertThat(live).as("bytes alive").isLessThan(before + GROWTH_BYTES_MAX);
     }
-    assertThat(browser.text()).contains("all 3 members answer");
+    assertThat(browser.text()).contains("All 3 members are up");
+  }
+
+  private static String grant(ClientPort member) {
+    return member.post("/v1/leases", "{\"ttlSeconds\":600}").json().getString("id");
+  }
+
+  private static void assertKeysTakeOneLine() {
+    for (int width : List.of(1_280, 390)) {
+      browser.resize(width, 800);
+      assertThat((Long) browser.script("return document.querySelector('.key').offsetHeight"))
+          .as("the height of a key at %d px", width)
+          .isBetween(1L, 25L);
+      assertFitsTheScreen();
+    }
+  }
+
+  private static void assertFitsTheScreen() {
+    assertThat(
+            browser.script(
+                "return [...document.querySelectorAll('html, nav, .scroll')].filter(each => each.scrollWidth > each.clientWidth).length"))
+        .as("elements that scroll sideways")
+        .isEqualTo(0L);
   }
 }

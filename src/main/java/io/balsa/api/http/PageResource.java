@@ -26,8 +26,12 @@ final class PageResource {
           "elements.js",
           "api.js",
           "cluster.js",
+          "health.js",
+          "changes.js",
           "charts.js",
           "keys.js",
+          "listing.js",
+          "value.js",
           "watch.js",
           "leases.js");
   private static final String CHARTS = "/META-INF/resources/webjars/uplot/1.6.30/dist/";

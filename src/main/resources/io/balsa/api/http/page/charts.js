@@ -3,22 +3,26 @@ import { bytes, element, time } from "./elements.js";
 const WINDOW_SECONDS = 600;
 const HEIGHT = 190;
 
-const rate = (name) => (sample, before) =>
-  ((sample[name] - before[name]) * 1000) / (sample.atMillis - before.atMillis);
+// Seconds between the labels of the time axis; the steps are small, so that several labels fit.
+const TIME_STEPS = [1, 2, 5, 10, 15, 20, 30, 60, 120, 180, 300];
+
+// A counter falls when the member restarts.
+const rate = (name) => (sample, before) => (sample[name] < before[name] ? null
+  : ((sample[name] - before[name]) * 1000) / (sample.atMillis - before.atMillis));
 const millis = (name) => (sample) => (sample[name] === 0 ? null : sample[name] / 1000);
 const size = (name) => (sample) => sample[name];
 
 const CHARTS = [
   {
-    title: "Requests a second",
-    lines: [["revisions of the cluster", rate("revision")], ["reads of this member", rate("reads")]],
+    title: "Requests per second",
+    lines: [["cluster revisions", rate("revision")], ["reads", rate("reads")], ["failed", rate("requestsFailed")]],
   },
   {
-    title: "Time of a write, ms",
-    lines: [["half took less", millis("writeMicrosP50")], ["99 of 100 took less", millis("writeMicrosP99")]],
+    title: "Write latency, ms",
+    lines: [["p50", millis("writeMicrosP50")], ["p99", millis("writeMicrosP99")]],
   },
   {
-    title: "Time to sync the log, ms",
+    title: "Log fsync latency, ms",
     lines: [["mean", (sample, before) => {
       const syncs = sample.fsyncs - before.fsyncs;
       return syncs > 0 ? (sample.fsyncMicros - before.fsyncMicros) / syncs / 1000 : null;
@@ -47,6 +51,10 @@ export class Charts {
   }
 
   add(history) {
+    if (history.nowMillis < this.last) { // The member's clock has started again, with its machine.
+      this.last = 0;
+      this.newest = null;
+    }
     if (history.samples.length === 0) {
       return;
     }
@@ -113,13 +121,17 @@ class Chart {
   create() {
     const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
     const axis = { stroke: colour("--quiet"), grid: { stroke: colour("--line"), width: 1 }, ticks: { show: false } };
-    const clock = (_, ticks) => ticks.map((tick) => time(new Date(tick * 1000)));
+    const clock = (_, ticks, _axis, _space, step) =>
+      ticks.map((tick) => time(new Date(tick * 1000)).slice(0, step < 60 ? 8 : 5));
     const steps = this.unit === bytes ? { incrs: Array.from({ length: 50 }, (_, i) => 2 ** i) } : {};
     return new uPlot({
       ...this.size(),
       cursor: { y: false },
-      scales: { y: { range: (_, least, most) => [0, Math.max(most, 1e-3) * 1.05] } },
-      axes: [{ ...axis, size: 30, space: 90, values: clock }, { ...axis, ...steps, size: 64, values: (_, ticks) => ticks.map((tick) => this.text(tick)) }],
+      scales: { x: { time: false }, y: { range: (_, least, most) => [0, Math.max(most, 1e-3) * 1.05] } },
+      axes: [
+        { ...axis, size: 30, space: 64, incrs: TIME_STEPS, values: clock },
+        { ...axis, ...steps, size: 64, values: (_, ticks) => ticks.map((tick) => this.text(tick)) },
+      ],
       series: [
         { label: "at", value: (_, value) => (value === null ? "–" : time(new Date(value * 1000))) },
         ...this.lines.map(([label], i) => ({

@@ -1,205 +1,166 @@
-import { ask } from "./api.js";
+import { ask, NO_ANSWER } from "./api.js";
+import { Changes } from "./changes.js";
 import { Charts } from "./charts.js";
-import { bytes, element, repeat, table, time } from "./elements.js";
+import { bytes, element, gauge, moment, number, repeat, table } from "./elements.js";
+import { findings, readCluster, stateOf, troubles } from "./health.js";
 
 const POLL_MILLIS = 1000;
-const HAPPENED_MAX = 100;
 
 /** The members, how they are, and what this member did in the last ten minutes. */
 export function show({ view, signal, report }) {
   const title = element("h1", { role: "status" }, "Cluster");
   const about = element("p", { class: "quiet" });
-  const members = element("div");
-  const memory = element("div");
+  const advice = element("ul", { class: "card findings", "aria-label": "Findings" });
+  const figures = element("dl", { class: "card figures" });
+  const members = element("div", { class: "card" });
+  const chartsTitle = element("h2", {}, "The last ten minutes");
+  const memory = element("div", { class: "card" });
   const charts = new Charts(signal);
-  const happened = new Happened();
-  charts.view.append(element("div", { class: "card" }, element("h2", {}, "Elections and changes"), happened.view));
-  view.append(
-    title, about,
-    element("div", { class: "card" }, element("h2", {}, "Members"), members),
-    charts.view,
-    element("div", { class: "card" }, element("h2", {}, "Memory budget"), memory),
-  );
+  const changes = new Changes();
+  let last = null; // The newest answer, and its date.
+  charts.view.append(element("div", { class: "card" }, element("h2", {}, "Elections and changes"), changes.view));
+  view.append(title, about, advice, figures, members, chartsTitle, charts.view, memory);
 
   repeat(POLL_MILLIS, signal, async () => {
     try {
-      const [cluster, history] = await Promise.all([
-        ask("/v1/members", { signal }),
-        ask(`/v1/history?after=${charts.last}`, { signal }),
-      ]);
-      const all = await Promise.all(cluster.members.map(async (member) => ({
-        ...member,
-        status: await ask(`/v1/status?member=${member.id}`, { signal }).catch(() => null),
-      })));
-      all.sort((one, other) => one.name.localeCompare(other.name, undefined, { numeric: true }));
-      happened.past(history, all);
-      happened.compare(cluster.leader, all);
+      const cluster = await readCluster(signal);
+      const history = await ask(`/v1/history?after=${charts.last}`, { signal });
+      last = { cluster, date: new Date() };
+      showCluster(cluster);
+      changes.update(cluster, history);
       charts.add(history);
-      title.textContent = headline(cluster, all);
-      about.textContent = `Cluster ${cluster.clusterId}${clusterVersion(all)}`;
-      memory.replaceChildren(memoryTable(all));
-      members.replaceChildren(memberTable(cluster.leader, all), ...warnings(all));
       report(null);
     } catch (problem) {
-      title.textContent = "This member does not answer";
-      title.className = "bad";
-      report(problem);
+      if (!signal.aborted) {
+        showFailure(problem);
+      }
     }
   });
 
-  function headline(cluster, all) {
-    const leader = all.find((member) => member.id === cluster.leader);
-    const silent = all.filter((member) => member.status === null).map((member) => member.name);
-    const diverged = all.filter((member) => hasDiverged(member, all)).map((member) => member.name);
-    const isUndecided = all.some((member) => member.status?.hashes?.undecided);
-    title.className = leader && silent.length + diverged.length === 0 && !isUndecided ? "good" : "bad";
-    return [
-      leader ? `${leader.name} leads` : "No leader",
-      silent.length > 0 ? `${silent.join(" and ")} ${silent.length > 1 ? "do" : "does"} not answer`
-        : `all ${all.length} members answer`,
-      ...diverged.map((name) => `${name} has diverged`),
-      ...(isUndecided ? ["their states differ"] : []),
-    ].join(", ");
+  function showCluster(cluster) {
+    const wrong = troubles(cluster);
+    const { own, leader, members: all } = cluster;
+    headline(wrong, all.length === 1 ? "The only member is up" : `All ${all.length} members are up`);
+    about.textContent = `${leader ? `${leader.name} is the leader. ` : ""}Cluster ${cluster.id}, cluster version ${own.clusterVersion}.`;
+    showFindings(findings(cluster));
+    figures.replaceChildren(...totals(cluster));
+    members.replaceChildren(element("h2", {}, "Members"), memberTable(cluster));
+    chartsTitle.textContent = `The last ten minutes of ${own.self.name}, which serves this page`;
+    memory.replaceChildren(element("h2", {}, "Memory budget"), memoryTable(all));
+  }
+
+  /** Takes the figures away: old ones would show a healthy cluster. */
+  function showFailure(problem) {
+    const isSilent = problem.kind === NO_ANSWER;
+    headline([isSilent ? `${last?.cluster.own.self.name ?? "This member"} does not answer` : "The cluster's state is unknown"]);
+    [about, figures, members, memory].forEach((each) => each.replaceChildren());
+    showFindings(isSilent && last ? [silence(last)] : []);
+    report(isSilent && last ? null : problem);
+  }
+
+  function headline(wrong, otherwise) {
+    const text = wrong.join(" · ") || otherwise;
+    if (title.textContent !== text) { // A screen reader reads out each change.
+      title.textContent = text;
+    }
+    title.className = wrong.length > 0 ? "bad" : "good";
+    document.title = [...wrong, "Balsa"].join(" · ");
+  }
+
+  /** Leaves equal findings alone, so that a command can be selected and copied. */
+  function showFindings(all) {
+    const items = all.map((finding) =>
+      element("li", {}, element("strong", { class: "bad" }, finding.title), finding.text, ...finding.links ?? []));
+    if (items.map((item) => item.textContent).join("") !== advice.textContent) {
+      advice.replaceChildren(...items);
+    }
   }
 }
 
-/** Members of earlier releases report no cluster version, no hashes and no budget. */
-function clusterVersion(all) {
-  const version = Math.max(...all.map((member) => member.status?.clusterVersion ?? 0));
-  return version > 0 ? `, cluster version ${version}` : "";
+/** The finding that the member which serves this page is gone, with links to the others. */
+function silence({ cluster, date }) {
+  const links = cluster.members
+    .filter(({ id, clientUrls }) => id !== cluster.own.self.id && /^https?:/.test(clientUrls[0]))
+    .flatMap(({ name, clientUrls }) => [" ", element("a", { href: clientUrls[0] }, name)]);
+  return {
+    title: `${cluster.own.self.name} serves this page, and answered last at ${moment(date)}`,
+    text: `Start it, or check the network.${links.length > 0 ? " Other members have the same page:" : ""}`,
+    links,
+  };
 }
 
-function hasDiverged(member, all) {
-  return all.some((other) => other.status?.hashes?.diverged.some((each) => each.id === member.id));
+/** Figures of the whole cluster. Members of earlier releases do not report all of them. */
+function totals({ own, members, reports }) {
+  const sum = (name) => number(reports.reduce((total, status) => total + (status[name] ?? 0), 0));
+  const [fullest] = members.filter((member) => freeBytes(member) !== null)
+    .sort((one, other) => freeBytes(one) - freeBytes(other));
+  return Object.entries({
+    Keys: number(own.store.keys),
+    "Quota used": gauge("Quota used", own.store.liveBytes, own.store.quotaBytes),
+    [fullest && members.length > 1 ? `Least free disk (${fullest.name})` : "Free disk"]: fullest ? bytes(freeBytes(fullest)) : "–",
+    Watches: sum("watches"),
+    "Failed requests since start": sum("requestsFailed"),
+  }).map(([name, value]) => element("div", {}, element("dt", {}, name), element("dd", {}, value)));
 }
 
-/** Use and limit of each share. The index of every member is limited by the smallest share. */
-function memoryTable(all) {
-  const names = [...new Set(all.flatMap((member) => Object.keys(member.status?.memory?.shares ?? {})))];
-  const titles = names.map((name) => name[0].toUpperCase() + name.slice(1));
-  return table("Memory budget", ["Name", "Budget", ...titles], all.map((member) => {
-    const memory = member.status?.memory;
+function memberTable(cluster) {
+  const titles = ["Name", "State", "Term", "Entries behind", "Revision", "Watches", "Failed requests", "Free disk", "Version", "Client URL"];
+  return table("Members", titles, cluster.members.map((member) => {
+    const { status } = member;
     return [
-      member.name || member.id,
-      memory?.shares ? bytes(memory.budgetBytes) : "–",
-      ...names.map((name) => {
-        const share = memory?.shares?.[name];
-        return share ? shareCell(name, share.usedBytes, name === "index" ? memory.indexLimitBytes : share.limitBytes) : "–";
-      }),
+      element("strong", { class: "name" }, member.name),
+      element("span", { class: `dot ${status && !member.hasDiverged ? "good" : "bad"}` }, stateOf(member, cluster)),
+      status?.term ?? "–",
+      entriesBehind(member, cluster.leader) ?? "–",
+      status?.revision ?? "–",
+      status?.watches ?? "–",
+      status?.requestsFailed ?? "–",
+      element("span", { class: "whole" }, freeBytes(member) === null ? "–" : bytes(freeBytes(member))),
+      status?.version ?? "–",
+      element("code", {}, member.clientUrls.join(" ") || "–"),
     ];
   }));
 }
 
-function shareCell(name, used, limit) {
-  return used === undefined ? element("div", { class: "share" }, `up to ${bytes(limit)}`)
-    : element("div", { class: "share" }, `${bytes(used)} of ${bytes(limit)}`,
-      element("progress", { max: limit, value: used, "aria-label": name }));
+/** Null if it is not known; a member reports 0 in its first second. */
+function freeBytes({ status }) {
+  return status?.disk?.freeBytes > 0 || status?.disk?.full ? status.disk.freeBytes : null;
 }
 
-function memberTable(leader, all) {
-  const committed = Math.max(...all.map((member) => member.status?.commitIndex ?? 0));
-  return table("Members", ["Name", "State", "Term", "Entries behind", "Revision", "Version", "Client URL"],
-    all.map((member) => {
-      const { status } = member;
-      const diverged = hasDiverged(member, all);
-      return [
-        member.name || member.id,
-        element("span", { class: `dot ${status && !diverged ? "good" : "bad"}` },
-          stateOf(member, leader) + (diverged ? ", has diverged" : "")),
-        status?.term ?? "–",
-        status ? committed - status.appliedIndex : "–",
-        status?.revision ?? "–",
-        status?.version ?? "–",
-        member.clientUrls.join(" ") || "–",
-      ];
-    }));
+/**
+ * The committed entries that a member lacks. Both indexes come from the leader's status: those of
+ * two members are read at different moments.
+ */
+function entriesBehind(member, leader) {
+  const progress = leader?.status?.members ?? [];
+  const match = progress.find(({ id }) => id === member.id)?.match;
+  if (!match) { // A new leader starts from 0, until the member answers.
+    return null;
+  }
+  const committed = Math.min(leader.status.commitIndex, Math.max(...progress.map((each) => each.match)));
+  return member === leader ? 0 : Math.max(0, committed - match);
 }
 
-/** What the members warn of, under the names that metrics and "balsa doctor" use too; each text once. */
-function warnings(all) {
-  const warners = new Map();
-  for (const member of all) {
-    for (const warning of member.status?.warnings ?? []) {
-      const text = `${warning.detail} (${warning.name})`;
-      warners.set(text, [...warners.get(text) ?? [], member.name || member.id]);
-    }
-  }
-  const lines = [...warners].map(([text, names]) => element("li", { class: "bad" }, `${names.join(", ")}: ${text}`));
-  return lines.length > 0 ? [element("ul", { class: "list", "aria-label": "Warnings" }, ...lines)] : [];
+/** Use and limit of each share. The index of every member is limited by the smallest share. */
+function memoryTable(members) {
+  const names = [...new Set(members.flatMap((member) => Object.keys(member.status?.memory?.shares ?? {})))];
+  const titles = names.map((name) => name[0].toUpperCase() + name.slice(1));
+  return table("Memory budget", ["Name", "Budget", ...titles], members.map((member) => {
+    const memory = member.status?.memory;
+    return [
+      element("strong", { class: "name" }, member.name),
+      element("div", { class: "gauge" }, memory?.shares ? bytes(memory.budgetBytes) : "–"),
+      ...names.map((name) => shareCell(name, memory)),
+    ];
+  }));
 }
 
-function stateOf(member, leader) {
-  if (member.status === null) {
-    return "does not answer";
+function shareCell(name, memory) {
+  const share = memory?.shares?.[name];
+  if (!share) {
+    return "–";
   }
-  if (member.id === leader) {
-    return "leads";
-  }
-  return member.learner ? "learns" : "follows";
-}
-
-/** What changed in the cluster, the newest first. */
-class Happened {
-  constructor() {
-    this.view = element("ol", { class: "list" }, element("li", { class: "quiet" }, "Nothing in the last ten minutes."));
-    this.before = null;
-    this.empty = true;
-  }
-
-  /** Elections of before the page was opened, as this member saw them. */
-  past(history, all) {
-    if (this.before !== null) {
-      return;
-    }
-    const nameOf = (id) => all.find((member) => member.id === id)?.name ?? id;
-    let known = null;
-    for (const sample of history.samples) {
-      if (known !== null && sample.leader !== known && sample.leader !== "0") {
-        const date = new Date(Date.now() - (history.nowMillis - sample.atMillis));
-        this.add(date, `${nameOf(sample.leader)} leads since term ${sample.term}`);
-      }
-      known = sample.leader === "0" ? known : sample.leader;
-    }
-  }
-
-  compare(leader, all) {
-    const now = new Date();
-    const before = this.before;
-    this.before = { leader, members: new Map(all.map((member) => [member.id, member])) };
-    if (before === null) {
-      return;
-    }
-    for (const member of all) {
-      const old = before.members.get(member.id);
-      const name = member.name || member.id;
-      if (!old) {
-        this.add(now, `${name} joined${member.learner ? " as a learner" : ""}`);
-      } else if (old.learner && !member.learner) {
-        this.add(now, `${name} became a voter`);
-      } else if ((old.status === null) !== (member.status === null)) {
-        this.add(now, member.status ? `${name} answers again` : `${name} does not answer`);
-      }
-    }
-    for (const [id, member] of before.members) {
-      if (!this.before.members.has(id)) {
-        this.add(now, `${member.name || id} was removed`);
-      }
-    }
-    if (leader !== before.leader) {
-      const term = Math.max(...all.map((member) => member.status?.term ?? 0));
-      const name = this.before.members.get(leader)?.name;
-      this.add(now, name ? `${name} leads since term ${term}` : "No leader is known");
-    }
-  }
-
-  add(date, text) {
-    if (this.empty) {
-      this.empty = false;
-      this.view.replaceChildren();
-    }
-    this.view.prepend(element("li", {}, element("span", { class: "quiet" }, `${time(date)} `), text));
-    if (this.view.childElementCount > HAPPENED_MAX) {
-      this.view.lastElementChild.remove();
-    }
-  }
+  const limit = name === "index" ? memory.indexLimitBytes : share.limitBytes;
+  return share.usedBytes === undefined ? element("div", { class: "gauge" }, `up to ${bytes(limit)}`)
+    : gauge(name, share.usedBytes, limit);
 }

@@ -14,16 +14,30 @@ export function element(tag, attributes = {}, ...children) {
   return made;
 }
 
-/** A table. A cell is an element or text; a column of numbers stands on the right. */
+/**
+ * A table; on a narrow screen each row is a card. A cell is an element or text, and a column of
+ * numbers is aligned right.
+ */
 export function table(caption, titles, rows) {
-  const isNumeric = titles.map((_, column) => rows.some((row) => typeof row[column] === "number"));
-  const cell = (tag, content, column, attributes = {}) =>
-    element(tag, { ...attributes, class: isNumeric[column] ? "number" : null },
-      typeof content === "number" ? content.toLocaleString("en") : content);
+  const isNumeric = titles.map((_, column) => rows.some((cells) => typeof cells[column] === "number"));
+  const head = titles.map((title, i) => element("th", { scope: "col", class: isNumeric[i] && "number" }, title));
   return element("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": caption },
     element("table", {},
-      element("thead", {}, element("tr", {}, ...titles.map((title, i) => cell("th", title, i, { scope: "col" })))),
-      element("tbody", {}, ...rows.map((row) => element("tr", {}, ...row.map((each, i) => cell("td", each, i)))))));
+      element("thead", {}, element("tr", {}, ...head)),
+      element("tbody", {}, ...rows.map((cells) => row(titles, cells, isNumeric)))));
+}
+
+/** A row of a table with these titles. */
+export function row(titles, cells, isNumeric = []) {
+  return element("tr", {}, ...cells.map((content, i) =>
+    element("td", { "data-title": titles[i], class: isNumeric[i] && "number" },
+      typeof content === "number" ? number(content) : content)));
+}
+
+/** A use and its limit, in bytes, with a bar. */
+export function gauge(label, used, limit) {
+  return element("div", { class: "gauge" }, `${bytes(used)} of ${bytes(limit)}`,
+    element("progress", { max: limit, value: used, "aria-label": label }));
 }
 
 /** A field with its label. */
@@ -32,6 +46,7 @@ export function field(label, input, className) {
 }
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
+const SHORT_CHARACTERS = 160;
 
 export function bytes(count) {
   let unit = 0;
@@ -43,17 +58,40 @@ export function bytes(count) {
   return `${value < 10 && unit > 0 ? value.toFixed(1) : Math.round(value)} ${UNITS[unit]}`;
 }
 
+/** The beginning of a long text, for a list or a table. */
+export function shortened(text) {
+  return text.length > SHORT_CHARACTERS ? `${text.slice(0, SHORT_CHARACTERS)}…` : text;
+}
+
+export function number(value) {
+  return value.toLocaleString("en");
+}
+
+/** As in "1 key" and "2,000 keys". */
+export function counted(count, noun) {
+  return `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
+}
+
 export function time(date) {
   return date.toLocaleTimeString("en-GB");
+}
+
+/** The time, and the day too unless it is today. */
+export function moment(date) {
+  return date.toDateString() === new Date().toDateString() ? time(date)
+    : `${date.toLocaleDateString("en-GB", { day: "numeric", month: "short" })} ${time(date)}`;
+}
+
+export function duration(millis) {
+  const seconds = Math.max(0, millis / 1000);
+  const [size, unit] = [[86_400, "d"], [3600, "h"], [60, "min"]].find(([each]) => seconds >= 2 * each) ?? [1, "s"];
+  return `${Math.floor(seconds / size)} ${unit}`;
 }
 
 /** Repeats a task a while after it has ended, until the signal ends it. */
 export async function repeat(milliseconds, signal, task) {
   while (!signal.aborted) {
     await task();
-    await new Promise((done) => {
-      const timer = setTimeout(done, milliseconds);
-      signal.addEventListener("abort", () => { clearTimeout(timer); done(); }, { once: true });
-    });
+    await new Promise((done) => setTimeout(done, milliseconds));
   }
 }

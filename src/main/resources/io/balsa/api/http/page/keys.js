@@ -1,60 +1,116 @@
-import { ask, bytesOf, change, read, textOf } from "./api.js";
-import { element, field } from "./elements.js";
+import { asText, create, hex, textOf } from "./api.js";
+import { counted, element, field, number, shortened } from "./elements.js";
+import { children, descendants, foldersOf } from "./listing.js";
 import { writes } from "./settings.js";
+import { describe, writeFailure } from "./value.js";
 
-const PAGE = 1000;
-const SHOWN = 200;
-const VERSIONS = 50;
-const DIFFERENCE_LINES = 2000;
+const PAGE = 100;
+const SEARCHED_MAX = 50_000; // For one page of a search, which has to read every key.
 
-/** Keys by their beginning, and what stands in them, now and earlier. */
+const utf8 = (text) => new TextEncoder().encode(text);
+
+/** The keys below a prefix, by folder and page by page; or those that contain a text. */
 export function show({ view, signal, report, query }) {
-  const prefix = element("input", { name: "prefix", value: query.get("prefix") ?? "", spellcheck: "false" });
-  const part = element("input", { name: "part", value: query.get("part") ?? "", spellcheck: "false" });
-  const found = element("p", { class: "quiet", role: "status" });
-  const list = element("ul", { class: "list" });
-  const detail = element("div", { class: "card", hidden: true });
-  let search = null; // Ends the present one.
+  const prefix = prefixOf(query);
+  const part = query.get("part") ?? "";
+  const folders = foldersOf(prefix);
+  const starts = [prefix]; // The first key of each page up to the one that is shown.
+  let nextStart = null;
+  let listing = null; // Ends the reading of a page.
+  let opening = null; // Ends the reading of a value.
 
+  const found = element("p", { class: "quiet", role: "status" });
+  const list = element("ul", { class: "list", "aria-label": "Keys" });
+  const previous = element("button", { type: "button", onclick: () => turn(() => starts.pop()) }, "Previous");
+  const next = element("button", { type: "button", onclick: () => turn(() => starts.push(nextStart)) }, "Next");
+  const pager = element("div", { class: "pager", hidden: true }, previous, next);
+  const detail = element("div", { class: "card" });
   view.append(
     element("h1", {}, "Keys"),
-    element("form", {
-      onsubmit: (event) => {
-        event.preventDefault();
-        history.replaceState(null, "", `#/keys?${new URLSearchParams({ prefix: prefix.value, part: part.value })}`);
-        run();
-      },
-    }, field("Begins with", prefix, "grow"), field("Contains", part, "grow"), element("button", { class: "main" }, "Search")),
-    ...(writes ? [newKey()] : []),
-    element("div", { class: "split" }, element("div", { class: "card" }, found, list), detail),
+    searchForm(),
+    ...(writes ? [newKeyForm()] : []),
+    element("div", { class: "split" }, element("div", { class: "card" }, path(folders), found, list, pager), detail),
   );
-  run();
+  showPage();
 
-  /** Reads page after page until enough keys match. */
-  async function run() {
-    search?.abort();
-    search = new AbortController();
-    const mine = AbortSignal.any([signal, search.signal]);
+  function turn(move) {
+    move();
+    found.scrollIntoView({ block: "center" });
+    showPage();
+  }
+
+  async function showPage() {
+    listing?.abort();
+    listing = new AbortController();
+    const mine = AbortSignal.any([signal, listing.signal]);
     list.replaceChildren();
-    let after = "";
-    let seen = 0;
+    found.textContent = "Reading…";
+    nextStart = null;
+    next.disabled = true;
+    previous.disabled = starts.length === 1;
+    let searched = 0;
     try {
-      do {
-        const page = await ask(`/v1/kv?${new URLSearchParams({
-          prefix: prefix.value, limit: PAGE, keysOnly: true, ...(after && { after }),
-        })}`, { signal: mine });
-        for (const item of page.items) {
-          const key = bytesOf(item, "key");
-          if (list.childElementCount < SHOWN && textOf(key).includes(part.value)) {
-            list.append(keyButton(key));
-          }
+      for await (const entry of (part ? descendants : children)(prefix, starts.at(-1), mine)) {
+        if (list.childElementCount === PAGE || searched === SEARCHED_MAX) {
+          nextStart = entry.key;
+          break;
         }
-        seen += page.items.length;
-        after = page.next;
-        const isFull = list.childElementCount === SHOWN;
-        found.textContent = `${isFull ? "The first " : ""}${list.childElementCount} keys; ${seen.toLocaleString("en")}`
-          + ` of ${page.count.toLocaleString("en")} searched`;
-      } while (after && list.childElementCount < SHOWN);
+        searched++;
+        if (textOf(entry.key).includes(part)) {
+          list.append(element("li", {}, entry.count ? folderLink(entry) : keyButton(entry.key)));
+        }
+      }
+      next.disabled = nextStart === null;
+      pager.hidden = next.disabled && previous.disabled;
+      found.textContent = (pager.hidden ? "" : `Page ${starts.length}: `) + summary(searched);
+      report(null);
+    } catch (problem) {
+      if (!mine.aborted) {
+        found.textContent = "";
+        report(problem);
+      }
+    }
+  }
+
+  function summary(searched) {
+    const folderCount = list.querySelectorAll("a").length;
+    const keys = counted(list.childElementCount - folderCount, "key");
+    if (part) {
+      return `${keys} found among ${number(searched)}`;
+    }
+    return folderCount > 0 ? `${counted(folderCount, "folder")}, ${keys}` : keys;
+  }
+
+  /** A key without the folders that the path above the list shows. */
+  function nameOf(key) {
+    return element("code", {}, shortened(textOf(key.slice(folders.at(-1)?.length)) || textOf(key)));
+  }
+
+  function folderLink({ key, count }) {
+    return element("a", { class: "entry", href: address(key) },
+      nameOf(key), element("span", { class: "quiet whole" }, counted(count, "key")));
+  }
+
+  function keyButton(key) {
+    const button = element("button", {
+      type: "button",
+      class: "entry",
+      onclick: () => {
+        list.querySelector("[aria-current]")?.removeAttribute("aria-current");
+        button.setAttribute("aria-current", "true");
+        open(key);
+      },
+    }, nameOf(key));
+    return button;
+  }
+
+  async function open(key) {
+    opening?.abort();
+    opening = new AbortController();
+    const mine = AbortSignal.any([signal, opening.signal]);
+    try {
+      detail.replaceChildren(...await describe(key, mine, { saved: () => open(key), deleted: () => refresh(key) }));
+      detail.scrollIntoView({ block: "nearest" });
       report(null);
     } catch (problem) {
       if (!mine.aborted) {
@@ -63,149 +119,61 @@ export function show({ view, signal, report, query }) {
     }
   }
 
-  function keyButton(key) {
-    const button = element("button", {
-      type: "button",
-      onclick: () => {
-        list.querySelector("[aria-current]")?.removeAttribute("aria-current");
-        button.setAttribute("aria-current", "true");
-        open(key);
-      },
-    }, element("code", {}, textOf(key)));
-    return element("li", {}, button);
+  function refresh(key) {
+    showPage();
+    open(key);
   }
 
-  async function open(key) {
-    try {
-      const newest = await read(key, 0, signal);
-      detail.hidden = false;
-      detail.replaceChildren(...(newest === null
-        ? [element("p", {}, "The key does not exist any more.")]
-        : [
-          element("h2", {}, element("code", {}, textOf(key))),
-          about(newest),
-          writes ? editor(key, newest)
-            : element("pre", { tabindex: "0", "aria-label": "Value" }, textOf(newest.value)),
-          await earlier(key, newest),
-        ]));
-      detail.scrollIntoView({ block: "nearest" });
-      report(null);
-    } catch (problem) {
-      report(problem);
-    }
-  }
-
-  function about(item) {
-    const rows = {
-      Size: `${item.value.length.toLocaleString("en")} bytes`,
-      Version: item.version,
-      "Changed at revision": item.modRevision,
-      "Created at revision": item.createRevision,
-      ...(item.lease && { Lease: item.lease }),
-    };
-    return element("dl", {}, ...Object.entries(rows)
-      .flatMap(([name, value]) => [element("dt", {}, name), element("dd", {}, String(value))]));
-  }
-
-  /** The versions before, as far as the history goes, and what differs between two of them. */
-  async function earlier(key, newest) {
-    const versions = [newest];
-    while (versions.length < VERSIONS && versions[versions.length - 1].version > 1) {
-      const before = await read(key, versions[versions.length - 1].modRevision - 1, signal);
-      if (before === null) {
-        break;
-      }
-      versions.push(before);
-    }
-    if (versions.length === 1) {
-      return element("p", { class: "quiet" }, "There is no earlier version in the history.");
-    }
-    const choice = (chosen) => element("select", { onchange: compare }, ...versions.map((item, i) =>
-      element("option", { value: i, selected: i === chosen }, `version ${item.version}, revision ${item.modRevision}`)));
-    const left = choice(1);
-    const right = choice(0);
-    const changes = element("pre", { tabindex: "0", "aria-label": "Difference" });
-    function compare() {
-      changes.replaceChildren(...difference(
-        textOf(versions[left.value].value).split("\n"),
-        textOf(versions[right.value].value).split("\n"),
-      ));
-    }
-    compare();
-    return element("div", {},
-      element("h2", {}, "Difference"),
-      element("form", {}, field("From", left), field("To", right)),
-      changes);
-  }
-
-  function editor(key, newest) {
-    const value = element("textarea", { "aria-label": "New value", spellcheck: "false" });
-    value.value = textOf(newest.value);
-    const ifUnchanged = { "If-Match": `"${newest.modRevision}"` };
+  function searchForm() {
+    const prefixInput = element("input", { name: "prefix", value: asText(prefix), spellcheck: "false" });
+    const partInput = element("input", { name: "part", value: part, spellcheck: "false" });
     return element("form", {
-      onsubmit: async (event) => {
+      onsubmit: (event) => {
         event.preventDefault();
-        await write("PUT", key, value.value, ifUnchanged);
-      },
-    }, value, element("button", { class: "main" }, "Save"), element("button", {
-      type: "button",
-      onclick: async () => {
-        if (confirm(`Delete ${textOf(key)}?`)) {
-          await write("DELETE", key, undefined, ifUnchanged);
-          run();
+        const target = address(utf8(prefixInput.value), partInput.value);
+        if (target === location.hash) {
+          showPage();
+        } else {
+          location.hash = target;
         }
       },
-    }, "Delete"));
+    }, field("Begins with", prefixInput, "grow"), field("Contains", partInput, "grow"),
+    element("button", { class: "main" }, "Search"));
   }
 
-  function newKey() {
-    const name = element("input", { required: true, spellcheck: "false" });
-    const value = element("input", { spellcheck: "false" });
-    return element("form", {
-      onsubmit: async (event) => {
+  function newKeyForm() {
+    const name = element("input", { name: "key", value: asText(prefix), required: true, spellcheck: "false" });
+    const value = element("input", { name: "value", spellcheck: "false" });
+    const trouble = element("p", { class: "bad", role: "alert" });
+    return element("div", {}, element("form", {
+      onsubmit: (event) => {
         event.preventDefault();
-        await write("PUT", new TextEncoder().encode(name.value), value.value, { "If-None-Match": "*" });
-        run();
+        const key = utf8(name.value);
+        trouble.textContent = "";
+        create(key, value.value).then(() => refresh(key), (problem) => { trouble.textContent = writeFailure(problem); });
       },
-    }, field("New key", name, "grow"), field("Value", value, "grow"), element("button", {}, "Add"));
-  }
-
-  async function write(method, key, value, headers) {
-    try {
-      await change(method, key, value, headers);
-      await open(key);
-    } catch (problem) {
-      report(problem);
-    }
+    }, field("New key", name, "grow"), field("Value", value, "grow"), element("button", {}, "Add")), trouble);
   }
 }
 
-/** The lines of both texts: common ones, and those that only one of them has. */
-function difference(before, after) {
-  if (Math.max(before.length, after.length) > DIFFERENCE_LINES) {
-    return [element("del", {}, before.join("\n")), element("ins", {}, after.join("\n"))];
-  }
-  // common[i][j]: how many lines before[i...] and after[j...] have in common, in order.
-  const common = Array.from({ length: before.length + 1 }, () => new Uint16Array(after.length + 1));
-  for (let i = before.length - 1; i >= 0; i--) {
-    for (let j = after.length - 1; j >= 0; j--) {
-      common[i][j] = before[i] === after[j] ? common[i + 1][j + 1] + 1
-        : Math.max(common[i + 1][j], common[i][j + 1]);
-    }
-  }
-  const lines = [];
-  let i = 0;
-  let j = 0;
-  while (i < before.length || j < after.length) {
-    if (i < before.length && j < after.length && before[i] === after[j]) {
-      lines.push(element("div", {}, before[i] || " "));
-      i++;
-      j++;
-    } else if (j === after.length || (i < before.length && common[i + 1][j] >= common[i][j + 1])) {
-      lines.push(element("del", {}, `- ${before[i++]}`));
-    } else {
-      lines.push(element("ins", {}, `+ ${after[j++]}`));
-    }
-  }
-  return lines;
+/** Links to the root and to each folder. */
+function path(folders) {
+  return element("p", {}, element("a", { href: "#/keys" }, "All keys"), ...folders.flatMap((folder, i) => [
+    " › ",
+    element("a", { href: address(folder) }, element("code", {}, textOf(folder.slice(folders[i - 1]?.length)))),
+  ]));
+}
+
+/** The address of this view. A prefix that is not text is given in hexadecimal. */
+function address(prefix, part = "") {
+  const text = asText(prefix);
+  return `#/keys?${new URLSearchParams({
+    ...(text === null ? { hex: hex(prefix).join("") } : { prefix: text }),
+    ...(part && { part }),
+  })}`;
+}
+
+function prefixOf(query) {
+  const pairs = query.get("hex")?.match(/[0-9a-f]{2}/g);
+  return pairs ? Uint8Array.from(pairs, (pair) => parseInt(pair, 16)) : utf8(query.get("prefix") ?? "");
 }

@@ -23,6 +23,7 @@ function show() {
       link.removeAttribute("aria-current");
     }
   }
+  document.title = "Balsa";
   logOutButton.hidden = !isLoggedIn();
   const { signal } = shown;
   const trouble = element("p", { class: "card bad", role: "alert", hidden: true });
@@ -37,6 +38,7 @@ function show() {
       shown.abort();
       logOut();
       logOutButton.hidden = true;
+      document.title = "Balsa";
       content.replaceChildren(logInForm());
       return;
     }

@@ -1,17 +1,20 @@
-import { bytesOf, textOf, watch } from "./api.js";
-import { element, field, table, time } from "./elements.js";
+import { bytesOf, NO_ANSWER, Problem, textOf, watch } from "./api.js";
+import { element, field, repeat, row, shortened, table, time } from "./elements.js";
 
 const EVENTS_MAX = 500;
-const VALUE_CHARACTERS = 200;
+const RETRY_MILLIS = 1000;
+const TITLES = ["Received", "Revision", "Change", "Key", "Value"];
+const TEMPORARY = [NO_ANSWER, "no-leader", "stopping", "timeout", "too-many-requests"];
 
-/** The changes of keys as they happen. */
+/** The changes of keys as they happen. An interrupted watch resumes, and misses no change. */
 export function show({ view, signal, report, query }) {
   const prefix = element("input", { name: "prefix", value: query.get("prefix") ?? "", spellcheck: "false" });
   const button = element("button", { class: "main" }, "Watch");
   const state = element("p", { class: "quiet", role: "status" }, "Not watching.");
-  const events = table("Changes", ["Time", "Revision", "Change", "Key", "Value"], []);
+  const events = table("Changes", TITLES, []);
   const rows = events.querySelector("tbody");
   let watching = null; // Ends the present watch.
+  let revision = null; // All changes up to this one were received.
 
   view.append(
     element("h1", {}, "Watch"),
@@ -19,7 +22,7 @@ export function show({ view, signal, report, query }) {
       onsubmit: (event) => {
         event.preventDefault();
         if (watching) {
-          watching.abort();
+          stop();
         } else {
           start();
         }
@@ -28,49 +31,84 @@ export function show({ view, signal, report, query }) {
     element("div", { class: "card" }, state, events),
   );
 
-  async function start() {
+  function start() {
     watching = new AbortController();
+    revision = null;
+    const mine = AbortSignal.any([signal, watching.signal]);
+    const keys = new TextEncoder().encode(prefix.value);
     button.textContent = "Stop";
-    state.textContent = "Waiting for changes.";
+    prefix.readOnly = true;
+    tell("Connecting…");
     report(null);
-    try {
-      await watch(new TextEncoder().encode(prefix.value), AbortSignal.any([signal, watching.signal]), take);
-      state.textContent = "The member ended the watch.";
-    } catch (problem) {
-      state.textContent = "Not watching.";
-      if (problem.name !== "AbortError") {
-        report(problem);
+    repeat(RETRY_MILLIS, mine, async () => {
+      try {
+        await watch(keys, revision, mine, take);
+        interrupted("the member closed the stream");
+      } catch (problem) {
+        if (mine.aborted) {
+          return;
+        }
+        if (TEMPORARY.includes(problem.kind)) {
+          interrupted(problem.kind === NO_ANSWER ? "the member does not answer" : problem.message);
+        } else {
+          stop();
+          report(problem);
+        }
       }
-    }
+    });
+  }
+
+  function stop() {
+    watching.abort();
     watching = null;
     button.textContent = "Watch";
+    prefix.readOnly = false;
+    tell("Not watching.");
   }
 
-  function take(type, data) {
-    if (type === "progress") {
-      state.textContent = `Everything up to revision ${data.revision} is here.`;
-    } else if (type === "change") {
-      for (const change of data.changes) {
-        rows.prepend(row(data.revision, change));
-      }
-      while (rows.childElementCount > EVENTS_MAX) {
-        rows.lastElementChild.remove();
-      }
-    } else {
-      report(new Error(data.detail ?? `The watch ended: ${type}.`));
+  function interrupted(reason) {
+    const missing = revision === null ? "" : ` Changes after revision ${revision} will follow.`;
+    tell(`Interrupted: ${reason}. Trying again.${missing}`, "bad");
+  }
+
+  function tell(text, className = "quiet") {
+    state.textContent = text;
+    state.className = className;
+  }
+
+  /** Throws at an event that ends the stream. */
+  function take({ type, data, id }) {
+    switch (type) {
+      case "change":
+        rows.prepend(...data.changes.slice(-EVENTS_MAX).map((change) => changeRow(data.revision, change)).reverse());
+        while (rows.childElementCount > EVENTS_MAX) {
+          rows.lastElementChild.remove();
+        }
+        break;
+      case "progress":
+        break;
+      case "ended":
+        throw new Problem(503, "no-leader", data.reason);
+      case "slow":
+        throw new Problem(429, "too-many-requests", "changes come faster than this page reads them");
+      case "compacted":
+        throw new Error(`The watch ended: changes before revision ${data.compactRevision} were compacted before it got them.`);
+      default:
+        throw new Problem(data.status, data.kind, `The watch ended: ${data.detail ?? type}`);
+    }
+    if (id !== null) {
+      revision = id;
+      tell(`Watching. Received all changes up to revision ${revision}.`);
     }
   }
+}
 
-  function row(revision, change) {
-    const value = change.type === "put" ? textOf(bytesOf(change, "value")) : "";
-    const isLong = value.length > VALUE_CHARACTERS;
-    const cells = [
-      time(new Date()),
-      String(revision),
-      change.type,
-      element("code", {}, textOf(bytesOf(change, "key"))),
-      element("code", {}, isLong ? `${value.slice(0, VALUE_CHARACTERS)}…` : value),
-    ];
-    return element("tr", {}, ...cells.map((cell) => element("td", {}, cell)));
-  }
+function changeRow(revision, change) {
+  return row(TITLES, [
+    time(new Date()),
+    String(revision),
+    change.type,
+    element("code", { class: "key" }, shortened(textOf(bytesOf(change, "key")))),
+    element("code", { class: "value" }, change.type === "put" ? shortened(textOf(bytesOf(change, "value"))) : ""),
+  ]);
 }

@@ -1,0 +1,116 @@
+import { ask } from "./api.js";
+import { counted, duration, moment } from "./elements.js";
+
+const ANSWER_MILLIS = 5000;
+
+/**
+ * Asks the member that serves this page for all members and their status.
+ *
+ * Each member gets a status, null if it does not answer; and down, null unless it does not answer
+ * and no other member is connected to it.
+ */
+export async function readCluster(signal) {
+  const get = (path) => ask(path, { signal, millis: ANSWER_MILLIS });
+  const [listed, own] = await Promise.all([get("/v1/members"), get("/v1/status")]);
+  const statuses = await Promise.all(listed.members.map(({ id }) =>
+    (id === own.self.id ? own : get(`/v1/status?member=${id}`).catch(() => null))));
+  const reports = statuses.filter(Boolean);
+  const members = listed.members.map((member, i) => ({
+    ...member,
+    name: member.name || member.id,
+    status: statuses[i],
+    down: statuses[i] ? null : outage(member.id, reports),
+    hasDiverged: reports.some((status) => status.hashes?.diverged.some(({ id }) => id === member.id)),
+  })).sort((one, other) => one.name.localeCompare(other.name, undefined, { numeric: true }));
+  return {
+    id: listed.clusterId,
+    own,
+    reports,
+    members,
+    leader: members.find((member) => member.id === listed.leader) ?? null,
+  };
+}
+
+/** The longest outage that is reported: a member that restarted counts from its own start. */
+function outage(id, reports) {
+  const links = reports.flatMap((status) => (status.links ?? []).filter((link) => link.id === id)
+    .map((link) => ({ ...link, millis: status.clockMillis - link.downSinceMillis })));
+  const [longest] = links.filter((link) => link.downSinceMillis > 0).sort((one, other) => other.millis - one.millis);
+  return !longest || links.some((link) => link.connected) ? null
+    : { since: new Date(longest.downSinceMillis), millis: longest.millis, trouble: longest.trouble };
+}
+
+export function stateOf(member, cluster) {
+  if (member.down) {
+    return `down since ${moment(member.down.since)} (${duration(member.down.millis)})`;
+  }
+  if (!member.status) {
+    return "no answer";
+  }
+  const role = member === cluster.leader ? "leader" : member.learner ? "learner" : "follower";
+  return member.hasDiverged ? `${role}, diverged` : role;
+}
+
+/** What is wrong, in a few words each and the worst first; empty if all is well. */
+export function troubles(cluster) {
+  const these = (test, one, several) => {
+    const found = cluster.members.filter(test);
+    return found.length === 0 ? [] : [`${namesOf(found)} ${found.length === 1 ? one : several}`];
+  };
+  const warned = warnings(cluster).length;
+  return [
+    ...(cluster.leader ? [] : ["No leader"]),
+    ...these((member) => member.down, "is down", "are down"),
+    ...these((member) => !member.status && !member.down, "does not answer", "do not answer"),
+    ...these((member) => member.hasDiverged, "has diverged", "have diverged"),
+    ...(cluster.reports.some((status) => status.hashes?.undecided) ? ["The members' states differ"] : []),
+    ...(warned > 0 ? [counted(warned, "warning")] : []),
+  ];
+}
+
+/** What an operator should know and do: a title and a text for each finding. */
+export function findings(cluster) {
+  return [...cluster.members.filter((member) => member.down).map(downFinding), ...majority(cluster), ...warnings(cluster)];
+}
+
+function majority({ members, own }) {
+  const voters = members.filter((member) => !member.learner);
+  const up = voters.filter((member) => !member.down).length;
+  const needed = Math.floor(voters.length / 2) + 1;
+  if (up < needed) {
+    return [{
+      title: `No majority: ${own.self.name} reaches ${up} of ${voters.length} voters, and needs ${needed}`,
+      text: `It cannot serve writes or consistent reads. Start the other members; if they run, check the network of ${own.self.name}.`,
+    }];
+  }
+  return up === needed && up < voters.length ? [{
+    title: `Only ${up} of ${voters.length} voters are up`,
+    text: "One more failure stops the cluster: do not restart another member now.",
+  }] : [];
+}
+
+function downFinding({ name, down, clientUrls }) {
+  return clientUrls.length === 0 ? {
+    title: `${name} has never started`,
+    text: `Start it with --initial-cluster-state existing, or remove it: balsa member remove ${name}`,
+  } : {
+    title: `${name} is down since ${moment(down.since)}${down.trouble && ` (${down.trouble})`}`,
+    text: `Start ${name}, or restart it if it hangs. If it is lost for good, remove it and add a new member.`
+      + " For the cause and the exact commands, run: balsa doctor",
+  };
+}
+
+/** What the members warn of, under the names that metrics and "balsa doctor" use too; each text once. */
+function warnings({ members }) {
+  const byText = new Map();
+  for (const member of members) {
+    for (const { name, detail } of member.status?.warnings ?? []) {
+      byText.set(detail, { name, warners: [...byText.get(detail)?.warners ?? [], member] });
+    }
+  }
+  return [...byText].map(([text, { name, warners }]) => ({ title: `Warning ${name}, from ${namesOf(warners)}`, text }));
+}
+
+function namesOf(members) {
+  return new Intl.ListFormat("en-GB").format(members.map((member) => member.name));
+}
