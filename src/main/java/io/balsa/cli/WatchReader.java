@@ -7,24 +7,25 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Timer;
-import java.util.TimerTask;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Reads the events of {@code /v1/watch}. After a lost connection it continues at any member,
- * without gap or repeat.
+ * Reads the events of {@code /v1/watch}. When its member is gone, silent or cut off from the
+ * cluster, it continues at any member, without gap or repeat.
  */
 final class WatchReader {
-  // Members send something every 10 s.
-  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  private static final String ALIVE_MILLIS = "2000";
+  private static final Duration SILENCE = Duration.ofSeconds(6);
+  // Members of earlier releases give no signs of life, but report progress every 10 s.
+  private static final Duration SILENCE_OF_OLD_MEMBER = Duration.ofSeconds(30);
   private static final int UNAUTHORIZED = 401;
-  private static final long CHECK_MILLIS = 5_000;
+
   private static final long RETRY_MILLIS = 500;
 
   private final ClusterClient cluster;
@@ -34,7 +35,7 @@ final class WatchReader {
   private long next; // The first revision that was not received yet.
   private boolean wasOpened;
   private boolean isLost;
-  private volatile long heardNanos;
+  private Duration silence = SILENCE;
 
   /** Takes events in the order of their revisions. */
   interface Sink {
@@ -75,15 +76,20 @@ final class WatchReader {
     String reason;
     try {
       checkRevision();
-      InputStream events = cluster.stream("/v1/watch?" + query + "&from=" + next, null);
+      InputStream events =
+          cluster.stream(
+              "/v1/watch?" + query + "&from=" + next,
+              null,
+              silence,
+              "Balsa-Alive-Ms",
+              ALIVE_MILLIS);
       wasOpened = true;
-      isLost = false;
-      if (!read(events, sink)) {
-        return Attempts.DONE;
-      }
-      reason = "the member has ended the watch";
+      return read(events, sink);
     } catch (IOException e) {
-      reason = UsageText.oneLine(String.valueOf(e.getMessage()));
+      reason =
+          UsageText.oneLine(
+              String.valueOf(
+                  (e.getCause() instanceof HttpTimeoutException late ? late : e).getMessage()));
     } catch (CommandException e) {
       if (!wasOpened || !e.isTemporary()) {
         throw e;
@@ -94,6 +100,7 @@ final class WatchReader {
       isLost = true;
       onLoss.accept(reason);
     }
+    silence = SILENCE;
     cluster.reconnect();
     return RETRY_MILLIS;
   }
@@ -120,33 +127,40 @@ final class WatchReader {
     }
   }
 
-  /** Reads one connection to its end; false if the sink has enough. */
-  private boolean read(InputStream events, Sink sink) throws IOException, CommandException {
-    Timer timer = new Timer("balsa-watch", true);
-    heardNanos = System.nanoTime();
-    timer.schedule(new SilenceCheck(events), CHECK_MILLIS, CHECK_MILLIS);
+  /**
+   * Reads one connection to its end.
+   *
+   * @return as {@link Attempts.Attempt#run}
+   * @throws IOException if the watch has to continue elsewhere
+   */
+  private long read(InputStream events, Sink sink) throws IOException, CommandException {
+    boolean isFirst = true;
     try (events) {
       BufferedReader lines =
           new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8));
       Map<String, String> event = new HashMap<>();
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        heardNanos = System.nanoTime();
         int colon = line.indexOf(": ");
         if (colon > 0) {
           event.put(line.substring(0, colon), line.substring(colon + 2));
         } else if (!event.isEmpty()) { // Complete only with the empty line behind it.
-          if (!take(event.get("event"), new JsonObject(event.get("data")), sink)) {
-            return false;
+          String type = event.get("event");
+          if (isFirst && !type.equals("alive") && silence.equals(SILENCE)) {
+            silence = SILENCE_OF_OLD_MEMBER;
+            return 0;
           }
+          isFirst = false;
+          if (!take(type, new JsonObject(event.get("data")), sink)) {
+            return Attempts.DONE;
+          }
+          isLost &= type.equals("alive");
           if (event.containsKey("id")) {
             next = Math.max(next, Long.parseLong(event.get("id")) + 1);
           }
           event.clear();
         }
       }
-      return true;
-    } finally {
-      timer.cancel();
+      throw new IOException("the member has ended the watch");
     }
   }
 
@@ -166,6 +180,7 @@ final class WatchReader {
         next = data.getLong("resumeFrom");
         throw new IOException("the output is read too slowly");
       }
+      case "ended" -> throw new IOException(SafeText.line(data.getString("reason")));
       case "denied" -> {
         if (data.getInteger("status") == UNAUTHORIZED) {
           throw new IOException("the token has ended"); // The next attempt logs in anew.
@@ -173,27 +188,7 @@ final class WatchReader {
         throw CommandException.refused(data.getString("detail"), data.getString("kind"));
       }
       default -> {
-        return true; // Progress, or an event of a later release.
-      }
-    }
-  }
-
-  /** Ends a connection that has died without a word. */
-  private final class SilenceCheck extends TimerTask {
-    private final InputStream events; // Not a reader: it is locked while it waits for a line.
-
-    SilenceCheck(InputStream events) {
-      this.events = events;
-    }
-
-    @Override
-    public void run() {
-      if (System.nanoTime() - heardNanos > SILENCE_NANOS_MAX) {
-        try {
-          events.close();
-        } catch (IOException e) {
-          // The reader notices.
-        }
+        return true; // Progress, a sign of life, or an event of a later release.
       }
     }
   }

@@ -18,8 +18,9 @@ import io.vertx.core.streams.ReadStream;
  * deletion of each that is gone. Changes in between are skipped then, as are the previous items.
  *
  * <p>The stream begins when it gets a handler. It resumes by itself and fails only if the keys may
- * not be read; it ends without a failure when its client is closed. A paused stream holds a bounded
- * number of bytes. For each item it remembers the key and a number, and not the value.
+ * not be read, or after {@link WatchOptions#setOutageMillis an outage}; it ends without a failure
+ * when its client is closed. A paused stream holds a bounded number of bytes. For each item it
+ * remembers the key and a number, and not the value.
  *
  * <p>Setting the handler to null closes the stream, as {@link #close} does: no handler is called
  * any more. Any thread.

@@ -11,6 +11,7 @@ public class WatchOptions {
   private Buffer prefix;
   private long from;
   private boolean previous;
+  private long outageMillis;
 
   /** Every key, from now on. */
   public WatchOptions() {}
@@ -21,6 +22,7 @@ public class WatchOptions {
     prefix = other.prefix;
     from = other.from;
     previous = other.previous;
+    outageMillis = other.outageMillis;
   }
 
   /** Reads what {@link #toJson} wrote. */
@@ -29,6 +31,7 @@ public class WatchOptions {
     prefix = JsonBytes.find(json, "prefix").orElse(null);
     from = json.getLong("from", 0L);
     previous = json.getBoolean("previous", false);
+    outageMillis = json.getLong("outageMillis", 0L);
   }
 
   /** One key, from now on. */
@@ -88,6 +91,24 @@ public class WatchOptions {
     return this;
   }
 
+  /** How long the stream may be without a member that serves it; 0 for the default. */
+  public long getOutageMillis() {
+    return outageMillis;
+  }
+
+  /**
+   * Lets the stream fail with status 503 when no member has served it for so long; {@link
+   * Long#MAX_VALUE} for never.
+   *
+   * <p>By default, 0, a client over HTTP or the event bus tries for as long as it is open. That of
+   * an embedded member has no other member to ask: its stream fails after the request timeout, if
+   * it has an exception handler.
+   */
+  public WatchOptions setOutageMillis(long outageMillis) {
+    this.outageMillis = outageMillis;
+    return this;
+  }
+
   /** The fields that are set. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
@@ -102,6 +123,9 @@ public class WatchOptions {
     }
     if (previous) {
       json.put("previous", true);
+    }
+    if (outageMillis != 0) {
+      json.put("outageMillis", outageMillis);
     }
     return json;
   }

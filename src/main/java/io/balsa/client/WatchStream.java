@@ -16,6 +16,9 @@ import io.vertx.core.streams.ReadStream;
  * {@link RefusedException} of kind {@code compacted}, and the keys must be read anew. It ends
  * without one, and without what was not read, when its client is closed.
  *
+ * <p>It moves to another member when its own is gone, silent or cut off from the cluster. {@link
+ * WatchOptions#setOutageMillis} says when it gives up.
+ *
  * <p>Setting the handler to null closes the stream, as {@link #close} does: no handler is called
  * any more. Any thread.
  */

@@ -2,9 +2,9 @@ package io.balsa.client.link;
 
 import io.balsa.client.Change;
 import io.balsa.client.KeyValue;
-import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
+import io.balsa.client.WatchOptions;
 import io.balsa.protocol.EventBusNames;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -17,15 +17,16 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * A watch over the event bus, at an address of its own. An event is answered when its bytes were
- * given back, so that the member holds the changes which are not read here.
+ * given back, so that the member holds the changes which are not read here. While no events come,
+ * the member is pinged.
  */
-final class BusWatch implements Link.OpenWatch {
-  private static final long SILENCE_MILLIS = 30_000; // The member has something to say every 10 s.
+final class BusWatch implements Link.OpenWatch, RepeatedCall.Attempted<Link.OpenWatch> {
+
   private static final long EVENT_BYTES = 64;
 
   /** An event whose bytes are not given back. */
@@ -33,6 +34,8 @@ final class BusWatch implements Link.OpenWatch {
 
   private final Vertx vertx;
   private final Context context;
+  private final WatchOptions options;
+  private final long aliveMillis;
   private final Link.WatchSink sink;
   private final Consumer<BusWatch> onEnd;
   private final Promise<Link.OpenWatch> opened = Promise.promise();
@@ -43,47 +46,70 @@ final class BusWatch implements Link.OpenWatch {
   private String control; // Null until the member has answered.
   private long creditBytes; // Given back, but not enough to answer the next event.
   private long nextRevision; // Above what was handed to the sink.
-  private long silenceTimer;
+  private long timer;
+  private long eventNanos = System.nanoTime(); // When the last event came.
+  private long heardNanos = eventNanos; // The same, or the answer to a ping.
+  private boolean isPinging;
   private boolean over;
-
-  BusWatch(Vertx vertx, long from, Link.WatchSink sink, Consumer<BusWatch> onEnd) {
-    this.vertx = vertx;
-    this.context = vertx.getOrCreateContext();
-    this.sink = sink;
-    this.onEnd = onEnd;
-    this.nextRevision = from;
-  }
 
   /**
    * Must be called on the context of the watch.
    *
-   * @param asking asks a member to send the events to an address
+   * @param aliveMillis after so much silence the member is pinged
    */
-  Future<Link.OpenWatch> open(Function<String, Future<JsonObject>> asking) {
+  BusWatch(
+      Vertx vertx,
+      WatchOptions options,
+      long aliveMillis,
+      Link.WatchSink sink,
+      Consumer<BusWatch> onEnd) {
+    this.vertx = vertx;
+    this.context = vertx.getOrCreateContext();
+    this.options = options;
+    this.aliveMillis = aliveMillis;
+    this.sink = sink;
+    this.onEnd = onEnd;
+    this.nextRevision = options.getFrom();
+  }
+
+  /** Asks any member for the watch, and waits so long for it. */
+  BusWatch open(long limitMillis) {
     consumer =
         vertx.isClustered()
             ? vertx.eventBus().consumer(address)
             : vertx.eventBus().localConsumer(address);
     // The event bus gives each message a context of its own on the same thread.
-    consumer.handler(message -> context.runOnContext(none -> take(message)));
-    heard();
+    consumer.handler(message -> context.runOnContext(none -> takeOrFail(message)));
+    timer = vertx.setPeriodic(aliveMillis / 2, none -> check());
+    JsonObject body = options.toJson().put("address", address);
     consumer
         .completion()
-        .compose(registered -> asking.apply(address))
+        .timeout(limitMillis, TimeUnit.MILLISECONDS)
+        .compose(
+            registered ->
+                new BusAttempt(vertx, EventBusNames.WATCH, "open", body, null, limitMillis)
+                    .outcome())
         .onSuccess(this::inPlace)
-        .onFailure(
-            failure -> {
-              end();
-              opened.tryFail(refused(failure));
-            });
+        .onFailure(this::notOpened);
+    return this;
+  }
+
+  @Override
+  public Future<Link.OpenWatch> outcome() {
     return opened.future();
   }
 
-  /** A watch that may be in place somewhere finds nobody here, and ends. */
-  private static Throwable refused(Throwable failure) {
-    return failure instanceof OutcomeUnknownException unknown
-        ? new RefusedException(unknown.status(), unknown.kind(), unknown.getMessage())
-        : failure;
+  private void notOpened(Throwable failure) {
+    if (opened.future().isComplete()) { // Events came, but the member is gone since.
+      lost(Attempt.reason(failure));
+    } else {
+      end();
+      opened.fail(
+          failure instanceof FaultException
+              ? failure
+              : new FaultException(
+                  Fault.notSent("the event bus takes no consumer: " + Attempt.reason(failure))));
+    }
   }
 
   private void inPlace(JsonObject answer) {
@@ -96,11 +122,22 @@ final class BusWatch implements Link.OpenWatch {
     }
   }
 
+  /** To go on after a failure would skip the event. */
+  private void takeOrFail(Message<JsonObject> message) {
+    try {
+      take(message);
+    } catch (RuntimeException | Error e) {
+      close();
+      sink.denied(Fault.undelivered(e).asRefused());
+    }
+  }
+
   private void take(Message<JsonObject> message) {
     if (over) {
       return;
     }
-    heard();
+    eventNanos = System.nanoTime();
+    heardNanos = eventNanos;
     opened.tryComplete(this); // Events may overtake the answer.
     JsonObject body = message.body();
     switch (String.valueOf(message.headers().get(EventBusNames.EVENT))) {
@@ -167,19 +204,23 @@ final class BusWatch implements Link.OpenWatch {
       if (control != null) {
         tellClosed();
       }
+      if (!opened.future().isComplete()) {
+        opened.fail(new FaultException(Fault.closed(false)));
+      }
     }
   }
 
   /** The link is closed. Any thread. */
   void abort() {
-    context.runOnContext(
-        none -> {
-          boolean wasOpen = opened.future().succeeded() && !over;
-          close();
-          if (wasOpen) {
-            sink.ended("the client is closed");
-          }
-        });
+    context.runOnContext(none -> lost("the client is closed"));
+  }
+
+  private void lost(String reason) {
+    boolean wasOpen = opened.future().succeeded() && !over;
+    close();
+    if (wasOpen) {
+      sink.ended(reason);
+    }
   }
 
   private void tellClosed() {
@@ -191,23 +232,49 @@ final class BusWatch implements Link.OpenWatch {
             new DeliveryOptions().addHeader(EventBusNames.OP, "close"));
   }
 
-  private void heard() {
-    vertx.cancelTimer(silenceTimer);
-    silenceTimer =
-        vertx.setTimer(
-            SILENCE_MILLIS,
-            timer -> {
-              if (opened.future().isComplete() && !over) {
-                close();
-                sink.ended("nothing heard for " + SILENCE_MILLIS + " ms");
+  private void check() {
+    if (control == null) {
+      return;
+    }
+    if (millisSince(eventNanos)
+        > ClientLimits.DEFAULT.silenceMillis()) { // Its last event got lost.
+      lost("nothing was heard for " + millisSince(eventNanos) + " ms");
+    } else if (!isPinging && millisSince(heardNanos) >= aliveMillis) {
+      ping();
+    }
+  }
+
+  private void ping() {
+    isPinging = true;
+    long before = heardNanos;
+    long limitMillis = (ClientLimits.MISSED_SIGNS_MAX - 1) * aliveMillis;
+    new BusAttempt(vertx, control, "ping", new JsonObject(), null, limitMillis)
+        .outcome()
+        .onComplete(
+            answer -> {
+              isPinging = false;
+              // A member of an earlier release refuses the ping, which is a sign of life as well.
+              if (answer.cause() instanceof FaultException failure
+                  && failure.fault().certainty() != Fault.Certainty.REFUSED
+                  && heardNanos == before) {
+                lost(
+                    "the member does not answer: nothing was heard for "
+                        + millisSince(before)
+                        + " ms");
+              } else {
+                heardNanos = System.nanoTime();
               }
             });
+  }
+
+  private static long millisSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
   }
 
   private void end() {
     over = true;
     unread.clear();
-    vertx.cancelTimer(silenceTimer);
+    vertx.cancelTimer(timer);
     consumer.unregister();
     onEnd.accept(this);
   }

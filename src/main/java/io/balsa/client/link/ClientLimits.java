@@ -8,11 +8,23 @@ package io.balsa.client.link;
  * @param windowBytes events of a watch that were delivered and not read; none follow above it
  * @param eventBytesMax the longest event; there is no limit to what one revision may change, so it
  *     is only there to bound what a broken server can do
- * @param silenceMillis after which a watch is taken for dead; a member says something every 10 s
+ * @param silenceMillis after which a watch without events is taken for dead; members of all
+ *     releases say something every 10 s
  */
 record ClientLimits(
     int flyingMax, int waitingMax, long windowBytes, int eventBytesMax, long silenceMillis) {
   static final ClientLimits DEFAULT = new ClientLimits(1_024, 4_096, 256 << 10, 256 << 20, 30_000);
+
+  /** A member that misses so many signs of life in a row is left. */
+  static final int MISSED_SIGNS_MAX = 3;
+
+  /**
+   * How often a watch wants a sign of life: a frozen member is left after three and a half of
+   * these.
+   */
+  static long aliveMillis(long requestTimeoutMillis) {
+    return Math.max(500, Math.min(requestTimeoutMillis / 7 * 2, 2_000));
+  }
 
   /** The same with other limits on requests. */
   ClientLimits withRequests(int inFlight, int waiting) {

@@ -8,6 +8,7 @@ import io.balsa.net.PemFiles;
 import io.balsa.net.RefusedHandshakes;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
@@ -22,12 +23,15 @@ import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The connections to all endpoints, HTTP/2. Watches have their own: what they deliver must not
- * stand in the way of answers. Any thread.
+ * stand in the way of answers. An endpoint that answers in HTTP/1.1, as many proxies do, gets a
+ * connection for each request instead. Any thread.
  */
 final class Connections {
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
@@ -35,6 +39,7 @@ final class Connections {
   private static final int CONNECT_MILLIS_MAX = 2_000;
   private static final int CONNECTIONS_PER_ENDPOINT = 1;
   private static final int WATCH_CONNECTIONS_PER_ENDPOINT = 16;
+  private static final int HTTP1_CONNECTIONS_PER_ENDPOINT = 2_048; // Each watch takes one.
   // A member closes what was silent for 60 s: a write must not meet that.
   private static final int IDLE_SECONDS_MAX = 30;
   private static final int STREAM_WINDOW_BYTES = 64 << 10;
@@ -43,6 +48,8 @@ final class Connections {
 
   private final HttpClientAgent requests;
   private final HttpClientAgent watches;
+  private final HttpClientAgent http1; // Without TLS, which agrees on the version itself.
+  private final Set<Endpoint> withoutHttp2 = ConcurrentHashMap.newKeySet();
   private final Future<Certificates> certificates; // Null where there are no files.
   private final HostLookup hosts;
   private final EndpointAddresses addresses;
@@ -67,6 +74,7 @@ final class Connections {
             .setHttp2KeepAliveTimeout(IDLE_SECONDS_MAX)
             .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
             .setInitialSettings(new Http2Settings().setInitialWindowSize(STREAM_WINDOW_BYTES));
+    http1 = client(vertx, new HttpClientOptions(http).setProtocolVersion(HttpVersion.HTTP_1_1), 1);
     trust(http, options);
     requests = client(vertx, http, CONNECTIONS_PER_ENDPOINT);
     watches = client(vertx, http, WATCH_CONNECTIONS_PER_ENDPOINT);
@@ -77,8 +85,20 @@ final class Connections {
 
   private static HttpClientAgent client(Vertx vertx, HttpClientOptions http, int perEndpoint) {
     PoolOptions pool =
-        new PoolOptions().setHttp2MaxSize(perEndpoint).setHttp1MaxSize(perEndpoint * 16);
-    return vertx.httpClientBuilder().with(http).with(pool).build();
+        new PoolOptions()
+            .setHttp2MaxSize(perEndpoint)
+            .setHttp1MaxSize(HTTP1_CONNECTIONS_PER_ENDPOINT);
+    return vertx
+        .httpClientBuilder()
+        .with(http)
+        .with(pool)
+        .withConnectHandler(connection -> connection.exceptionHandler(Connections::broke))
+        .build();
+  }
+
+  /** Attempts learn of a failure from their response. Vert.x would log an error without a text. */
+  private static void broke(Throwable failure) {
+    LOG.debug("connection or stream failed reason=\"{}\"", Attempt.reason(failure));
   }
 
   private static void trust(HttpClientOptions http, BalsaClientOptions options) {
@@ -154,7 +174,8 @@ final class Connections {
     try {
       return addresses
           .find(endpoint, timeoutMillis)
-          .compose(address -> (watch ? watches : requests).request(request.setServer(address)))
+          .compose(address -> connect(watch, endpoint, request.setServer(address)))
+          .map(connected -> connected.exceptionHandler(Connections::broke))
           .recover(failure -> Future.failedFuture(TlsFailure.ofConnecting(endpoint.tls(), failure)))
           .onFailure(failure -> REFUSED.handle(endpoint, failure))
           .onFailure(unreachable -> addresses.forget(endpoint));
@@ -163,10 +184,29 @@ final class Connections {
     }
   }
 
+  private Future<HttpClientRequest> connect(
+      boolean watch, Endpoint endpoint, RequestOptions request) {
+    if (withoutHttp2.contains(endpoint)) {
+      return http1.request(request);
+    }
+    return (watch ? watches : requests)
+        .request(request)
+        .recover(
+            failure -> {
+              if (endpoint.tls() || !(failure instanceof Http2Exception)) {
+                return Future.failedFuture(failure);
+              }
+              if (withoutHttp2.add(endpoint)) {
+                LOG.info("endpoint does not speak HTTP/2, using HTTP/1.1 endpoint={}", endpoint);
+              }
+              return http1.request(request);
+            });
+  }
+
   Future<Void> close() {
     if (certificates != null) {
       certificates.onSuccess(Certificates::close);
     }
-    return Future.join(requests.close(), watches.close(), hosts.close()).mapEmpty();
+    return Future.join(requests.close(), watches.close(), http1.close(), hosts.close()).mapEmpty();
   }
 }

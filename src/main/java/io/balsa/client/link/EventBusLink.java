@@ -34,36 +34,36 @@ public final class EventBusLink extends RemoteLink {
   @Override
   public Future<JsonObject> call(
       RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
-    return call(EventBusNames.KV, kind.busName(), JsonField.encoded(document), effect, once);
-  }
-
-  private Future<JsonObject> call(
-      String address, String op, JsonObject body, Effect effect, OnceKey once) {
+    JsonObject body = JsonField.encoded(document);
     return repeat(
         effect,
         MEMBERS,
         false,
-        limitMillis -> new BusAttempt(vertx, address, op, body, once, limitMillis));
+        limitMillis ->
+            new BusAttempt(vertx, EventBusNames.KV, kind.busName(), body, once, limitMillis));
   }
 
   @Override
   public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
-    BusWatch watch = new BusWatch(vertx, options.getFrom(), sink, watches::remove);
-    watches.add(watch);
-    // Each attempt would be another watch at the same address: so it is a write.
-    Future<OpenWatch> opened =
-        watch.open(
-            address ->
-                call(
-                    EventBusNames.WATCH,
-                    "open",
-                    options.toJson().put("address", address),
-                    Effect.WRITE,
-                    null));
-    if (isClosed()) {
-      watch.abort();
-    }
-    return opened;
+    // Each attempt has an address of its own. One that a member opens too late finds nobody there.
+    return repeat(
+        Effect.READ,
+        MEMBERS,
+        false,
+        limitMillis -> {
+          BusWatch watch =
+              new BusWatch(
+                  vertx,
+                  options,
+                  ClientLimits.aliveMillis(requestTimeoutMillis),
+                  sink,
+                  watches::remove);
+          watches.add(watch);
+          if (isClosed()) {
+            watch.abort();
+          }
+          return watch.open(limitMillis);
+        });
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 record Fault(Certainty certainty, int status, String kind, String detail) {
   private static final int UNAUTHENTICATED = 401;
   private static final int TOO_MANY_REQUESTS = 429;
+  private static final int INTERNAL_ERROR = 500;
   private static final int BAD_GATEWAY = 502;
   private static final int UNAVAILABLE = 503;
   private static final int TIMEOUT = 504;
@@ -69,6 +70,17 @@ record Fault(Certainty certainty, int status, String kind, String detail) {
   static Fault loginRefused(int status, String detail) {
     Fault told = refused(status, LOGIN_REFUSED, detail);
     return told.isTransient() ? told : refused(UNAUTHENTICATED, LOGIN_REFUSED, detail);
+  }
+
+  /** This member cannot serve a watch now; another may. */
+  static Fault unavailable(String detail) {
+    return of(Problem.unavailable(detail));
+  }
+
+  /** This client has failed with an event, as for lack of memory. */
+  static Fault undelivered(Throwable cause) {
+    return refused(
+        INTERNAL_ERROR, "internal", shortened("watch: an event could not be delivered: " + cause));
   }
 
   /** The client was closed. */

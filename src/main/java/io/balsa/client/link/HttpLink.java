@@ -144,6 +144,7 @@ public final class HttpLink extends RemoteLink {
   @Override
   public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
     Ask ask = new Ask(HttpMethod.GET, "/v1/watch");
+    ask.header("Balsa-Alive-Ms", Long.toString(ClientLimits.aliveMillis(requestTimeoutMillis)));
     if (options.getKey() != null) {
       ask.query("key", PercentEncoding.encode(options.getKey()));
     }
@@ -159,7 +160,8 @@ public final class HttpLink extends RemoteLink {
     return repeat(
         Effect.READ,
         (endpoint, limitMillis) ->
-            new WatchAttempt(vertx, endpoint, limitMillis, limits, sink)
+            new WatchAttempt(
+                    vertx, endpoint, limitMillis, limits, sink, () -> endpoints.leave(endpoint))
                 .start(request(true, endpoint, ask, ask.target(), limitMillis), null));
   }
 

@@ -4,6 +4,7 @@ import io.balsa.client.WatchEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.json.JsonObject;
@@ -18,31 +19,40 @@ import java.util.concurrent.TimeUnit;
 final class HttpWatch implements Link.OpenWatch {
   private static final long CANCEL = 8; // RFC 9113 §7.
   private static final int BAD_REQUEST = 400;
-  private static final int CHECKS_PER_SILENCE = 4;
+  private static final int CHECKS_PER_SILENCE = 6;
 
   private final Vertx vertx;
   private final HttpClientRequest request;
   private final HttpClientResponse response;
   private final ClientLimits limits;
   private final Link.WatchSink sink;
+  private final Runnable onSilence;
   private final SseParser parser;
   private final Promise<Link.OpenWatch> opening = Promise.promise();
   private SseEvent next; // Does not fit into the window yet.
   private long outstandingBytes; // Delivered, and not given back.
   private long heardNanos = System.nanoTime();
   private String endReason; // Of the connection, as soon as it has ended.
-  private long timer;
+  private long silenceMillis;
+  private long timer = -1;
   private boolean opened;
   private boolean paused;
   private boolean delivering;
   private boolean ended;
 
+  /**
+   * A watch that reads nothing yet.
+   *
+   * @param onSilence called when the member is silent for too long, before the watch ends
+   */
   HttpWatch(
       Vertx vertx,
       HttpClientRequest request,
       HttpClientResponse response,
       ClientLimits limits,
-      Link.WatchSink sink) {
+      Link.WatchSink sink,
+      Runnable onSilence) {
+    this.onSilence = onSilence;
     this.vertx = vertx;
     this.request = request;
     this.response = response;
@@ -60,15 +70,20 @@ final class HttpWatch implements Link.OpenWatch {
     response.handler(
         chunk -> {
           heardNanos = System.nanoTime();
-          parser.feed(chunk);
-          deliver();
+          deliver(chunk);
         });
     response.exceptionHandler(cause -> connectionEnded(Attempt.reason(cause)));
     response.endHandler(none -> connectionEnded("the member has ended the watch"));
-    timer =
-        vertx.setPeriodic(
-            Math.max(1, limits.silenceMillis() / CHECKS_PER_SILENCE), none -> checkSilence());
+    allowSilence(limits.silenceMillis());
     return opening.future();
+  }
+
+  private void allowSilence(long millis) {
+    if (millis != silenceMillis) {
+      silenceMillis = millis;
+      vertx.cancelTimer(timer);
+      timer = vertx.setPeriodic(Math.max(1, millis / CHECKS_PER_SILENCE), none -> checkSilence());
+    }
   }
 
   @Override
@@ -93,9 +108,19 @@ final class HttpWatch implements Link.OpenWatch {
 
   private void checkSilence() {
     long silentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heardNanos);
-    if (!paused && silentMillis > limits.silenceMillis()) {
+    if (!paused && silentMillis > silenceMillis) {
+      onSilence.run();
       connectionEnded("nothing was heard for " + silentMillis + " ms");
     }
+  }
+
+  private void deliver(Buffer chunk) {
+    try {
+      parser.feed(chunk);
+    } catch (RuntimeException | Error e) {
+      endWith(Fault.undelivered(e));
+    }
+    deliver();
   }
 
   private void deliver() {
@@ -103,8 +128,12 @@ final class HttpWatch implements Link.OpenWatch {
       return;
     }
     delivering = true;
-    for (Runnable delivery = nextDelivery(); delivery != null; delivery = nextDelivery()) {
-      delivery.run();
+    try {
+      for (Runnable delivery = nextDelivery(); delivery != null; delivery = nextDelivery()) {
+        delivery.run();
+      }
+    } catch (RuntimeException | Error e) { // To go on would skip the event.
+      endWith(Fault.undelivered(e));
     }
     delivering = false;
     if (next == null && endReason != null) {
@@ -182,6 +211,14 @@ final class HttpWatch implements Link.OpenWatch {
         String kind = data.getString("kind", "permission-denied");
         Fault fault = Fault.refused(data.getInteger("status"), kind, data.getString("detail"));
         return () -> endWith(fault);
+      }
+      case "ended" -> {
+        String reason = data.getString("reason");
+        return opened ? () -> endWith(reason) : () -> endWith(Fault.unavailable(reason));
+      }
+      case "alive" -> {
+        long intervalMillis = data.getLong("intervalMs");
+        return () -> allowSilence(ClientLimits.MISSED_SIGNS_MAX * intervalMillis);
       }
       default -> {
         return () -> {}; // Of a later version.

@@ -125,6 +125,11 @@ public interface Link {
    */
   Future<OpenWatch> watch(WatchOptions options, WatchSink sink);
 
+  /** For how long a stream tries to resume, unless its options say otherwise. */
+  default long outageMillis() {
+    return Long.MAX_VALUE;
+  }
+
   /** Lets go of connections. What is under way fails. */
   Future<Void> close();
 
@@ -149,10 +154,12 @@ public interface Link {
     /** The watch was cut off because it was not read. */
     void slow(long resumeFrom);
 
-    /** Who asks may not see the keys, or not any more. */
+    /**
+     * The watch must not resume: its user may not see the keys, or an event cannot be delivered.
+     */
     void denied(RefusedException why);
 
-    /** The connection or the member is gone. */
+    /** The connection is gone, or the member is gone, silent or cut off from its cluster. */
     void ended(String reason);
   }
 

@@ -84,6 +84,8 @@ public final class LocalLink implements Link {
                 reply -> complete(promise, asked, reply));
           } catch (ProblemException e) {
             on(caller, () -> promise.fail(Fault.of(e.problem()).asException()));
+          } catch (RuntimeException | Error e) {
+            on(caller, () -> promise.fail(e));
           }
         });
     return promise.future();
@@ -98,7 +100,9 @@ public final class LocalLink implements Link {
     if (reply instanceof Reply.Refused refused) {
       promise.fail(Fault.of(Problem.of(refused)).asException());
     } else {
-      promise.complete(JsonTree.local(json -> asked.write(reply, json)));
+      Future.succeededFuture()
+          .map(none -> JsonTree.local(json -> asked.write(reply, json)))
+          .onComplete(promise);
     }
   }
 
@@ -125,6 +129,12 @@ public final class LocalLink implements Link {
     Watch watch = new Watch(caller, options.getFrom(), sink, opened);
     home.runOnContext(none -> watch.open(keys, options.isPrevious()));
     return opened.future();
+  }
+
+  /** There is no other member to ask. */
+  @Override
+  public long outageMillis() {
+    return requestTimeoutMillis;
   }
 
   @Override
@@ -155,7 +165,17 @@ public final class LocalLink implements Link {
     }
 
     void open(KeyRange keys, boolean previous) {
-      watch = collector.watch(keys, from, previous, action -> on(caller, action), this::take);
+      watch = collector.watch(keys, from, previous, action -> on(caller, action), this::takeOrFail);
+    }
+
+    /** To go on after a failure would skip the event. */
+    private void takeOrFail(WatchEvent event) {
+      try {
+        take(event);
+      } catch (RuntimeException | Error e) {
+        close();
+        deny(Fault.undelivered(e));
+      }
     }
 
     private void take(WatchEvent event) {
@@ -163,8 +183,8 @@ public final class LocalLink implements Link {
         return;
       }
       closed = event.isLast();
-      if (event instanceof WatchEvent.Ended ended && ended.refusal() != null) {
-        denied(ended);
+      if (event instanceof WatchEvent.Ended ended) {
+        ended(ended);
         return;
       }
       opened.tryComplete(this); // The first event says that the watch is in place.
@@ -181,15 +201,21 @@ public final class LocalLink implements Link {
         }
       } else if (event instanceof WatchEvent.Compacted compacted) {
         sink.compacted(compacted.compactRevision());
-      } else if (event instanceof WatchEvent.Slow slow) {
-        sink.slow(slow.resumeFrom());
       } else {
-        sink.ended(((WatchEvent.Ended) event).reason());
+        sink.slow(((WatchEvent.Slow) event).resumeFrom());
       }
     }
 
-    private void denied(WatchEvent.Ended ended) {
-      RefusedException why = Fault.of(Problem.of(ended.refusal(), ended.reason())).asRefused();
+    private void ended(WatchEvent.Ended ended) {
+      if (ended.refusal() != null) {
+        deny(Fault.of(Problem.of(ended.refusal(), ended.reason())));
+      } else if (!opened.tryFail(Fault.unavailable(ended.reason()).asRefused())) {
+        sink.ended(ended.reason());
+      }
+    }
+
+    private void deny(Fault fault) {
+      RefusedException why = fault.asRefused();
       if (!opened.tryFail(why)) {
         sink.denied(why);
       }

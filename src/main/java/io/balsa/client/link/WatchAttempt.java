@@ -15,14 +15,21 @@ final class WatchAttempt extends Attempt<Link.OpenWatch> {
   private final Endpoint endpoint;
   private final ClientLimits limits;
   private final Link.WatchSink sink;
+  private final Runnable onSilence;
 
   WatchAttempt(
-      Vertx vertx, Endpoint endpoint, long limitMillis, ClientLimits limits, Link.WatchSink sink) {
+      Vertx vertx,
+      Endpoint endpoint,
+      long limitMillis,
+      ClientLimits limits,
+      Link.WatchSink sink,
+      Runnable onSilence) {
     super(vertx, endpoint, limitMillis);
     this.vertx = vertx;
     this.endpoint = endpoint;
     this.limits = limits;
     this.sink = sink;
+    this.onSilence = onSilence;
   }
 
   @Override
@@ -32,7 +39,7 @@ final class WatchAttempt extends Attempt<Link.OpenWatch> {
       collect(response);
       return;
     }
-    HttpWatch watch = new HttpWatch(vertx, sent, response, limits, sink);
+    HttpWatch watch = new HttpWatch(vertx, sent, response, limits, sink, onSilence);
     watch
         .open()
         .onSuccess(this::succeed)

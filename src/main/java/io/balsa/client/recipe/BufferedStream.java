@@ -104,6 +104,23 @@ abstract class BufferedStream<T, R, S extends ReadStream<R>> implements ReadStre
     return self();
   }
 
+  final boolean hasExceptionHandler() {
+    synchronized (items) {
+      return exceptionHandler != null;
+    }
+  }
+
+  /** A step whose failure is passed on: Vert.x would only log it, and the stream would stall. */
+  static <E> Handler<E> guarded(Handler<E> step, Handler<Throwable> onFailure) {
+    return input -> {
+      try {
+        step.handle(input);
+      } catch (RuntimeException | Error e) {
+        onFailure.handle(e);
+      }
+    };
+  }
+
   final boolean isEmpty() {
     synchronized (items) {
       return items.isEmpty();
@@ -136,10 +153,10 @@ abstract class BufferedStream<T, R, S extends ReadStream<R>> implements ReadStre
   }
 
   /** Ends the stream without the buffered items. */
-  final void endNow() {
+  final void endNow(Throwable failure) {
     synchronized (items) {
       items.clear();
-      end(null);
+      end(failure);
     }
   }
 

@@ -13,15 +13,19 @@ final class DeletionWatch {
   private WatchStream watch; // Null until it is open.
 
   /**
-   * Starts to wait.
+   * Starts to wait, through any outage.
    *
    * @param from the first revision at which the key may have been deleted
    */
   DeletionWatch(StandardClient client, Buffer key, long from) {
-    WatchOptions options = new WatchOptions().setKey(key).setFrom(from);
-    client
-        .context()
-        .retry(() -> client.watch(options), () -> !isOver())
+    this(client, key, from, Outage.ENDLESS);
+  }
+
+  /** The same for a waiter that has no lease whose loss would end its wait. */
+  DeletionWatch(StandardClient client, Buffer key, long from, long outageMillis) {
+    WatchOptions options =
+        new WatchOptions().setKey(key).setFrom(from).setOutageMillis(outageMillis);
+    Outage.retry(client, outageMillis, () -> client.watch(options), () -> !isOver())
         .onSuccess(this::opened)
         .onFailure(deleted::tryFail);
   }

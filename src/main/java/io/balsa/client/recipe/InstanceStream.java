@@ -5,6 +5,7 @@ import io.balsa.client.MirrorStream;
 import io.balsa.client.ServiceInstance;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
+import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.TreeMap;
@@ -33,9 +34,21 @@ final class InstanceStream
     return list;
   }
 
+  /** Passed on, because a mirror without one outlasts every {@link Outage}. */
+  @Override
+  public ReadStream<List<ServiceInstance>> exceptionHandler(Handler<Throwable> handler) {
+    mirror.exceptionHandler(handler == null ? null : this::fail);
+    return super.exceptionHandler(handler);
+  }
+
+  private void fail(Throwable failure) {
+    end(failure);
+    mirror.close();
+  }
+
   @Override
   void start() {
-    mirror.exceptionHandler(this::end).endHandler(none -> end(null)).handler(this::changed);
+    mirror.endHandler(none -> end(null)).handler(guarded(this::changed, this::fail));
     mirror
         .synced()
         .onSuccess(

@@ -67,7 +67,7 @@ final class KeyLatch implements Latch {
   }
 
   private void watch(Seen seen, Promise<Void> open) {
-    new DeletionWatch(client, Buffer.buffer(number.key()), seen.revision() + 1)
+    new DeletionWatch(client, Buffer.buffer(number.key()), seen.revision() + 1, Outage.USUAL)
         .deleted()
         .onSuccess(
             deleted -> {

@@ -17,6 +17,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   private final String prefix;
   // Used on the context only.
   private WatchStream watch; // Null while there is none.
+  private boolean hasBegun; // The cluster has answered once.
   private long reportedRevision; // The mod revision of the newest item.
 
   LeaderStream(StandardClient client, String prefix) {
@@ -41,18 +42,23 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   }
 
   private void find(long revision) {
-    client
-        .context()
-        .retry(() -> LockQueue.first(client, prefix, revision), () -> !isOver)
-        .onSuccess(this::found)
+    Outage.retry(
+            client, outageMillis(), () -> LockQueue.first(client, prefix, revision), () -> !isOver)
+        .onSuccess(guarded(this::found, this::fail))
         .onFailure(this::fail);
+  }
+
+  private long outageMillis() {
+    return hasBegun && hasExceptionHandler() ? Outage.USUAL : Outage.ENDLESS;
   }
 
   private void found(LockQueue.First first) {
     if (isOver) {
       return;
     }
-    WatchOptions options = new WatchOptions().setFrom(first.revision() + 1);
+    hasBegun = true;
+    WatchOptions options =
+        new WatchOptions().setFrom(first.revision() + 1).setOutageMillis(outageMillis());
     if (first.holder() == null) {
       watch(options.setPrefix(Buffer.buffer(prefix)));
     } else {
@@ -71,9 +77,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   }
 
   private void watch(WatchOptions options) {
-    client
-        .context()
-        .retry(() -> client.watch(options), () -> !isOver)
+    Outage.retry(client, outageMillis(), () -> client.watch(options), () -> !isOver)
         .onSuccess(
             opened -> {
               if (isOver) {
@@ -96,7 +100,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
                           fail(null);
                         }
                       })
-                  .handler(event -> changed(event, options.getKey() != null));
+                  .handler(guarded(event -> changed(event, options.getKey() != null), this::fail));
             })
         .onFailure(this::fail);
   }
@@ -119,6 +123,9 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   private void fail(Throwable failure) {
     if (!isOver) {
       isOver = true;
+      if (watch != null) {
+        watch.close();
+      }
       end(failure);
     }
   }

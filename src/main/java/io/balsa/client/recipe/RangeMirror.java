@@ -76,11 +76,21 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
   }
 
   private void readPage() {
-    client
-        .context()
-        .retry(() -> options.getKey() == null ? pages.next() : readKey(), () -> !isOver)
-        .onSuccess(this::report)
+    Outage.retry(
+            client,
+            outageMillis(),
+            () -> options.getKey() == null ? pages.next() : readKey(),
+            () -> !isOver)
+        .onSuccess(guarded(this::report, this::finish))
         .onFailure(this::failed);
+  }
+
+  /** Before it is synced, the reader knows that it has no copy: the cluster may yet be forming. */
+  private long outageMillis() {
+    boolean isHeard = hasExceptionHandler() && synced.future().isComplete();
+    return isHeard || options.getOutageMillis() != Outage.USUAL
+        ? options.getOutageMillis()
+        : Outage.ENDLESS;
   }
 
   private Future<RangeResult> readKey() {
@@ -110,9 +120,8 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
 
   private void watch(long from) {
     synced.tryComplete();
-    client
-        .context()
-        .retry(() -> client.watch(new WatchOptions(options).setFrom(from)), () -> !isOver)
+    WatchOptions rest = new WatchOptions(options).setFrom(from).setOutageMillis(outageMillis());
+    Outage.retry(client, outageMillis(), () -> client.watch(rest), () -> !isOver)
         .onSuccess(this::opened)
         .onFailure(this::failed);
   }
@@ -131,15 +140,17 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
                 finish(null);
               }
             })
-        .handler(
-            event -> {
-              known.apply(event);
-              add(event);
-              if (!isEmpty()) {
-                opened.pause();
-                whenTaken(opened::resume);
-              }
-            });
+        .handler(guarded(this::changed, this::finish));
+  }
+
+  private void changed(WatchEvent event) {
+    WatchStream source = watch;
+    known.apply(event);
+    add(event);
+    if (!isEmpty()) {
+      source.pause();
+      whenTaken(source::resume);
+    }
   }
 
   /** A revision that is too large for an event is made up for by reading the range. */
@@ -178,9 +189,12 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
       return;
     }
     isOver = true;
+    if (watch != null) {
+      watch.close();
+    }
     boolean isClosed = client.context().isClosed();
-    synced.tryFail(failure == null || isClosed ? ClientErrors.closed() : failure);
-    end(isClosed ? null : failure);
+    synced.tryFail(failure == null || isClosed ? client.context().closedError() : failure);
+    end(isClosed ? client.context().failure() : failure);
   }
 
   @Override

@@ -13,9 +13,12 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A watch that survives the end of a watch of its link: it opens another one where the last ended.
+ * A watch that survives the end of a watch of its link: it opens another one where the last ended,
+ * until its {@link Outage} is too long.
  *
  * <p>It does so only after all events of the last one are read. So the unread events never exceed
  * what one watch may send without credit. Confined to the context of the reader, except for the
@@ -23,8 +26,10 @@ import java.util.function.Consumer;
  */
 final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEvent, WatchStream>
     implements WatchStream {
+  private static final Logger LOG = LoggerFactory.getLogger(ResumingWatch.class);
   // Bytes read before credit is returned, while there are more events to read.
   private static final long CREDIT_BYTES = 16 << 10;
+  private static final long NO_TIMER = -1;
   // A member that has all revisions before the first requested one reports it at once.
   private static final long SILENCE_MILLIS = 100;
 
@@ -39,6 +44,9 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   private volatile long resumeFrom;
   private LinkWatch current; // Null between two watches and after the end.
   private long next; // The first revision not received yet.
+  private String whyLost; // The last reason why no member serves it.
+  private long outageTimer = NO_TIMER;
+  private boolean isOutageLogged;
   private boolean reopensWhenRead;
   private boolean isOver;
 
@@ -67,7 +75,12 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     next = from;
     resumeFrom = from;
     if (isOver) {
-      return Future.failedFuture(ClientErrors.closed());
+      return Future.failedFuture(clientContext.closedError());
+    }
+    if (options.getOutageMillis() < 0) {
+      return Future.failedFuture(
+          ClientErrors.invalid(
+              "outageMillis: found " + options.getOutageMillis() + ", expected 0 or more"));
     }
     reopen();
     return ready.future();
@@ -75,7 +88,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
 
   /** Ends the stream because the client is closed, without the unread events. Any thread. */
   Future<Void> cut() {
-    endNow();
+    endNow(clientContext.failure());
     return leave();
   }
 
@@ -83,7 +96,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     Promise<Void> left = ClientContext.promise();
     context.runOnContext(
         none -> {
-          ready.tryFail(ClientErrors.closed());
+          ready.tryFail(clientContext.closedError());
           finish();
           left.complete();
         });
@@ -95,6 +108,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
       return;
     }
     isOver = true;
+    clientContext.cancel(outageTimer);
     if (current != null) {
       current.close();
       current = null;
@@ -122,7 +136,8 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     current.open();
   }
 
-  private void reopenWhenRead() {
+  private void reopenWhenRead(String reason) {
+    whyLost = reason;
     current = null;
     reopensWhenRead = true;
     if (isEmpty()) {
@@ -130,8 +145,45 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     }
   }
 
+  private void beginOutage() {
+    long millis = Outage.limitMillis(link, options.getOutageMillis());
+    if (outageTimer != NO_TIMER || millis == Outage.ENDLESS) {
+      return;
+    }
+    outageTimer =
+        clientContext.after(
+            millis,
+            () -> {
+              outageTimer = NO_TIMER;
+              if (options.getOutageMillis() != Outage.USUAL || hasExceptionHandler()) {
+                fail(Outage.failure(millis, whyLost));
+              }
+            });
+  }
+
+  private void endOutage() {
+    clientContext.cancel(outageTimer);
+    outageTimer = NO_TIMER;
+    if (isOutageLogged) {
+      isOutageLogged = false;
+      LOG.info("watch resumed revision={}", next);
+    }
+  }
+
+  private void notReopened(Throwable failure) {
+    if (!isOutageLogged) {
+      isOutageLogged = true;
+      LOG.warn(
+          "no member serves a watch, trying again revision={} reason=\"{}\"",
+          next,
+          failure.getMessage());
+    }
+    reopenWhenRead(failure.getMessage());
+  }
+
   private void reopenSoon() {
     reopensWhenRead = false;
+    beginOutage();
     clientContext
         .pause(backoff)
         .onSuccess(
@@ -191,11 +243,14 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     private boolean isCaughtUp; // The member has all revisions before the first requested one.
 
     void open() {
-      link.watch(new WatchOptions(options).setFrom(next), this)
+      WatchOptions asked = new WatchOptions(options).setFrom(next).setOutageMillis(Outage.USUAL);
+      Future.succeededFuture()
+          .compose(none -> link.watch(asked, this))
           .onSuccess(
               opened -> {
                 watch = opened;
                 if (current == this) {
+                  endOutage();
                   ready.tryComplete(ResumingWatch.this);
                   if (!isCaughtUp) {
                     clientContext.after(SILENCE_MILLIS, this::compareRevisions);
@@ -210,7 +265,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
                   return;
                 }
                 if (ready.future().isComplete() && ClientErrors.isTemporary(failure)) {
-                  reopenWhenRead();
+                  notReopened(failure);
                 } else {
                   fail(failure);
                 }
@@ -268,6 +323,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     public void progress(long revision) {
       isCaughtUp = true;
       if (current == this) {
+        backoff.reset();
         moveTo(revision + 1);
       }
     }
@@ -289,7 +345,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     public void slow(long resumeFrom) {
       if (current == this) {
         moveTo(resumeFrom);
-        reopenWhenRead();
+        reopenWhenRead("it was read too slowly");
       }
     }
 
@@ -297,7 +353,8 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     public void denied(RefusedException why) {
       if (current == this) {
         if (ClientErrors.needsToken(why)) {
-          reopenWhenRead(); // With a new token if there is one; otherwise the next attempt fails.
+          // With a new token if there is one; otherwise the next attempt fails.
+          reopenWhenRead(why.getMessage());
         } else {
           current = null;
           fail(why);
@@ -308,7 +365,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
     @Override
     public void ended(String reason) {
       if (current == this) {
-        reopenWhenRead();
+        reopenWhenRead(reason);
       }
     }
   }

@@ -21,6 +21,8 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.nio.file.Path;
@@ -294,6 +296,43 @@ class HttpWatchTest {
 
     eventually(() -> sink.calls.size() == 2);
     assertThat(sink.calls.get(1)).startsWith("ended nothing was heard for ");
+  }
+
+  @Test
+  void leavesAMemberThatStopsGivingSignsOfLife() {
+    TestServer frozen =
+        server(
+            request ->
+                stream(request).write("event: alive\ndata: {\"intervalMs\":100}\n\n" + PROGRESS));
+    HttpLink link = link(frozen.url(), silentAfterProgress().url());
+    await(watch(link, new WatchOptions()));
+
+    eventually(() -> sink.calls.size() == 2);
+    await(watch(link, new WatchOptions()));
+
+    assertThat(sink.calls.get(1)).matches("ended nothing was heard for \\d{3,4} ms");
+    assertThat(frozen.requests).hasSize(1);
+  }
+
+  @Test
+  void worksBehindAProxyThatSpeaksOnlyHttp1() {
+    HttpServer proxy =
+        VERTX
+            .createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false))
+            .requestHandler(
+                request -> {
+                  if (request.path().equals("/v1/watch")) {
+                    stream(request).write(PROGRESS + change(8, 1));
+                  } else {
+                    TestServer.WRITTEN.handle(request);
+                  }
+                });
+    open.add(() -> await(proxy.close()));
+    HttpLink link = link("http://127.0.0.1:" + await(proxy.listen(0, "127.0.0.1")).actualPort());
+
+    assertThat(put(link, Buffer.buffer("k"))).isEqualTo(12);
+    await(watch(link, new WatchOptions()));
+    eventually(() -> sink.revisions().equals(List.of(8L)));
   }
 
   @Test

@@ -5,16 +5,22 @@ import static io.balsa.client.recipe.TestMember.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.MirrorStream;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
+import io.balsa.client.link.Effect;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.OnceKey;
 import io.balsa.cluster.Await;
+import io.balsa.protocol.RequestKind;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -361,5 +367,86 @@ class ResumingWatchTest {
     assertThat(link.openWatches()).isZero();
     assertThat(((RefusedException) failure(client.watch(new WatchOptions()))).kind())
         .isEqualTo("client-closed");
+  }
+
+  // ---- Outages
+
+  /** A link whose member can be cut off. */
+  private static final class CutLink implements Link {
+    private final FaultyLink link;
+    private final long outageMillis;
+    private final Promise<Void> refusedForLong = Promise.promise();
+    private volatile long cutNanos; // 0 while it is not cut off.
+
+    CutLink(long outageMillis) throws Exception {
+      this.link = member.faultyLink();
+      this.outageMillis = outageMillis;
+    }
+
+    void cut() {
+      cutNanos = System.nanoTime();
+      link.endWatches(false);
+    }
+
+    @Override
+    public Future<JsonObject> call(
+        RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
+      return link.call(kind, document, effect, once);
+    }
+
+    @Override
+    public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
+      long since = cutNanos;
+      if (since == 0) {
+        return link.watch(options, sink);
+      }
+      if (System.nanoTime() - since > 200_000_000) {
+        refusedForLong.tryComplete();
+      }
+      return Future.failedFuture(new RefusedException(503, "unavailable", "no leader"));
+    }
+
+    @Override
+    public long outageMillis() {
+      return outageMillis;
+    }
+
+    @Override
+    public Future<Void> close() {
+      return link.close();
+    }
+  }
+
+  @Test
+  void failsWithTheReasonWhenItsOwnLimitForAnOutageIsOver() throws Exception {
+    CutLink link = new CutLink(Long.MAX_VALUE);
+    Promise<Throwable> failed = Promise.promise();
+    await(member.client(link).watch(WatchOptions.ofKey("outage").setOutageMillis(300)))
+        .exceptionHandler(failed::complete)
+        .handler(event -> {});
+
+    link.cut();
+
+    assertThat(await(failed.future()))
+        .isInstanceOf(RefusedException.class)
+        .hasMessage("watch: not served for 300 ms: no leader");
+  }
+
+  @Test
+  void outlastsAnOutageWhereNobodyWouldHearOfItsFailure() throws Exception {
+    CutLink link = new CutLink(50);
+    BalsaClient client = member.client(link);
+    Promise<Object> watched = Promise.promise();
+    Promise<Object> mirrored = Promise.promise();
+    MirrorStream mirror = client.mirror(WatchOptions.ofKey("unheard")).handler(mirrored::complete);
+    await(mirror.synced());
+    await(client.watch(WatchOptions.ofKey("unheard"))).handler(watched::complete);
+
+    link.cut();
+    await(link.refusedForLong.future());
+    await(writer.put("unheard", "1"));
+    link.cutNanos = 0;
+
+    assertThat(await(watched.future())).isEqualTo(await(mirrored.future()));
   }
 }
