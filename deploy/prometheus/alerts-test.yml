@@ -67,6 +67,8 @@ tests:
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="clocks-apart"}
         values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="no-discovery"}
+        values: 0x80
       - series: balsa_proposals_pending{job="balsa",instance="n1"}
         values: 300x80
       - series: balsa_proposals_failed_total{job="balsa",instance="n1"}
@@ -165,6 +167,9 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaStoreNearQuota
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaNoDiscovery
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaProposalsPending

@@ -203,6 +203,14 @@ groups:
           description: >-
             Certificates and signed tokens may be refused, and the times in logs do not match. Check the
             time service of the machines; balsa_clock_offset_seconds says how far each clock is ahead.
+      - alert: BalsaNoDiscovery
+        expr: balsa_warning{warning="no-discovery"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} runs without discovery"
+          description: New members may not find it. It keeps trying; its log says why Hazelcast fails.
       - alert: BalsaProposalsPending
         expr: min_over_time(balsa_proposals_pending[2m]) > 1000
         labels:
