@@ -399,7 +399,7 @@ tests:
             exp_annotations:
               summary: the state of n2 differs from the majority's since index 41200345
               description: >-
-                It refuses clients. Remove it from the cluster, empty its data directory and add it as a new
+                It refuses clients. Remove it from the cluster, move its data directory aside and add it as a new
                 member; "balsa doctor" prints the commands.
       - eval_time: 10m
         alertname: BalsaHashesDiffer

@@ -105,7 +105,7 @@ groups:
           summary: >-
             the state of {{ $labels.instance }} differs from the majority's since index {{ printf "%.0f" $value }}
           description: >-
-            It refuses clients. Remove it from the cluster, empty its data directory and add it as a new
+            It refuses clients. Remove it from the cluster, move its data directory aside and add it as a new
             member; "balsa doctor" prints the commands.
       - alert: BalsaHashesDiffer
         expr: max by (job) (balsa_hash_undecided) == 1

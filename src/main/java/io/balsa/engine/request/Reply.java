@@ -278,7 +278,7 @@ public sealed interface Reply {
   record Diverged(long member, long sinceIndex) {
     /** The steps that heal it. */
     public static final String CURE =
-        "remove it from the cluster, empty its data directory and add it as a new member";
+        "remove it from the cluster, move its data directory aside and add it as a new member";
   }
 
   /** The replication progress of a member, as its leader sees it. */
