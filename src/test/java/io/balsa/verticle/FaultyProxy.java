@@ -27,8 +27,13 @@ public final class FaultyProxy {
 
   /** Listens on a port that the system picks. */
   public static FaultyProxy start(Vertx vertx, int target) {
+    return start(vertx, 0, target);
+  }
+
+  /** Listens on this port. */
+  public static FaultyProxy start(Vertx vertx, int port, int target) {
     FaultyProxy proxy = new FaultyProxy(vertx, target);
-    TestPeer.await(proxy.server.listen(0, "127.0.0.1"));
+    TestPeer.await(proxy.server.listen(port, "127.0.0.1"));
     return proxy;
   }
 
@@ -38,12 +43,12 @@ public final class FaultyProxy {
   }
 
   /** No byte passes any more, and nobody is told. */
-  synchronized void freeze() {
+  public synchronized void freeze() {
     frozen = true;
     sockets.forEach(NetSocket::pause);
   }
 
-  synchronized void thaw() {
+  public synchronized void thaw() {
     frozen = false;
     sockets.forEach(NetSocket::resume);
   }
@@ -72,8 +77,9 @@ public final class FaultyProxy {
     return sockets.size();
   }
 
-  void stop() {
-    cut();
+  /** Closes all connections, and the port. */
+  public void stop() {
+    hangUp();
     TestPeer.await(server.close());
   }
 
