@@ -70,7 +70,8 @@ export function troubles(cluster) {
 
 /** What an operator should know and do: a title and a text for each finding. */
 export function findings(cluster) {
-  return [...cluster.members.filter((member) => member.down).map(downFinding), ...majority(cluster), ...warnings(cluster)];
+  const toStart = cluster.members.filter((member) => member.down && !member.hasDiverged); // A start cures no divergence.
+  return [...toStart.map(downFinding), ...majority(cluster), ...warnings(cluster)];
 }
 
 function majority({ members, own }) {
