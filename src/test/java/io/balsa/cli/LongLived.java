@@ -39,9 +39,6 @@ import java.util.function.Supplier;
 final class LongLived implements AutoCloseable {
   static final long TTL_SECONDS = LockOptions.TTL_SECONDS;
 
-  /** After so long, a lease that was not renewed is gone. */
-  static final long LEASE_MILLIS = (TTL_SECONDS + 1) * 1_000;
-
   private static final LockOptions SHORT = new LockOptions().setTtlSeconds(TTL_SECONDS);
   private static final LockOptions LONG = new LockOptions().setTtlSeconds(600);
   private static final Duration OPENING = Duration.ofSeconds(60);
@@ -59,6 +56,7 @@ final class LongLived implements AutoCloseable {
   private final Vertx vertx;
   private final BalsaClient other;
   private final String name;
+  private final long leaseMillis;
   private final Map<String, Thing> things = new LinkedHashMap<>();
   private final List<Supplier<Future<?>>> changes = new ArrayList<>(); // That must be noticed.
   private final Promise<Void> failed = Promise.promise(); // The member.
@@ -69,8 +67,10 @@ final class LongLived implements AutoCloseable {
    *
    * @param other a client whose member does not fail
    * @param name what all keys begin with
+   * @param leaseMillis after so long, a lease that was not renewed is gone
    */
-  LongLived(Vertx vertx, BalsaClient other, String name) {
+  LongLived(Vertx vertx, BalsaClient other, String name, long leaseMillis) {
+    this.leaseMillis = leaseMillis;
     this.vertx = vertx;
     this.other = other;
     this.name = name;
@@ -93,7 +93,7 @@ final class LongLived implements AutoCloseable {
   }
 
   private Future<Void> outlived() {
-    return failed.future().compose(none -> vertx.timer(LEASE_MILLIS));
+    return failed.future().compose(none -> vertx.timer(leaseMillis));
   }
 
   private void repeat(Supplier<Future<?>> change) {

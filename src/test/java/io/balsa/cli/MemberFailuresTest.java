@@ -153,9 +153,12 @@ class MemberFailuresTest {
     private final Map<Way, LongLived> open = new EnumMap<>(Way.class);
     private final Balsa copy; // Where import writes.
     private final List<Row> rows;
+    private final long leaseMillis;
 
     Run(Failure failure, Path directory, boolean victimLeads) {
       this.failure = failure;
+      // A new leader lets leases outlast its election.
+      this.leaseMillis = LongLived.TTL_SECONDS * 1_000 + (victimLeads ? 6 : 1) * ELECTION_MILLIS;
       this.cluster = new FailingCluster(directory, victimLeads);
       this.rows = TABLE.stream().filter(row -> row.failure() == failure).toList();
       this.copy = await(Balsa.start(cluster.vertx, FailingCluster.options(directory, "copy")));
@@ -164,7 +167,7 @@ class MemberFailuresTest {
     void open() {
       for (Row row : rows) {
         LongLived things =
-            new LongLived(cluster.vertx, cluster.clientOfSurvivor(), row.way().name());
+            new LongLived(cluster.vertx, cluster.clientOfSurvivor(), row.way().name(), leaseMillis);
         open.put(row.way(), things);
         if (row.way() == Way.COMMAND) {
           things.run(
@@ -215,8 +218,7 @@ class MemberFailuresTest {
 
     private Future<Seen> see(Row row, Thing thing) {
       long sinceNanos = System.nanoTime();
-      long limitMillis =
-          Math.max(row.millis(), thing.isLeased() ? LongLived.LEASE_MILLIS : 0) + MOVE;
+      long limitMillis = Math.max(row.millis(), thing.isLeased() ? leaseMillis : 0) + MOVE;
       Promise<Throwable> first = Promise.promise();
       cluster.vertx.setTimer(
           limitMillis,
