@@ -161,7 +161,8 @@ public final class WarmUp {
               self.id(), ELECTION_TICKS, 100, MESSAGE_BYTES_MAX, 1_000, MESSAGE_BYTES_MAX, true);
       await(
           member
-              .deployEngine(Recovery.founded(founders), ReplicaOptions.of(1, self), raft)
+              .deployEngine(
+                  Recovery.founded(founders), ReplicaOptions.of(1, self).withoutUpgrade(), raft)
               .compose(done -> member.deployEventBusApi(eventBus))
               .compose(done -> member.deployApis(apiOptions(), 1)));
     }

@@ -97,6 +97,12 @@ public final class ReplicaOptions {
     return this;
   }
 
+  /** Keeps the cluster at its first version, so that no upgrade is proposed or logged. */
+  public ReplicaOptions withoutUpgrade() {
+    release = ClusterVersion.FIRST;
+    return this;
+  }
+
   /** Sets what {@link AdvertisedUrls#haveChanged} has found. */
   public ReplicaOptions withPeerUrlsChanged(boolean changed) {
     peerUrlsChanged = changed;
