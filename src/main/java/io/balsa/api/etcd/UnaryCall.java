@@ -23,6 +23,8 @@ import io.vertx.core.http.HttpVersion;
  */
 abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
 
+  private static final int ROOT_ATTEMPTS = 3; // Of half a timeout each.
+
   private final UnaryMethod method;
   private Runnable atEnd = () -> {};
 
@@ -115,6 +117,10 @@ abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
    * state counts, unless the client {@link #needsLeader}.
    */
   final void askRootEvenWithoutLeader(Runnable then) {
+    askRootEvenWithoutLeader(ROOT_ATTEMPTS, then);
+  }
+
+  private void askRootEvenWithoutLeader(int attempts, Runnable then) {
     Request root = new Request.AuthLook(new AuthQuery.Admin());
     ask(
         root,
@@ -122,7 +128,9 @@ abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
         (timeoutMillis() + 1) / 2,
         reply -> {
           if (reply instanceof Reply.Refused refused && refused.refusal() == Refusal.NO_LEADER) {
-            askOpen(new Request.MemberList(), members -> askRootAgain(members, then));
+            askOpen(
+                new Request.MemberList(),
+                members -> askRootAgain(members, attempts - 1, refused, then));
           } else {
             Errors.expect(Reply.Auth.class, reply);
             then.run();
@@ -130,9 +138,13 @@ abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
         });
   }
 
-  private void askRootAgain(Reply members, Runnable then) {
+  private void askRootAgain(Reply members, int attempts, Reply.Refused last, Runnable then) {
     if (Errors.expect(Reply.Members.class, members).leader() != 0) {
-      askRoot(then); // This member is catching up.
+      // This member is catching up, or has not noticed yet that the majority is gone.
+      if (attempts == 0) {
+        throw Errors.of(last);
+      }
+      askRootEvenWithoutLeader(attempts, then);
     } else if (needsLeader()) {
       throw Errors.noLeader();
     } else {
