@@ -171,8 +171,8 @@ class KvCallsTest {
     assertThat(GrpcCall.millis("3M")).isEqualTo(180_000);
     assertThat(GrpcCall.millis("99999999S")).isEqualTo(99_999_999_000L);
     assertThat(GrpcCall.millis("5m")).isEqualTo(5);
-    assertThat(GrpcCall.millis("4999u")).isEqualTo(4);
-    assertThat(GrpcCall.millis("1n")).isZero();
+    assertThat(GrpcCall.millis("4999u")).isEqualTo(5);
+    assertThat(GrpcCall.millis("1n")).isOne();
     for (String bad : List.of("", "S", "5", "x5m", "123456789m", "5d")) {
       assertThat(GrpcCall.millis(bad)).as(bad).isNegative();
     }
