@@ -49,10 +49,14 @@ class FlawTest {
   /** The seeds before it find nothing and take seconds each. */
   private static long firstSeed(Flaw flaw) {
     return switch (flaw) {
-      case RESPONSES_DO_NOT_WAIT, NEVER_HEARS_THE_END_OF_A_SNAPSHOT -> 2;
+      case VOTES_FOR_SHORTER_LOGS, NEVER_HEARS_THE_END_OF_A_SNAPSHOT -> 2;
+      case VALUE_SEGMENTS_ARE_FORCED_ONCE -> 3;
       case EMPTIED_MEMBER_KEEPS_ITS_ID -> 4;
-      case VOTES_TWICE, DOES_NOT_CHECK_THE_PREVIOUS_ENTRY, FORGETS_WHEN_LEASES_WERE_RENEWED -> 5;
-      case LEADER_READS_WITHOUT_ASKING -> 13;
+      case DOES_NOT_CHECK_THE_PREVIOUS_ENTRY -> 5;
+      case RESPONSES_DO_NOT_WAIT, DISK_STAYS_FULL -> 6;
+      case FORGETS_WHEN_LEASES_WERE_RENEWED -> 7;
+      case VOTES_TWICE -> 9;
+      case LEADER_READS_WITHOUT_ASKING -> 15;
       default -> 1;
     };
   }
