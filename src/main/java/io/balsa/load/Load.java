@@ -208,7 +208,11 @@ public final class Load implements AutoCloseable {
 
   @Override
   public void close() {
-    client.close();
+    try {
+      await(client.close()); // Or its Vert.x might be closed under it.
+    } catch (CompletionException e) {
+      // An event loop has failed, which the run has reported.
+    }
   }
 
   private static <T> Future<T> on(Context context, Supplier<Future<T>> work) {
