@@ -53,9 +53,7 @@ class LayeringTest {
           entry("raft..", List.of("data", "raft..")),
           entry("mvcc..", List.of("data", "mvcc..")),
           entry("storage..", List.of("data", "raft.message", "storage..")),
-          entry(
-              "engine.request",
-              List.of("data", "mvcc.auth", "mvcc.command", "mvcc.watch.Delivery")),
+          entry("engine.request", List.of("data", "mvcc.auth", "mvcc.command")),
           entry("engine", List.of("data", "raft.message", "mvcc..", "storage", "engine.request")),
           entry("engine.joining", List.of("data", "storage..", "engine")),
           entry(

@@ -2,7 +2,6 @@ package io.balsa.engine.replica;
 
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RaftView;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,9 +57,6 @@ final class Publication {
   }
 
   private boolean isCaughtUp() {
-    RaftView view = state.view;
-    return view.commitAtStart() != RaftView.UNKNOWN
-        && state.machine.applied().index() >= view.commitAtStart()
-        && state.machine.applied().term() == view.term();
+    return !state.isCatchingUp() && state.machine.applied().term() == state.view.term();
   }
 }

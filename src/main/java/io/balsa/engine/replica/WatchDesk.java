@@ -204,7 +204,7 @@ final class WatchDesk {
   void poll(long revision) {
     for (Delivery delivery : watches.poll(POLL_BYTES)) {
       String address = (String) delivery.owner();
-      WatchEvent event = WatchEvent.of(delivery);
+      WatchEvent event = event(delivery);
       answers.event(address, event);
       if (event.isLast()) {
         forget(new Name(address, event.watch()));
@@ -263,5 +263,31 @@ final class WatchDesk {
     open.remove(watch);
     asked.remove(watch);
     needLeader.remove(watch);
+  }
+
+  /** The event that tells a client of a delivery. */
+  private static WatchEvent event(Delivery delivery) {
+    long watch = delivery.watch();
+    if (delivery instanceof Delivery.Changed changed) {
+      return new WatchEvent.Changed(watch, changed.revision(), changed.changes(), changed.bytes());
+    }
+    if (delivery instanceof Delivery.Part part) {
+      Delivery.Place place = part.place();
+      return new WatchEvent.Part(
+          watch,
+          part.revision(),
+          part.changes(),
+          part.bytes(),
+          place.offset(),
+          place.changes(),
+          place.messageBytes());
+    }
+    if (delivery instanceof Delivery.Failed failed) {
+      return new WatchEvent.Ended(watch, failed.reason(), failed.refusal());
+    }
+    if (delivery instanceof Delivery.Interrupted interrupted) {
+      return new WatchEvent.Slow(watch, interrupted.revision());
+    }
+    return new WatchEvent.Compacted(watch, ((Delivery.Compacted) delivery).compactRevision());
   }
 }

@@ -2,7 +2,6 @@ package io.balsa.engine.request;
 
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.Refusal;
-import io.balsa.mvcc.watch.Delivery;
 import java.util.List;
 
 /** What an open watch delivers, in order. */
@@ -13,32 +12,6 @@ public sealed interface WatchEvent {
   /** Whether it ends the watch. */
   default boolean isLast() {
     return this instanceof Compacted || this instanceof Slow || this instanceof Ended;
-  }
-
-  /** The event that tells a client of a delivery. */
-  static WatchEvent of(Delivery delivery) {
-    long watch = delivery.watch();
-    if (delivery instanceof Delivery.Changed changed) {
-      return new Changed(watch, changed.revision(), changed.changes(), changed.bytes());
-    }
-    if (delivery instanceof Delivery.Part part) {
-      Delivery.Place place = part.place();
-      return new Part(
-          watch,
-          part.revision(),
-          part.changes(),
-          part.bytes(),
-          place.offset(),
-          place.changes(),
-          place.messageBytes());
-    }
-    if (delivery instanceof Delivery.Failed failed) {
-      return new Ended(watch, failed.reason(), failed.refusal());
-    }
-    if (delivery instanceof Delivery.Interrupted interrupted) {
-      return new Slow(watch, interrupted.revision());
-    }
-    return new Compacted(watch, ((Delivery.Compacted) delivery).compactRevision());
   }
 
   /** An event that costs credit. */
