@@ -5,7 +5,7 @@ import io.balsa.client.link.LocalLink;
 import io.balsa.client.recipe.StandardClient;
 import io.balsa.config.MemberConfig;
 import io.balsa.discovery.HazelcastDiscovery;
-import io.balsa.verticle.Member;
+import io.balsa.member.Member;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Closeable;
 import io.vertx.core.Future;

@@ -3,8 +3,8 @@ package io.balsa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.api.SignedTokens;
 import io.balsa.config.MemberConfig;
+import io.balsa.port.SignedTokens;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Method;

@@ -40,8 +40,8 @@ class LayeringTest {
   /** What each package may import of Balsa beside itself. The most specific entry counts. */
   private static final Map<String, List<String>> ARROWS =
       Map.ofEntries(
-          entry("Main", List.of("cli")),
-          entry("StartedMember", List.of("client..", "config", "discovery", "verticle")),
+          entry("Main", List.of("cli..")),
+          entry("StartedMember", List.of("client..", "config", "discovery", "member")),
           entry("Balsa", List.of("client")),
           entry("BalsaOptions", List.of("config")),
           entry("rxjava3..", List.of("client..", "rxjava3..", "Balsa", "BalsaOptions")),
@@ -66,8 +66,9 @@ class LayeringTest {
               "engine.backup",
               List.of("data", "raft.message", "mvcc..", "storage.bolt", "storage.file")),
           entry(
-              "engine.replica",
+              "engine.replica..",
               List.of(
+                  "engine.replica..",
                   "data",
                   "raft.message",
                   "raft.confchange",
@@ -83,9 +84,18 @@ class LayeringTest {
               "bus",
               List.of(
                   "data", "engine.request", "engine.ReplicaInput", "mvcc.auth", "mvcc.command")),
+          entry("api", List.of()),
           entry(
-              "api",
-              List.of("data", "bus", "engine.request", "mvcc.auth", "mvcc.command", "protocol")),
+              "port..",
+              List.of(
+                  "port..",
+                  "net",
+                  "data",
+                  "bus",
+                  "engine.request",
+                  "mvcc.auth",
+                  "mvcc.command",
+                  "protocol")),
           entry(
               "api.http",
               List.of(
@@ -96,6 +106,7 @@ class LayeringTest {
                   "mvcc.auth",
                   "mvcc.command",
                   "protocol",
+                  "port..",
                   "api")),
           entry(
               "api.etcd..",
@@ -106,12 +117,20 @@ class LayeringTest {
                   "mvcc.auth",
                   "mvcc.command",
                   "protocol",
+                  "port..",
                   "api",
                   "api.etcd..")),
           entry(
               "api.eventbus",
               List.of(
-                  "data", "bus", "engine.request", "mvcc.auth", "mvcc.command", "protocol", "api")),
+                  "data",
+                  "bus",
+                  "engine.request",
+                  "mvcc.auth",
+                  "mvcc.command",
+                  "protocol",
+                  "port..",
+                  "api")),
           entry(
               "client..",
               List.of(
@@ -127,11 +146,31 @@ class LayeringTest {
                   "engine..",
                   "wire..",
                   "bus",
+                  "port..",
                   "api..",
                   "protocol",
                   "config",
                   "discovery",
                   "verticle..")),
+          entry(
+              "member",
+              List.of(
+                  "data",
+                  "net",
+                  "raft..",
+                  "mvcc..",
+                  "storage..",
+                  "engine..",
+                  "wire..",
+                  "bus",
+                  "port..",
+                  "api..",
+                  "config",
+                  "discovery",
+                  "verticle..")),
+          entry(
+              "restore",
+              List.of("data", "raft.message", "mvcc..", "storage..", "engine..", "config")),
           entry("doctor", List.of("data.Text")),
           entry("migration", List.of("data", "net", "api.etcd.proto..")),
           entry("load", List.of("data", "net", "api.etcd.proto..")),
@@ -143,12 +182,15 @@ class LayeringTest {
                   "net",
                   "engine.MemberInfo",
                   "engine.MemoryBudget",
-                  "engine.replica.ReplicaOptions",
-                  "api",
+                  "engine.ReplicaOptions",
+                  "port",
                   "discovery.HazelcastOptions")),
           entry(
-              "cli",
+              "cli..",
               List.of(
+                  "cli..",
+                  "member",
+                  "restore",
                   "data",
                   "net",
                   "config",
@@ -156,7 +198,7 @@ class LayeringTest {
                   "storage..",
                   "engine.MemberInfo",
                   "engine.backup.Progress",
-                  "engine.replica.ReplicaOptions",
+                  "engine.ReplicaOptions",
                   "engine.disk.ValueInspector",
                   "raft.message.EntryId",
                   "doctor",
@@ -264,7 +306,9 @@ class LayeringTest {
             "io.balsa.bus..",
             "io.balsa.net",
             "io.balsa.wire.proto..",
+            "io.balsa.port..",
             "io.balsa.api..",
+            "io.balsa.member",
             "io.balsa.protocol",
             "io.balsa.discovery..",
             "io.balsa.load",

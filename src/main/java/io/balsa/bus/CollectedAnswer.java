@@ -1,11 +1,11 @@
 package io.balsa.bus;
 
+import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyValue;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

@@ -1,5 +1,6 @@
 package io.balsa.bus;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
@@ -10,7 +11,6 @@ import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
-import io.balsa.mvcc.command.Refusal;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

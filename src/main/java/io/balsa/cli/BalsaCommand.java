@@ -30,10 +30,10 @@ import picocli.CommandLine.ScopeType;
     footer = {"", "Try: balsa dev", "For the options of a command: balsa help COMMAND"})
 public final class BalsaCommand {
   /** The command succeeded. */
-  static final int OK = 0;
+  public static final int OK = 0;
 
   /** The command failed; standard error has the reason. */
-  static final int FAILED = 1;
+  public static final int FAILED = 1;
 
   /** Nothing was done, because the command line or a setting breaks a rule. */
   static final int USAGE = 2;

@@ -3,7 +3,7 @@ package io.balsa.cli;
 import java.util.Set;
 
 /** A command failed; the message is one line with the reason. */
-final class CommandException extends Exception {
+public final class CommandException extends Exception {
   private static final long serialVersionUID = 1L;
   private static final String UNREACHED = "";
   private static final Set<String> TEMPORARY =
@@ -12,7 +12,7 @@ final class CommandException extends Exception {
   private final int exitCode;
   private final String kind;
 
-  CommandException(String line) {
+  public CommandException(String line) {
     this(line, null);
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.cli.server.Launch;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;

@@ -2,12 +2,12 @@ package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
 import io.balsa.engine.disk.ValueInspector;
+import io.balsa.restore.LostMajority;
+import io.balsa.restore.LostMajority.Contents;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
-import io.balsa.verticle.LostMajority;
-import io.balsa.verticle.LostMajority.Contents;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,10 +1,10 @@
 package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
+import io.balsa.restore.Restoration;
+import io.balsa.restore.Restoration.Contents;
+import io.balsa.restore.Restoration.Reading;
 import io.balsa.storage.file.StorageException;
-import io.balsa.verticle.Restoration;
-import io.balsa.verticle.Restoration.Contents;
-import io.balsa.verticle.Restoration.Reading;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,6 @@
  * reason; after code 2, with the flag, the value and the rule.
  *
  * <p>The caller calls {@link io.balsa.cli.BalsaCommand#run}. Start there, then {@link
- * io.balsa.cli.Launch}, which runs members until they end.
+ * io.balsa.cli.server.Launch}, which runs members until they end.
  */
 package io.balsa.cli;

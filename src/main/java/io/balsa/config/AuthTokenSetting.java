@@ -1,7 +1,7 @@
 package io.balsa.config;
 
-import io.balsa.api.SignedTokens;
 import io.balsa.data.PemKeys;
+import io.balsa.port.SignedTokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.PrivateKey;

@@ -1,7 +1,7 @@
 package io.balsa.config;
 
-import io.balsa.api.WebAccess;
 import io.balsa.discovery.HazelcastOptions;
+import io.balsa.port.WebAccess;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.balsa.config;
 
-import io.balsa.api.SignedTokens;
-import io.balsa.api.WebAccess;
 import io.balsa.data.Endpoint;
 import io.balsa.discovery.HazelcastOptions;
 import io.balsa.engine.MemoryBudget;
-import io.balsa.engine.replica.ReplicaOptions.AutoCompaction;
+import io.balsa.engine.ReplicaOptions.AutoCompaction;
 import io.balsa.net.PemFiles;
+import io.balsa.port.SignedTokens;
+import io.balsa.port.WebAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package io.balsa.mvcc;
 
 import io.balsa.data.Checks;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.ItemBytes;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Ops;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.command.View;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.balsa.mvcc;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
@@ -10,7 +11,6 @@ import io.balsa.mvcc.command.Op.Range;
 import io.balsa.mvcc.command.Op.Txn;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Ops;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.command.Result.Refused;
 import io.balsa.mvcc.command.View;

@@ -1,7 +1,7 @@
 package io.balsa.mvcc;
 
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Op;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result.Refused;
 import java.util.List;
 

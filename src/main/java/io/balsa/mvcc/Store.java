@@ -2,12 +2,12 @@ package io.balsa.mvcc;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.command.Result.Refused;
 import io.balsa.mvcc.lease.Lease;

@@ -1,6 +1,6 @@
 package io.balsa.mvcc;
 
-import io.balsa.mvcc.command.Refusal;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Result.Refused;
 
 /** Counts what one operation reads against its {@link WorkLimits}. */

@@ -1,8 +1,8 @@
 package io.balsa.protocol;
 
 import io.balsa.data.Checks;
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
-import io.balsa.mvcc.command.Refusal;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 

@@ -1,6 +1,6 @@
 package io.balsa.protocol;
 
-import io.balsa.mvcc.command.Refusal;
+import io.balsa.data.Refusal;
 
 /**
  * The codes of a refusal in every API.

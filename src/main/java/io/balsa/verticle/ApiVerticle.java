@@ -1,7 +1,5 @@
 package io.balsa.verticle;
 
-import io.balsa.api.ApiOptions;
-import io.balsa.api.EventLoopState;
 import io.balsa.api.etcd.EtcdApi;
 import io.balsa.api.http.HttpApi;
 import io.balsa.bus.Addresses;
@@ -10,6 +8,14 @@ import io.balsa.bus.ReplicaClient;
 import io.balsa.data.Endpoint;
 import io.balsa.net.ListenAddresses;
 import io.balsa.net.RefusedHandshakes;
+import io.balsa.port.ApiOptions;
+import io.balsa.port.EventLoopState;
+import io.balsa.port.netty.AcceptedConnections;
+import io.balsa.port.netty.AuthorityRepair;
+import io.balsa.port.netty.DescriptorReserve;
+import io.balsa.port.netty.LastRequests;
+import io.balsa.port.netty.ReadShare;
+import io.balsa.port.netty.UpgradeOffers;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
@@ -65,7 +71,7 @@ public final class ApiVerticle extends VerticleBase {
     this(options, addresses, DescriptorReserve.PROCESS);
   }
 
-  ApiVerticle(ApiOptions options, Addresses addresses, DescriptorReserve descriptors) {
+  public ApiVerticle(ApiOptions options, Addresses addresses, DescriptorReserve descriptors) {
     this.options = options;
     this.addresses = addresses;
     this.descriptors = descriptors;
@@ -121,7 +127,7 @@ public final class ApiVerticle extends VerticleBase {
   }
 
   /** Uses other certificates from the next connection on. Any thread. */
-  Future<?> renew(ServerSSLOptions tls) {
+  public Future<?> renew(ServerSSLOptions tls) {
     List<Future<?>> renewed = new ArrayList<>();
     for (int i = 0; i < servers.size(); i++) {
       if (options.listen().get(i).tls()) {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Reads the addresses of discovered members once a second, passes changes to the peer transport and
  * stores them. If this member is a learner, it also asks for its promotion.
  */
-final class DiscoveryVerticle extends VerticleBase {
+public final class DiscoveryVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveryVerticle.class);
   private static final long LOOK_MILLIS = 1_000;
 
@@ -28,7 +28,8 @@ final class DiscoveryVerticle extends VerticleBase {
   private boolean unsaved;
   private Future<Void> saving = Future.succeededFuture();
 
-  DiscoveryVerticle(long member, Addresses addresses, Discovery discovery, AddressBook book) {
+  public DiscoveryVerticle(
+      long member, Addresses addresses, Discovery discovery, AddressBook book) {
     this.member = member;
     this.addresses = addresses;
     this.discovery = discovery;

@@ -1,18 +1,18 @@
 package io.balsa.verticle;
 
-import io.balsa.api.ApiOptions;
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
 import io.balsa.data.Endpoint;
 import io.balsa.engine.Outbox;
+import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.ValueKeeper;
 import io.balsa.engine.joining.JoinGrants;
-import io.balsa.engine.replica.Recovery;
 import io.balsa.engine.replica.Replica;
-import io.balsa.engine.replica.ReplicaOptions;
+import io.balsa.engine.replica.snapshot.Recovery;
+import io.balsa.port.ApiOptions;
 import io.balsa.storage.MemberStore;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerTransport;
@@ -41,7 +41,7 @@ import org.slf4j.Logger;
  * to: store, peers, engine, APIs. They are undeployed in the opposite order, so that requests under
  * way can finish. Any thread, one call at a time.
  */
-final class MemberVerticles {
+public final class MemberVerticles {
   // With fewer, separate event loops for peers, replica and raft only add thread switches.
   private static final int PROCESSORS_OF_SEPARATE_LOOPS = 4;
 
@@ -67,7 +67,7 @@ final class MemberVerticles {
    * @param removed called when the member was removed from its cluster
    * @param failed called when a verticle cannot go on
    */
-  MemberVerticles(
+  public MemberVerticles(
       Vertx vertx,
       long member,
       long tickMillis,
@@ -85,12 +85,12 @@ final class MemberVerticles {
   }
 
   /** Sends to the verticles. */
-  Outbox out() {
+  public Outbox out() {
     return out;
   }
 
   /** Deploys the writers of log and values, each on a thread that may wait for the disk. */
-  Future<Void> deployStore(MemberStore store) {
+  public Future<Void> deployStore(MemberStore store) {
     DiskVerticle disk = new DiskVerticle(new DiskWriter(store, out), addresses, failed);
     ValueVerticle values = new ValueVerticle(new ValueKeeper(store, out), addresses, failed);
     return deployWorker(disk, addresses.disk())
@@ -102,7 +102,7 @@ final class MemberVerticles {
   }
 
   /** Whether {@link #undeploy} closes the store. */
-  boolean closesStore() {
+  public boolean closesStore() {
     return closesStore;
   }
 
@@ -120,14 +120,15 @@ final class MemberVerticles {
    *
    * @param grants present if members are discovered
    */
-  Future<Void> deployPeers(PeerOptions options, Optional<JoinGrants> grants) {
+  public Future<Void> deployPeers(PeerOptions options, Optional<JoinGrants> grants) {
     peers =
         new PeerVerticle(options, addresses, grants, traces, loggers.apply(PeerTransport.class));
     return deployOnLoop(peers);
   }
 
   /** Deploys replica and raft, which start with {@code recovery}. */
-  Future<Void> deployEngine(Recovery recovery, ReplicaOptions replica, RaftLoopOptions raft) {
+  public Future<Void> deployEngine(
+      Recovery recovery, ReplicaOptions replica, RaftLoopOptions raft) {
     long firstNumber =
         recovery.firstNumber(raft.memberId(), System.currentTimeMillis(), random.split());
     return deployOnLoop(
@@ -153,7 +154,7 @@ final class MemberVerticles {
   }
 
   /** Completes when the member knows a leader, or after some time without one. */
-  Future<Void> awaitLeader(long millisMax) {
+  public Future<Void> awaitLeader(long millisMax) {
     return bus.firstLeader()
         .timeout(millisMax, TimeUnit.MILLISECONDS)
         .recover(
@@ -164,16 +165,16 @@ final class MemberVerticles {
   }
 
   /** Vert.x closes, and with it the timer of {@link #awaitLeader}, which fails now. */
-  void vertxCloses() {
+  public void vertxCloses() {
     bus.vertxCloses();
   }
 
-  Future<Void> deployEventBusApi(EventBusOptions options) {
+  public Future<Void> deployEventBusApi(EventBusOptions options) {
     return deploy(new EventBusApiVerticle(options, addresses));
   }
 
   /** Deploys the client port, with its connections spread over {@code instances} event loops. */
-  Future<Void> deployApis(ApiOptions options, int instances) {
+  public Future<Void> deployApis(ApiOptions options, int instances) {
     Future<Void> deployed = Future.succeededFuture();
     for (int i = 0; i < instances; i++) {
       ApiVerticle api = new ApiVerticle(options, addresses);
@@ -184,18 +185,18 @@ final class MemberVerticles {
   }
 
   /** Deploys the addresses for metrics and health checks only, if there are any. */
-  Future<Void> deployMetrics(ApiOptions options, List<Endpoint> listen) {
+  public Future<Void> deployMetrics(ApiOptions options, List<Endpoint> listen) {
     return listen.isEmpty()
         ? Future.succeededFuture()
         : deploy(new MetricsVerticle(options, listen, addresses));
   }
 
   /** One for all instances: they share their sockets. */
-  ApiVerticle api() {
+  public ApiVerticle api() {
     return apis.get(0);
   }
 
-  PeerVerticle peers() {
+  public PeerVerticle peers() {
     return peers;
   }
 
@@ -212,7 +213,7 @@ final class MemberVerticles {
   }
 
   /** Deploys a verticle on an event loop. */
-  Future<Void> deploy(Deployable verticle) {
+  public Future<Void> deploy(Deployable verticle) {
     return deploy(verticle, new DeploymentOptions());
   }
 
@@ -229,7 +230,7 @@ final class MemberVerticles {
   }
 
   /** Undeploys all, one after the other, the last deployed first. */
-  synchronized Future<Void> undeploy() {
+  public synchronized Future<Void> undeploy() {
     Future<Void> undeployed = Future.succeededFuture();
     for (String deployment : deployments) {
       undeployed = undeployed.eventually(() -> vertx.undeploy(deployment));

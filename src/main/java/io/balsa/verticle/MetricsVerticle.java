@@ -1,7 +1,5 @@
 package io.balsa.verticle;
 
-import io.balsa.api.ApiOptions;
-import io.balsa.api.EventLoopState;
 import io.balsa.api.http.HttpApi;
 import io.balsa.api.http.MetricsApi;
 import io.balsa.bus.Addresses;
@@ -9,6 +7,8 @@ import io.balsa.bus.PassThroughCodec;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.data.Endpoint;
 import io.balsa.net.ListenAddresses;
+import io.balsa.port.ApiOptions;
+import io.balsa.port.EventLoopState;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;

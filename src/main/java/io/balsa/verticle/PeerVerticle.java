@@ -93,7 +93,7 @@ public final class PeerVerticle extends VerticleBase {
   }
 
   /** Uses other certificates from the next connection on. Any thread. */
-  Future<?> renew(PeerOptions.Tls tls) {
+  public Future<?> renew(PeerOptions.Tls tls) {
     return transport.renew(tls);
   }
 

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * Tells the replica once a second what is around it, for the status of the member. Once a minute it
  * also compares the clocks of the members.
  */
-final class SurroundingsVerticle extends VerticleBase {
+public final class SurroundingsVerticle extends VerticleBase {
   private static final long LOOK_MILLIS = 1_000;
   private static final long FIRST_CLOCKS_MILLIS = 10_000; // When a new cluster has settled.
   private static final long CLOCKS_MILLIS = 60_000;
@@ -36,7 +36,7 @@ final class SurroundingsVerticle extends VerticleBase {
   private final Map<Long, Long> clocksAheadMillis = new HashMap<>();
   private List<Reply.Link> links = List.of(); // As of the last look.
 
-  SurroundingsVerticle(
+  public SurroundingsVerticle(
       Addresses addresses,
       String dataDir,
       String peerUrl,

@@ -7,10 +7,10 @@
  * senders and undeploys them in the opposite order.
  *
  * <p>A member with an empty data directory joins its cluster by {@link
- * io.balsa.verticle.StaticJoining} if its configuration lists the others, or by {@link
- * io.balsa.verticle.DiscoveredJoining}.
+ * io.balsa.member.StaticJoining} if its configuration lists the others, or by {@link
+ * io.balsa.member.DiscoveredJoining}.
  *
- * <p>Start with {@link io.balsa.verticle.Member}; then {@link io.balsa.verticle.ApiVerticle} for
+ * <p>Start with {@link io.balsa.member.Member}; then {@link io.balsa.verticle.ApiVerticle} for
  * requests of clients, and {@link io.balsa.verticle.PeerVerticle} for messages of other members.
  */
 package io.balsa.verticle;

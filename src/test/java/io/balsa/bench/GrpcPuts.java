@@ -1,8 +1,6 @@
 package io.balsa.bench;
 
 import com.google.protobuf.ByteString;
-import io.balsa.api.ApiOptions;
-import io.balsa.api.EventLoopState;
 import io.balsa.api.etcd.EtcdApi;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.PutResponse;
@@ -18,6 +16,8 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
+import io.balsa.port.ApiOptions;
+import io.balsa.port.EventLoopState;
 import io.balsa.verticle.ApiVerticle;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

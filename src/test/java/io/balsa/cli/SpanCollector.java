@@ -15,9 +15,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /** A collector on loopback that takes OTLP over HTTP. It reads the fields that tests need. */
-final class SpanCollector implements AutoCloseable {
+public final class SpanCollector implements AutoCloseable {
   /** A span; the ids are hexadecimal. */
-  record Span(
+  public record Span(
       String traceId,
       String spanId,
       String parentId,
@@ -29,7 +29,7 @@ final class SpanCollector implements AutoCloseable {
   private final List<Span> spans = new CopyOnWriteArrayList<>();
   private final HttpServer server;
 
-  SpanCollector() throws Exception {
+  public SpanCollector() throws Exception {
     server =
         vertx
             .createHttpServer()
@@ -50,17 +50,17 @@ final class SpanCollector implements AutoCloseable {
             .get(20, TimeUnit.SECONDS);
   }
 
-  Endpoint endpoint() {
+  public Endpoint endpoint() {
     return new Endpoint(false, "127.0.0.1", server.actualPort());
   }
 
   /** The spans of a trace that have arrived. */
-  List<Span> of(String traceId) {
+  public List<Span> of(String traceId) {
     return spans.stream().filter(span -> span.traceId().equals(traceId)).toList();
   }
 
   /** All spans that have arrived. */
-  List<Span> all() {
+  public List<Span> all() {
     return spans;
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.TestKeys;
-import io.balsa.api.SignedTokens;
 import io.balsa.config.MemberConfig.Limits;
 import io.balsa.config.MemberConfig.PeerTls;
 import io.balsa.config.MemberConfig.Timing;
@@ -14,8 +13,9 @@ import io.balsa.config.ProcessConfig.LogLevel;
 import io.balsa.data.Endpoint;
 import io.balsa.discovery.HazelcastOptions;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.replica.ReplicaOptions.AutoCompaction;
+import io.balsa.engine.ReplicaOptions.AutoCompaction;
 import io.balsa.net.PemFiles;
+import io.balsa.port.SignedTokens;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;

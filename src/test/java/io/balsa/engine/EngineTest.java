@@ -3,6 +3,7 @@ package io.balsa.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -11,7 +12,6 @@ import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.balsa.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Op;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.storage.file.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package io.balsa.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.disk.ValueInspector;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.EntryId;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.wal.WalOptions;

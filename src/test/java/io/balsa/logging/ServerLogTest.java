@@ -42,7 +42,7 @@ class ServerLogTest {
   private String line(String format, String message, Throwable thrown) {
     Log4jLogEvent event =
         Log4jLogEvent.newBuilder()
-            .setLoggerName("io.balsa.verticle.Member")
+            .setLoggerName("io.balsa.member.Member")
             .setLevel(Level.WARN)
             .setMessage(new SimpleMessage(message))
             .setThrown(thrown)
@@ -75,7 +75,7 @@ class ServerLogTest {
     assertThat(line("json", "became leader term=7", null))
         .isEqualTo(
             "{\"time\":\"1970-01-01T00:00:01.000Z\",\"level\":\"warn\","
-                + "\"logger\":\"io.balsa.verticle.Member\",\"member\":\"n\\\"%d1\","
+                + "\"logger\":\"io.balsa.member.Member\",\"member\":\"n\\\"%d1\","
                 + "\"message\":\"became leader term=7\"}\n");
     JsonObject failed = new JsonObject(line("json", FORGED, new IllegalStateException("a\n\"b\"")));
     assertThat(failed.getString("message")).isEqualTo(FORGED);

@@ -2,11 +2,11 @@ package io.balsa.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Ops;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import java.util.Random;
 import java.util.stream.LongStream;

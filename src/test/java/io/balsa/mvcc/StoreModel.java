@@ -1,6 +1,7 @@
 package io.balsa.mvcc;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Compare;
@@ -12,7 +13,6 @@ import io.balsa.mvcc.command.Op.SortOrder;
 import io.balsa.mvcc.command.Op.SortTarget;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.OpResultCodec;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.lease.Lease;
 import java.util.ArrayList;

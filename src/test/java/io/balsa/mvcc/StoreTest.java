@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Compare;
@@ -15,7 +16,6 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Op.SortOrder;
 import io.balsa.mvcc.command.Op.SortTarget;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.lease.Lease;
 import java.util.ArrayList;

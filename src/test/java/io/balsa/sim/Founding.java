@@ -1,9 +1,9 @@
 package io.balsa.sim;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
-import io.balsa.mvcc.command.Refusal;
 
 /** Grants the lease that stands for the session of the clients, once there is a leader. */
 final class Founding extends SimClient {

@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.history.Action;
@@ -13,7 +14,6 @@ import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.Refusal;
 import java.util.List;
 import java.util.Objects;
 

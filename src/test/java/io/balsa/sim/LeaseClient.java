@@ -1,11 +1,11 @@
 package io.balsa.sim;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Op;
-import io.balsa.mvcc.command.Refusal;
 
 /**
  * Takes leases, writes keys under them, keeps them alive for a while, and lets them go. That none

@@ -1,9 +1,9 @@
 package io.balsa.sim;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.mvcc.command.Refusal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

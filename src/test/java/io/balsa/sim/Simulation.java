@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.replica.EngineInsight;
@@ -9,7 +10,6 @@ import io.balsa.engine.request.Reply;
 import io.balsa.history.Linearizability;
 import io.balsa.history.Operation;
 import io.balsa.mvcc.command.KeyRange;
-import io.balsa.mvcc.command.Refusal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.link.EventBusLink;
 import io.balsa.client.link.Link;
 import io.balsa.config.MemberConfig;
+import io.balsa.member.Member;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

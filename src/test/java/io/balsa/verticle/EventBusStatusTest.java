@@ -5,6 +5,7 @@ import static io.balsa.verticle.RawBus.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.MemberConfig;
+import io.balsa.member.Member;
 import io.balsa.verticle.RawBus.Failure;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -9,6 +9,7 @@ import io.balsa.bus.ReplicaClient;
 import io.balsa.config.MemberConfig;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.member.Member;
 import io.balsa.mvcc.command.Command;
 import io.balsa.verticle.RawBus.Failure;
 import io.balsa.verticle.RawWatch.Event;

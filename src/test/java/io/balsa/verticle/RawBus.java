@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** The event bus as those see it who have no client of ours. */
-record RawBus(Vertx vertx) {
+public record RawBus(Vertx vertx) {
   /** How a request failed. */
   record Failure(int code, String kind, String detail, String outcome) {}
 
@@ -26,7 +26,7 @@ record RawBus(Vertx vertx) {
     return vertx.eventBus().<JsonObject>request(address, body, options).map(Message::body);
   }
 
-  JsonObject kv(String op, JsonObject body, String... headers) throws Exception {
+  public JsonObject kv(String op, JsonObject body, String... headers) throws Exception {
     return await(request("balsa.kv", op, body, headers));
   }
 

@@ -1,7 +1,5 @@
 package io.balsa.verticle;
 
-import io.balsa.api.SignedTokens;
-import io.balsa.api.WebAccess;
 import io.balsa.cluster.Ports;
 import io.balsa.config.InitialCluster;
 import io.balsa.config.MemberConfig;
@@ -9,7 +7,9 @@ import io.balsa.config.ProcessConfig;
 import io.balsa.data.Endpoint;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
-import io.balsa.engine.replica.ReplicaOptions;
+import io.balsa.engine.ReplicaOptions;
+import io.balsa.port.SignedTokens;
+import io.balsa.port.WebAccess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -39,7 +39,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** One peer transport on real sockets; this object stands where its raft loop and disk would. */
-final class TestPeer {
+public final class TestPeer {
   static final long CLUSTER = 0xba15aL;
 
   private static final Map<Integer, Bytes> ZEROS = new ConcurrentHashMap<>();
@@ -71,7 +71,7 @@ final class TestPeer {
   }
 
   /** Quick to try again. */
-  static PeerOptions options(long id) {
+  public static PeerOptions options(long id) {
     return options(id, 4 * 1024 * 1024);
   }
 
@@ -121,7 +121,7 @@ final class TestPeer {
         o.random());
   }
 
-  static PeerOptions withTls(PeerOptions.Tls tls, PeerOptions o) {
+  public static PeerOptions withTls(PeerOptions.Tls tls, PeerOptions o) {
     return new PeerOptions(
         o.memberId(),
         o.name(),
@@ -167,7 +167,7 @@ final class TestPeer {
         o.random());
   }
 
-  static TestPeer start(Vertx vertx, PeerOptions options) {
+  public static TestPeer start(Vertx vertx, PeerOptions options) {
     TestPeer peer = new TestPeer(vertx, options);
     PassThroughCodec.register(vertx);
     peer.consumers.add(
@@ -185,12 +185,12 @@ final class TestPeer {
     return start(vertx, options(id));
   }
 
-  void stop() {
+  public void stop() {
     await(vertx.undeploy(deployment));
     consumers.forEach(MessageConsumer::unregister);
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 
@@ -210,7 +210,7 @@ final class TestPeer {
     return urls;
   }
 
-  void knows(Map<Long, List<String>> urls) {
+  public void knows(Map<Long, List<String>> urls) {
     knows(urls, Set.of());
   }
 
@@ -232,7 +232,7 @@ final class TestPeer {
   }
 
   /** One that nobody listens on. */
-  static int freePort() {
+  public static int freePort() {
     return Ports.free();
   }
 
@@ -441,7 +441,7 @@ final class TestPeer {
         0);
   }
 
-  static <T> T await(Future<T> future) {
+  public static <T> T await(Future<T> future) {
     try {
       return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
     } catch (Exception e) {
@@ -450,7 +450,7 @@ final class TestPeer {
   }
 
   /** Waits until the condition holds, at most some seconds. */
-  static void eventually(String what, BooleanSupplier condition) {
+  public static void eventually(String what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime()).as(what).isLessThan(deadline);

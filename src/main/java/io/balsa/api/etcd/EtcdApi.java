@@ -1,7 +1,29 @@
 package io.balsa.api.etcd;
 
 import com.google.protobuf.Descriptors.Descriptor;
-import io.balsa.api.EventLoopState;
+import io.balsa.api.etcd.service.AuthService;
+import io.balsa.api.etcd.service.ClusterService;
+import io.balsa.api.etcd.service.ElectionService;
+import io.balsa.api.etcd.service.HealthService;
+import io.balsa.api.etcd.service.HealthWatch;
+import io.balsa.api.etcd.service.KeepAlives;
+import io.balsa.api.etcd.service.KvService;
+import io.balsa.api.etcd.service.LeaseService;
+import io.balsa.api.etcd.service.LockService;
+import io.balsa.api.etcd.service.MaintenanceService;
+import io.balsa.api.etcd.service.Observation;
+import io.balsa.api.etcd.service.Reflection;
+import io.balsa.api.etcd.service.WatchService;
+import io.balsa.api.etcd.transport.GrpcCall;
+import io.balsa.api.etcd.transport.GrpcMetrics;
+import io.balsa.api.etcd.transport.GrpcStream;
+import io.balsa.api.etcd.transport.JsonGateway;
+import io.balsa.api.etcd.transport.LongCalls;
+import io.balsa.api.etcd.transport.ShortAnswers;
+import io.balsa.api.etcd.transport.StatusException;
+import io.balsa.api.etcd.transport.StreamMethod;
+import io.balsa.api.etcd.transport.UnaryMethod;
+import io.balsa.port.EventLoopState;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -115,7 +137,7 @@ public final class EtcdApi {
     calls.stop();
   }
 
-  static boolean isGrpc(HttpServerRequest request) {
+  public static boolean isGrpc(HttpServerRequest request) {
     String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
     return type != null
         && type.startsWith(GRPC)

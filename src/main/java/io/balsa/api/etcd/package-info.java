@@ -17,7 +17,7 @@
  *       {@code JsonSocket}</td></tr>
  * </table>
  *
- * <p>All of them are an {@link io.balsa.api.InboundCall}, which has the states of a call and what
+ * <p>All of them are an {@link io.balsa.port.InboundCall}, which has the states of a call and what
  * it holds of the limits. A stream has these steps, and can end in each of them:
  *
  * <pre>

@@ -1,6 +1,5 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.api.InFlightLimits;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
@@ -8,6 +7,7 @@ import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
+import io.balsa.port.InFlightLimits;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.JsonText;
 import io.vertx.core.Future;

@@ -1,8 +1,8 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.api.SignedTokens;
 import io.balsa.data.Checks;
 import io.balsa.mvcc.auth.Credentials;
+import io.balsa.port.SignedTokens;
 
 /**
  * How one member serves the event bus. The limits hold for the member.
@@ -18,7 +18,7 @@ import io.balsa.mvcc.auth.Credentials;
  * @param stallMillis after which a watch is cut off of whose events none was answered; a watch with
  *     nothing to tell gives a sign of life as often
  * @param drainMillis how long a stopping member lets requests finish
- * @param signedTokens as in {@link io.balsa.api.ApiOptions}
+ * @param signedTokens as in {@link io.balsa.port.ApiOptions}
  */
 public record EventBusOptions(
     boolean clustered,

@@ -1,9 +1,9 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.api.InFlightLimits;
 import io.balsa.bus.Collector;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.Once;
+import io.balsa.port.InFlightLimits;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.IdempotencyKey;
 import io.balsa.protocol.JsonTree;

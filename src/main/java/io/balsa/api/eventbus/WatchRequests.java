@@ -1,12 +1,12 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.api.InFlightLimits;
 import io.balsa.bus.CollectedWatch;
 import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.port.InFlightLimits;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;

@@ -1,10 +1,10 @@
 package io.balsa.api.http;
 
-import io.balsa.api.ApiOptions;
-import io.balsa.api.LongAnswer;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Once;
+import io.balsa.port.ApiOptions;
+import io.balsa.port.LongAnswer;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.JsonInParts;
 import io.balsa.protocol.JsonText;

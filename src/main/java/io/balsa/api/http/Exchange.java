@@ -1,14 +1,14 @@
 package io.balsa.api.http;
 
-import io.balsa.api.EventLoopState;
-import io.balsa.api.InboundCall;
-import io.balsa.api.LongAnswer;
-import io.balsa.api.OverloadRefusals;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Once;
+import io.balsa.port.EventLoopState;
+import io.balsa.port.InboundCall;
+import io.balsa.port.LongAnswer;
+import io.balsa.port.OverloadRefusals;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.IdempotencyKey;
 import io.balsa.protocol.JsonText;

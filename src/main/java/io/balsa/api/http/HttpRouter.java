@@ -1,7 +1,7 @@
 package io.balsa.api.http;
 
-import io.balsa.api.EventLoopState;
 import io.balsa.data.Bytes;
+import io.balsa.port.EventLoopState;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Handler;

@@ -1,15 +1,15 @@
 package io.balsa.api.http;
 
-import io.balsa.api.EventLoopState;
-import io.balsa.api.LongAnswer;
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Precondition;
-import io.balsa.mvcc.command.Refusal;
+import io.balsa.port.EventLoopState;
+import io.balsa.port.LongAnswer;
 import io.balsa.protocol.HexId;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;

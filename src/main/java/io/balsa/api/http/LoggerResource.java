@@ -1,11 +1,11 @@
 package io.balsa.api.http;
 
-import io.balsa.api.EventLoopState;
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.logging.LogLevels;
 import io.balsa.logging.ServerLog;
-import io.balsa.mvcc.command.Refusal;
+import io.balsa.port.EventLoopState;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;

@@ -1,10 +1,10 @@
 package io.balsa.api.http;
 
-import io.balsa.api.EventLoopState;
 import io.balsa.data.Endpoint;
 import io.balsa.data.Names;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.port.EventLoopState;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;

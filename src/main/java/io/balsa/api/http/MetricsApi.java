@@ -1,6 +1,6 @@
 package io.balsa.api.http;
 
-import io.balsa.api.EventLoopState;
+import io.balsa.port.EventLoopState;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 

@@ -1,8 +1,8 @@
 package io.balsa.api.http;
 
-import io.balsa.api.EventLoopState;
-import io.balsa.api.WebAccess;
 import io.balsa.data.Endpoint;
+import io.balsa.port.EventLoopState;
+import io.balsa.port.WebAccess;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.vertx.core.http.HttpHeaders;

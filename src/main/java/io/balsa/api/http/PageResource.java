@@ -1,7 +1,7 @@
 package io.balsa.api.http;
 
-import io.balsa.api.WebAccess;
 import io.balsa.data.Checks;
+import io.balsa.port.WebAccess;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.vertx.core.Vertx;

@@ -1,11 +1,11 @@
 package io.balsa.api.http;
 
-import io.balsa.api.EventLoopState;
-import io.balsa.api.InFlightLimits;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.port.EventLoopState;
+import io.balsa.port.InFlightLimits;
 import io.balsa.protocol.ItemJson;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;

@@ -1,14 +1,14 @@
 package io.balsa.api.http;
 
 import io.balsa.api.EtcdVersion;
-import io.balsa.api.EventLoopState;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.data.Names;
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.MemberStatus;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
-import io.balsa.mvcc.command.Refusal;
+import io.balsa.port.EventLoopState;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;

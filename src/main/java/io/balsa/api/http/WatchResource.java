@@ -1,7 +1,7 @@
 package io.balsa.api.http;
 
-import io.balsa.api.EventLoopState;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.port.EventLoopState;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;

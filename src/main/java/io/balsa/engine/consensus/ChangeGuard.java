@@ -1,7 +1,7 @@
 package io.balsa.engine.consensus;
 
+import io.balsa.data.Refusal;
 import io.balsa.data.Text;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.Status;
 import io.balsa.raft.message.ConfChange;

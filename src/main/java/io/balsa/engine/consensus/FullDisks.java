@@ -1,9 +1,9 @@
 package io.balsa.engine.consensus;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.RaftInput;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;

@@ -2,10 +2,10 @@ package io.balsa.engine.consensus;
 
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.ConfChangeRefusal;
 import io.balsa.raft.ProposalDroppedException;

@@ -1,9 +1,9 @@
 /**
  * The replicated state of one member, and everything that serves clients from it.
  *
- * <p>The caller opens the member's store, reads a {@link io.balsa.engine.replica.Recovery} from it,
- * and starts a {@link io.balsa.engine.replica.Replica} with that. It gives all inputs to the
- * replica on one thread, calls {@code flush} after one or several of them, and again while the
+ * <p>The caller opens the member's store, reads a {@link io.balsa.engine.replica.snapshot.Recovery}
+ * from it, and starts a {@link io.balsa.engine.replica.Replica} with that. It gives all inputs to
+ * the replica on one thread, calls {@code flush} after one or several of them, and again while the
  * replica has more work. Nothing here waits: long work is done in steps, and a step ends where it
  * needs a value from the disk.
  *

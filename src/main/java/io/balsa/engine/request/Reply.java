@@ -1,10 +1,10 @@
 package io.balsa.engine.request;
 
+import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import java.util.List;
 import java.util.OptionalLong;

@@ -21,7 +21,7 @@ public sealed interface Request {
    *     member it is sent, and answered each time as it was the first time; then {@code op} must
    *     write. A refusal says nothing of what was sent earlier under this name. Null for none
    * @param inParts as of a {@link Read}; without, the write is applied and its answer may be {@link
-   *     io.balsa.mvcc.command.Refusal#ANSWER_LOST}
+   *     io.balsa.data.Refusal#ANSWER_LOST}
    */
   record Write(Op op, Precondition onlyIf, Once once, InParts inParts) implements Request {
     /** A write whose answer comes in one piece. */
@@ -50,7 +50,7 @@ public sealed interface Request {
    *
    * @param serializable answers from this member's own state, which may be behind
    * @param inParts null refuses an answer that is too long for the member's memory with {@link
-   *     io.balsa.mvcc.command.Refusal#ANSWER_TOO_LARGE}
+   *     io.balsa.data.Refusal#ANSWER_TOO_LARGE}
    */
   record Read(Op op, boolean serializable, InParts inParts) implements Request {
     /** A read whose answer comes in one piece. */

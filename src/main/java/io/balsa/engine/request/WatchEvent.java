@@ -1,7 +1,7 @@
 package io.balsa.engine.request;
 
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Change;
-import io.balsa.mvcc.command.Refusal;
 import java.util.List;
 
 /** What an open watch delivers, in order. */

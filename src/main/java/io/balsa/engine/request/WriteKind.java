@@ -1,10 +1,10 @@
 package io.balsa.engine.request;
 
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Precondition;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 
 /**

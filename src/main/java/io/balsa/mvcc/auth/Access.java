@@ -1,13 +1,13 @@
 package io.balsa.mvcc.auth;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.auth.Permission.Type;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Compare;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
-import io.balsa.mvcc.command.Refusal;
 import java.util.List;
 
 /**

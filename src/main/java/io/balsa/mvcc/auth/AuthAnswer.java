@@ -1,6 +1,6 @@
 package io.balsa.mvcc.auth;
 
-import io.balsa.mvcc.command.Refusal;
+import io.balsa.data.Refusal;
 import java.util.List;
 
 /** What the auth state answers. */

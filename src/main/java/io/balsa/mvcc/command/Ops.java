@@ -1,6 +1,7 @@
 package io.balsa.mvcc.command;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Op.DeleteRange;
 import io.balsa.mvcc.command.Op.Put;
 import io.balsa.mvcc.command.Op.Range;

@@ -1,5 +1,6 @@
 package io.balsa.mvcc.command;
 
+import io.balsa.data.Refusal;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

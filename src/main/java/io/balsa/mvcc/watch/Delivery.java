@@ -1,8 +1,8 @@
 package io.balsa.mvcc.watch;
 
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
-import io.balsa.mvcc.command.Refusal;
 import java.util.List;
 
 /** What a watch has to tell its client. */

@@ -1,13 +1,13 @@
 package io.balsa.mvcc.watch;
 
 import io.balsa.data.Checks;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.ChangeReader;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.watch.Watch.State;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -21,15 +21,16 @@ import io.vertx.grpc.client.GrpcClientOptions;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A gRPC client on one connection. */
-final class EtcdClient implements AutoCloseable {
+public final class EtcdClient implements AutoCloseable {
   private static final int WINDOW_BYTES = 65_535;
 
-  final AtomicInteger pings = new AtomicInteger(); // That the server sent, where they are counted.
-  final GrpcClient grpc;
-  final SocketAddress server;
+  public final AtomicInteger pings =
+      new AtomicInteger(); // That the server sent, where they are counted.
+  public final GrpcClient grpc;
+  public final SocketAddress server;
   private final KVGrpcClient kv;
 
-  EtcdClient(int port) {
+  public EtcdClient(int port) {
     server = SocketAddress.inetSocketAddress(port, "127.0.0.1");
     grpc = GrpcClient.client(VERTX, new GrpcClientOptions().setMaxMessageSize(1 << 25), http2());
     kv = KVGrpcClient.create(grpc, server);
@@ -42,12 +43,12 @@ final class EtcdClient implements AutoCloseable {
     kv = KVGrpcClient.create(grpc, server);
   }
 
-  static EtcdClient countingPings(int port) {
+  public static EtcdClient countingPings(int port) {
     return new EtcdClient(port, VERTX.httpClientBuilder().with(http2()));
   }
 
   /** With the windows of RFC 9113: what a client does not read waits at the server, not here. */
-  static HttpClientOptions http2() {
+  public static HttpClientOptions http2() {
     return new HttpClientOptions()
         .setProtocolVersion(HttpVersion.HTTP_2)
         .setHttp2ClearTextUpgrade(false)
@@ -55,16 +56,16 @@ final class EtcdClient implements AutoCloseable {
         .setInitialSettings(new Http2Settings().setInitialWindowSize(WINDOW_BYTES));
   }
 
-  WatchCall watch() {
+  public WatchCall watch() {
     return new WatchCall(this, false);
   }
 
-  static ByteString bytes(String text) {
+  public static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
   }
 
   /** The revision of the put. */
-  long put(String key, String value) {
+  public long put(String key, String value) {
     return await(putSoon(key, value));
   }
 
@@ -73,14 +74,14 @@ final class EtcdClient implements AutoCloseable {
         .map(put -> put.getHeader().getRevision());
   }
 
-  long delete(String key) {
+  public long delete(String key) {
     return await(kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(bytes(key)).build()))
         .getHeader()
         .getRevision();
   }
 
   /** Puts all keys at one revision. */
-  long putAll(String value, String... keys) {
+  public long putAll(String value, String... keys) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (String key : keys) {
       txn.addSuccess(
@@ -90,7 +91,7 @@ final class EtcdClient implements AutoCloseable {
     return await(kv.txn(txn.build())).getHeader().getRevision();
   }
 
-  void compact(long revision) {
+  public void compact(long revision) {
     await(kv.compact(CompactionRequest.newBuilder().setRevision(revision).build()));
   }
 

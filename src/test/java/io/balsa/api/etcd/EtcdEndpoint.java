@@ -44,13 +44,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * A real member in this JVM, with clients that speak etcd's protocol over sockets. Each test gets a
  * new one; in a static field it serves all tests of the class.
  */
-final class EtcdEndpoint
+public final class EtcdEndpoint
     implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback {
   private static final String HOST = "127.0.0.1";
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  final Vertx vertx = Vertx.vertx();
-  final int port = Ports.free();
+  public final Vertx vertx = Vertx.vertx();
+  public final int port = Ports.free();
   private final GrpcClient grpc = GrpcClient.client(vertx);
   private final HttpClient http = vertx.createHttpClient();
   private Path directory;
@@ -105,13 +105,13 @@ final class EtcdEndpoint
   }
 
   /** How a call ended; the body is null unless it is OK. */
-  record Answer<T>(GrpcStatus status, String message, T body) {
-    T ok() {
+  public record Answer<T>(GrpcStatus status, String message, T body) {
+    public T ok() {
       assertThat(status).as(message).isEqualTo(GrpcStatus.OK);
       return body;
     }
 
-    void refused(GrpcStatus expected, String text) {
+    public void refused(GrpcStatus expected, String text) {
       assertThat(message).isEqualTo(text);
       assertThat(status).isEqualTo(expected);
     }
@@ -121,16 +121,16 @@ final class EtcdEndpoint
   record Json(int status, JsonObject body) {}
 
   /** A call that may still be cancelled. */
-  record Started<Q, R>(GrpcClientRequest<Q, R> request, Future<Answer<R>> answer) {}
+  public record Started<Q, R>(GrpcClientRequest<Q, R> request, Future<Answer<R>> answer) {}
 
-  static <T> T await(Future<T> future) throws Exception {
+  public static <T> T await(Future<T> future) throws Exception {
     return future
         .toCompletionStage()
         .toCompletableFuture()
         .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  static void until(String what, BooleanSupplier condition) {
+  public static void until(String what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime() - deadline).as("in time: " + what).isNegative();
@@ -138,7 +138,7 @@ final class EtcdEndpoint
     }
   }
 
-  GrpcClient newClient() {
+  public GrpcClient newClient() {
     return held(GrpcClient.client(vertx));
   }
 
@@ -151,13 +151,13 @@ final class EtcdEndpoint
     return start(request(client, method), message);
   }
 
-  <Q, R> Started<Q, R> start(GrpcClientRequest<Q, R> request, Q message) {
+  public <Q, R> Started<Q, R> start(GrpcClientRequest<Q, R> request, Q message) {
     Future<GrpcClientResponse<Q, R>> response = request.response();
     request.end(message);
     return new Started<>(request, response.compose(EtcdEndpoint::answer));
   }
 
-  <Q, R> GrpcClientRequest<Q, R> request(GrpcClient client, ServiceMethod<R, Q> method)
+  public <Q, R> GrpcClientRequest<Q, R> request(GrpcClient client, ServiceMethod<R, Q> method)
       throws Exception {
     return await(client.request(SocketAddress.inetSocketAddress(port, HOST), method));
   }
@@ -177,15 +177,15 @@ final class EtcdEndpoint
   /**
    * A call whose answers come one by one; they are added to {@code into}, until it is cancelled.
    */
-  <Q, R> GrpcClientRequest<Q, R> listen(ServiceMethod<R, Q> method, Q message, Collection<R> into)
-      throws Exception {
+  public <Q, R> GrpcClientRequest<Q, R> listen(
+      ServiceMethod<R, Q> method, Q message, Collection<R> into) throws Exception {
     GrpcClientRequest<Q, R> request = request(newClient(), method);
     request.response().onSuccess(response -> response.handler(into::add));
     request.end(message);
     return request;
   }
 
-  <Q, R> Answer<R> call(ServiceMethod<R, Q> method, Q message) throws Exception {
+  public <Q, R> Answer<R> call(ServiceMethod<R, Q> method, Q message) throws Exception {
     return await(start(method, message).answer());
   }
 

@@ -27,14 +27,14 @@ import java.util.Map;
  * Calls the KV service in single frames of HTTP/2, and widens no window by itself. It sends its
  * frames together when it next waits for something.
  */
-final class FrameClient implements AutoCloseable {
+public final class FrameClient implements AutoCloseable {
   /** What has come on one stream; the headers include the trailers. */
-  record Answer(Map<String, String> headers, ByteBuf body) {
-    String status() {
+  public record Answer(Map<String, String> headers, ByteBuf body) {
+    public String status() {
       return headers.get("grpc-status");
     }
 
-    byte[] message() {
+    public byte[] message() {
       assertThat(body.getInt(1)).isEqualTo(body.readableBytes() - 5);
       return ByteBufUtil.getBytes(body, 5, body.getInt(1));
     }
@@ -51,7 +51,8 @@ final class FrameClient implements AutoCloseable {
   private long dataBytes;
   private boolean isPinging;
 
-  FrameClient(int port, Map<Character, Integer> settings) throws IOException, Http2Exception {
+  public FrameClient(int port, Map<Character, Integer> settings)
+      throws IOException, Http2Exception {
     socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setSoTimeout(20_000);
     socket.setTcpNoDelay(true);
@@ -66,7 +67,7 @@ final class FrameClient implements AutoCloseable {
   }
 
   /** Returns the stream of the call. */
-  int call(String method, Message request) throws IOException, Http2Exception {
+  public int call(String method, Message request) throws IOException, Http2Exception {
     lastStream += 2;
     open.put(lastStream, new Answer(new HashMap<>(), Unpooled.buffer()));
     ByteBuf head = Unpooled.buffer();
@@ -93,16 +94,16 @@ final class FrameClient implements AutoCloseable {
     return lastStream;
   }
 
-  void cancel(int stream) throws IOException {
+  public void cancel(int stream) throws IOException {
     write(Http2FrameTypes.RST_STREAM, 0, stream, Unpooled.copyInt((int) Http2Error.CANCEL.code()));
   }
 
   /** Widens the window of a stream, or with 0 that of the connection. */
-  void widen(int stream, int bytes) throws IOException {
+  public void widen(int stream, int bytes) throws IOException {
     write(Http2FrameTypes.WINDOW_UPDATE, 0, stream, Unpooled.copyInt(bytes));
   }
 
-  Answer await(int stream) throws IOException, Http2Exception {
+  public Answer await(int stream) throws IOException, Http2Exception {
     while (!ended.containsKey(stream)) {
       read();
     }
@@ -110,7 +111,7 @@ final class FrameClient implements AutoCloseable {
   }
 
   /** All bytes of data so far, a round trip after at least so many have come. */
-  long dataBytesAfter(long least) throws IOException, Http2Exception {
+  public long dataBytesAfter(long least) throws IOException, Http2Exception {
     while (dataBytes < least) {
       read();
     }

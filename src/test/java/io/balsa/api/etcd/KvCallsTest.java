@@ -10,6 +10,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.PutResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
+import io.balsa.api.etcd.transport.GrpcCall;
 import io.balsa.cluster.Ports;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

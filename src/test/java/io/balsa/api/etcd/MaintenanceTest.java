@@ -39,7 +39,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.SnapshotResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusResponse;
 import io.balsa.config.MemberConfig;
-import io.balsa.verticle.Restoration;
+import io.balsa.restore.Restoration;
 import io.balsa.verticle.TestConfigs;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -86,7 +86,7 @@ class MaintenanceTest {
   @TempDir private Path directory;
   private int port;
   private long self;
-  private io.balsa.verticle.Member member;
+  private io.balsa.member.Member member;
   private SocketAddress address;
   private GrpcClient client;
   private KVGrpcClient kv;
@@ -103,7 +103,7 @@ class MaintenanceTest {
                 new MemberConfig.Timing(20, 200, 7_000),
                 new MemberConfig.Limits(100_000, QUOTA_BYTES, 100_000, 10, 64 << 20))
             .get(0);
-    member = await(io.balsa.verticle.Member.start(vertx, config));
+    member = await(io.balsa.member.Member.start(vertx, config));
     port = member.clientPorts().get(0);
     address = SocketAddress.inetSocketAddress(port, "127.0.0.1");
     client = GrpcClient.client(vertx);

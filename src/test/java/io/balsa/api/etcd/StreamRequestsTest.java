@@ -4,10 +4,13 @@ import static io.balsa.api.http.ApiServer.VERTX;
 import static io.balsa.api.http.ApiServer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.api.ApiOptions;
 import io.balsa.api.etcd.proto.health.HealthGrpcClient;
 import io.balsa.api.etcd.proto.v3electionpb.ElectionGrpcClient;
+import io.balsa.api.etcd.service.KeepAlives;
+import io.balsa.api.etcd.service.Snapshots;
+import io.balsa.api.etcd.service.WatchService;
 import io.balsa.api.http.ApiServer;
+import io.balsa.port.ApiOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /** A call of Watch as a client sees it. */
-final class WatchCall {
+public final class WatchCall {
   private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
   private final Promise<String> end = Promise.promise();
   private final GrpcClientRequest<WatchRequest, WatchResponse> request;
@@ -28,7 +28,7 @@ final class WatchCall {
    *
    * @param leader whether it wants to end when there is no leader
    */
-  WatchCall(EtcdClient client, boolean leader) {
+  public WatchCall(EtcdClient client, boolean leader) {
     request = await(client.grpc.request(client.server, WatchGrpcClient.Watch));
     if (leader) {
       request.headers().set("hasleader", "true");
@@ -47,28 +47,28 @@ final class WatchCall {
         });
   }
 
-  void create(String key, UnaryOperator<WatchCreateRequest.Builder> options) {
+  public void create(String key, UnaryOperator<WatchCreateRequest.Builder> options) {
     send(
         WatchRequest.newBuilder()
             .setCreateRequest(options.apply(WatchCreateRequest.newBuilder().setKey(bytes(key)))));
   }
 
   /** Opens a watch and waits until it is. */
-  WatchResponse created(String key, UnaryOperator<WatchCreateRequest.Builder> options) {
+  public WatchResponse created(String key, UnaryOperator<WatchCreateRequest.Builder> options) {
     create(key, options);
     return next();
   }
 
-  WatchResponse created(String key) {
+  public WatchResponse created(String key) {
     return created(key, options -> options);
   }
 
-  void cancel(long id) {
+  public void cancel(long id) {
     send(
         WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
   }
 
-  void progress() {
+  public void progress() {
     send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
   }
 
@@ -76,25 +76,25 @@ final class WatchCall {
     request.write(message.build());
   }
 
-  void half() {
+  public void half() {
     request.end();
   }
 
   /** Reads no more. */
-  void pause() {
+  public void pause() {
     await(request.response()).pause();
   }
 
-  void resume() {
+  public void resume() {
     await(request.response()).resume();
   }
 
-  void reset() {
+  public void reset() {
     request.cancel();
   }
 
   /** The next response; an error if none comes. */
-  WatchResponse next() {
+  public WatchResponse next() {
     try {
       WatchResponse next = responses.poll(20, TimeUnit.SECONDS);
       if (next == null) {
@@ -112,7 +112,7 @@ final class WatchCall {
   }
 
   /** The status and text with which the call ended. */
-  String end() {
+  public String end() {
     return await(end.future());
   }
 }

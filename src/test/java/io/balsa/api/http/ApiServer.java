@@ -1,8 +1,8 @@
 package io.balsa.api.http;
 
-import io.balsa.api.ApiOptions;
 import io.balsa.bus.Addresses;
 import io.balsa.data.Endpoint;
+import io.balsa.port.ApiOptions;
 import io.balsa.verticle.ApiVerticle;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

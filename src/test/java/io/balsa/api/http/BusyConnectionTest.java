@@ -4,8 +4,8 @@ import static io.balsa.api.http.OverloadTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.api.ApiOptions;
-import io.balsa.api.OpenStreams;
+import io.balsa.port.ApiOptions;
+import io.balsa.port.netty.OpenStreams;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;

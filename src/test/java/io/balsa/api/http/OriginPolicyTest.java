@@ -3,7 +3,7 @@ package io.balsa.api.http;
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.api.WebAccess;
+import io.balsa.port.WebAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -3,8 +3,8 @@ package io.balsa.api.http;
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
-import io.balsa.mvcc.command.Refusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.balsa.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.api.WebAccess;
+import io.balsa.port.WebAccess;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;

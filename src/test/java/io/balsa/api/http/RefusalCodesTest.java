@@ -2,8 +2,8 @@ package io.balsa.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.protocol.RefusalCodes;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterAll;

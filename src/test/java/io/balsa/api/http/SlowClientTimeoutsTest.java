@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.balsa.api.ApiOptions;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
@@ -13,6 +12,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
+import io.balsa.port.ApiOptions;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;

@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import io.balsa.bus.Addresses;
+import io.balsa.data.Refusal;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
@@ -13,7 +14,6 @@ import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.lease.Lease;
 import io.balsa.mvcc.watch.Delivery;

@@ -6,8 +6,8 @@ import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.TestKeys;
-import io.balsa.api.ApiOptions;
 import io.balsa.data.Endpoint;
+import io.balsa.port.ApiOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;

@@ -11,7 +11,7 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.config.MemberConfig;
-import io.balsa.verticle.Member;
+import io.balsa.member.Member;
 import io.balsa.verticle.TestConfigs;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -12,7 +12,7 @@ import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.config.MemberConfig;
-import io.balsa.verticle.Member;
+import io.balsa.member.Member;
 import io.balsa.verticle.TestConfigs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

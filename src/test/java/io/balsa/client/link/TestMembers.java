@@ -1,7 +1,7 @@
 package io.balsa.client.link;
 
 import io.balsa.config.MemberConfig;
-import io.balsa.verticle.Member;
+import io.balsa.member.Member;
 import io.balsa.verticle.TestConfigs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -4,7 +4,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LocalLink;
 import io.balsa.config.MemberConfig;
-import io.balsa.verticle.Member;
+import io.balsa.member.Member;
 import io.balsa.verticle.TestConfigs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

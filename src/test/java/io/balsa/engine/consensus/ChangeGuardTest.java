@@ -2,7 +2,7 @@ package io.balsa.engine.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.mvcc.command.Refusal;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.Role;
 import io.balsa.raft.Status;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.Outbox;
@@ -17,7 +18,6 @@ import io.balsa.engine.ValueInput;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;

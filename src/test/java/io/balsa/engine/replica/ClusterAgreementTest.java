@@ -4,15 +4,16 @@ import static io.balsa.engine.replica.SoloReplica.get;
 import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
-import io.balsa.mvcc.command.Refusal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,6 +7,8 @@ import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.fuzz.Fuzzer;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.RandomCommands;

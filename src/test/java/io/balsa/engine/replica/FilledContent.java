@@ -4,17 +4,18 @@ import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.disk.ContentFiller;
+import io.balsa.engine.replica.state.StateMachine;
 import java.util.TreeMap;
 
 /** The content of the present state with its values, read in parts while entries are applied. */
-final class FilledContent {
+public final class FilledContent {
   private static final int PLACES_BYTES = 32 * 1024; // They stand for much more.
 
   private final StateMachine state;
   private final StateMachine.Content places;
   private final ContentFiller filler = new ContentFiller();
 
-  FilledContent(StateMachine state) {
+  public FilledContent(StateMachine state) {
     this.state = state;
     this.places = state.content(new TreeMap<>());
   }
@@ -24,7 +25,7 @@ final class FilledContent {
    *
    * @return null if values are missing: try again once they are in memory
    */
-  Bytes next(int bytes) {
+  public Bytes next(int bytes) {
     try {
       while (true) {
         Bytes part = filler.next(bytes, state.store()::values);
@@ -38,7 +39,7 @@ final class FilledContent {
     }
   }
 
-  boolean isAtEnd() {
+  public boolean isAtEnd() {
     return places.isAtEnd() && filler.isEmpty();
   }
 

@@ -7,6 +7,7 @@ import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
@@ -23,7 +24,6 @@ import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Compare;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
 import java.util.List;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
-import io.balsa.engine.replica.ReplicaOptions.AutoCompaction;
+import io.balsa.engine.ReplicaOptions.AutoCompaction;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Op;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.Entry;
 import java.util.ArrayList;
 import java.util.List;

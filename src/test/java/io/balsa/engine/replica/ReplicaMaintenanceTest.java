@@ -5,15 +5,17 @@ import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
+import io.balsa.restore.Backup;
+import io.balsa.restore.BackupTest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

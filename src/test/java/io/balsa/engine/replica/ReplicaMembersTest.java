@@ -7,15 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.Operation;
 import io.balsa.raft.message.ConfChange.OperationType;

@@ -7,6 +7,7 @@ import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Call;
@@ -15,7 +16,6 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
-import io.balsa.mvcc.command.Refusal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,12 +4,12 @@ import static io.balsa.engine.replica.SoloReplica.CLIENT;
 import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.auth.Credentials;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.Entry;
 import java.util.ArrayList;
 import java.util.List;

@@ -24,7 +24,7 @@ public final class SampleBackup {
   private final EtcdBackupWriter writer;
 
   /** A backup with these keys and users. */
-  SampleBackup(Store keys, Auth users) {
+  public SampleBackup(Store keys, Auth users) {
     Origin origin = new Origin(7, new EntryId(3, 400), ConfState.ofVoters(List.of(5L)));
     writer = new EtcdBackupWriter(origin, keys, users.state());
   }
@@ -35,7 +35,7 @@ public final class SampleBackup {
   }
 
   /** All of it in a file. */
-  MemoryFile file() {
+  public MemoryFile file() {
     Bytes all = Bytes.EMPTY;
     for (Bytes part = next(); part != null; part = next()) {
       all = all.append(part);

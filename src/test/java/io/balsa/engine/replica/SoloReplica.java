@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
@@ -15,11 +16,15 @@ import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.Replayed;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.replica.snapshot.Recovery;
+import io.balsa.engine.replica.state.StateMachine;
+import io.balsa.engine.replica.store.LeaseNote;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Leadership;
@@ -31,7 +36,6 @@ import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.Refusal;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
@@ -53,25 +57,25 @@ import java.util.TreeMap;
  * One replica, of member 1 of three, whose raft loop, disk and clients are the test. The test's log
  * gives proposals their places.
  */
-final class SoloReplica implements Outbox {
+public final class SoloReplica implements Outbox {
   static final long CLUSTER = 77;
-  static final String CLIENT = "client";
-  static final long FIRST_NUMBER = 100;
+  public static final String CLIENT = "client";
+  public static final long FIRST_NUMBER = 100;
   static final long TICK_MILLIS = 100;
 
   final List<RaftInput> raft = new ArrayList<>();
-  final List<DiskInput> disk = new ArrayList<>();
-  final List<ValueInput> values = new ArrayList<>();
+  public final List<DiskInput> disk = new ArrayList<>();
+  public final List<ValueInput> values = new ArrayList<>();
   final List<PeerInput.Members> peers = new ArrayList<>();
   final List<Answers> sent = new ArrayList<>();
-  final Map<Long, Reply> replies = new TreeMap<>();
+  public final Map<Long, Reply> replies = new TreeMap<>();
   final List<WatchEvent> events = new ArrayList<>();
   final List<Leadership> leaderships = new ArrayList<>();
   final List<String> order = new ArrayList<>();
-  final Replica replica;
-  long nowMillis = 1_000;
+  public final Replica replica;
+  public long nowMillis = 1_000;
   long term = 1;
-  long index = 1;
+  public long index = 1;
   long leader;
   long lastSnapshot = 1;
   long commitAtStart = 1;
@@ -84,11 +88,11 @@ final class SoloReplica implements Outbox {
   List<String> trouble = List.of();
   private long call;
 
-  SoloReplica() {
+  public SoloReplica() {
     this(options());
   }
 
-  SoloReplica(ReplicaOptions options) {
+  public SoloReplica(ReplicaOptions options) {
     this(options, StateMachine.genesis(genesis(), founders()), FIRST_NUMBER);
   }
 
@@ -101,7 +105,8 @@ final class SoloReplica implements Outbox {
   }
 
   /** The values of the state lie there; the test is the keeper. */
-  SoloReplica(ReplicaOptions options, StateMachine state, StoredValues kept, long firstNumber) {
+  public SoloReplica(
+      ReplicaOptions options, StateMachine state, StoredValues kept, long firstNumber) {
     Recovered recovered =
         new Recovered(
             new HardState(1, 0, 1),
@@ -122,11 +127,11 @@ final class SoloReplica implements Outbox {
     replica.flush();
   }
 
-  static Snapshot genesis() {
+  public static Snapshot genesis() {
     return new Snapshot(new EntryId(1, 1), ConfState.ofVoters(List.of(1L, 2L, 3L)));
   }
 
-  static List<MemberInfo> founders() {
+  public static List<MemberInfo> founders() {
     return List.of(info(1), info(2), info(3));
   }
 
@@ -134,7 +139,7 @@ final class SoloReplica implements Outbox {
     return new MemberInfo(id, "m" + id, List.of("http://peer" + id), List.of());
   }
 
-  static ReplicaOptions options() {
+  public static ReplicaOptions options() {
     ReplicaOptions options = ReplicaOptions.of(CLUSTER, info(1));
     options.release =
         ClusterVersion.FIRST; // It proposes no notices, which most tests would pass over.
@@ -143,27 +148,27 @@ final class SoloReplica implements Outbox {
   }
 
   /** Options with other values than the service's defaults. */
-  static final class Settings {
+  public static final class Settings {
     private final ReplicaOptions of = options();
     MemberInfo self = of.self;
     int pendingMax = of.pendingMax;
     long pendingBytesMax = of.pendingBytesMax;
     int release = of.release;
-    MemoryBudget budget = of.budget;
-    int readsMax = of.readsMax;
+    public MemoryBudget budget = of.budget;
+    public int readsMax = of.readsMax;
     int watchesMax = of.watchesMax;
     long quotaBytes = of.quotaBytes;
-    long historyBytes = of.historyBytes;
+    public long historyBytes = of.historyBytes;
     long snapshotEntries = of.snapshotEntries;
     long snapshotLogBytes = of.snapshotLogBytes;
     long leaseCheckpointMillis = of.leaseCheckpointMillis;
     ReplicaOptions.AutoCompaction autoCompaction = of.autoCompaction;
 
-    SoloReplica start() {
+    public SoloReplica start() {
       return new SoloReplica(build());
     }
 
-    ReplicaOptions build() {
+    public ReplicaOptions build() {
       ReplicaOptions options = ReplicaOptions.of(CLUSTER, self);
       options.pendingMax = pendingMax;
       options.pendingBytesMax = pendingBytesMax;
@@ -181,21 +186,21 @@ final class SoloReplica implements Outbox {
     }
   }
 
-  static Op.Put put(String key, String value) {
+  public static Op.Put put(String key, String value) {
     return Op.Put.of(Bytes.utf8(key), Bytes.utf8(value), 0);
   }
 
-  static Request.Write write(String key, String value) {
+  public static Request.Write write(String key, String value) {
     return new Request.Write(put(key, value));
   }
 
-  static Request.Read get(String key, boolean serializable) {
+  public static Request.Read get(String key, boolean serializable) {
     return new Request.Read(Op.Range.of(KeyRange.of(Bytes.utf8(key)), 0, 0, false), serializable);
   }
 
   // ---- Inputs
 
-  void give(ReplicaInput... inputs) {
+  public void give(ReplicaInput... inputs) {
     for (ReplicaInput input : inputs) {
       replica.handle(input, nowMillis * 1_000_000);
     }
@@ -211,16 +216,16 @@ final class SoloReplica implements Outbox {
   }
 
   /** Asks in a turn of its own, waiting for up to a second. */
-  long ask(Request request) {
+  public long ask(Request request) {
     return ask(request, 1_000);
   }
 
-  long ask(Request request, long timeoutMillis) {
+  public long ask(Request request, long timeoutMillis) {
     give(new ReplicaInput.Calls(CLIENT, List.of(new Call(++call, timeoutMillis, request))));
     return call;
   }
 
-  void ticks(int count) {
+  public void ticks(int count) {
     for (int i = 0; i < count; i++) {
       nowMillis += TICK_MILLIS;
       give(new ReplicaInput.Tick());
@@ -248,7 +253,7 @@ final class SoloReplica implements Outbox {
   }
 
   /** A member is known as the leader of a new term, or nobody is. */
-  void leader(long member, long ofTerm) {
+  public void leader(long member, long ofTerm) {
     leader = member;
     term = ofTerm;
     give(new ReplicaInput.RaftChanged(view()));
@@ -269,7 +274,7 @@ final class SoloReplica implements Outbox {
     commit(entries.toArray(Entry[]::new));
   }
 
-  void commit(Entry... entries) {
+  public void commit(Entry... entries) {
     give(new ReplicaInput.Committed(batch(entries)));
   }
 
@@ -278,20 +283,20 @@ final class SoloReplica implements Outbox {
   }
 
   /** What another member proposed, or this one in another run. */
-  static Bytes sealed(long origin, long number, Command command) {
+  public static Bytes sealed(long origin, long number, Command command) {
     return Envelope.seal(origin, number, Envelope.encode(new Envelope.KeyValueCommand(command)));
   }
 
-  void commitForeign(Command command) {
+  public void commitForeign(Command command) {
     commit(new Entry(term, ++index, EntryType.NORMAL, sealed(2, index, command)));
   }
 
   /** Commits what the replica has proposed since the last look, in the present term. */
-  void commitProposed() {
+  public void commitProposed() {
     commit(term, proposed());
   }
 
-  void commitAnyProposed() {
+  public void commitAnyProposed() {
     List<Entry> entries = proposed();
     if (!entries.isEmpty()) {
       commit(term, entries);
@@ -299,7 +304,7 @@ final class SoloReplica implements Outbox {
   }
 
   /** Commits a notice of another member. */
-  void commitNotice(long origin, Envelope.Notice notice) {
+  public void commitNotice(long origin, Envelope.Notice notice) {
     commit(
         new Entry(
             term,
@@ -309,7 +314,7 @@ final class SoloReplica implements Outbox {
   }
 
   /** Asks, and commits what comes of it. */
-  Reply call(Request request) {
+  public Reply call(Request request) {
     long number = ask(request);
     if (!replies.containsKey(number)) {
       commitProposed();
@@ -322,7 +327,7 @@ final class SoloReplica implements Outbox {
 
   // ---- What came out
 
-  <T> List<T> take(List<? super T> from, Class<T> type) {
+  public <T> List<T> take(List<? super T> from, Class<T> type) {
     List<T> found = new ArrayList<>();
     from.removeIf(one -> type.isInstance(one) && found.add(type.cast(one)));
     return found;
@@ -337,14 +342,14 @@ final class SoloReplica implements Outbox {
   }
 
   /** What was proposed since the last look. */
-  List<Entry> proposed() {
+  public List<Entry> proposed() {
     List<Entry> all = new ArrayList<>();
     take(raft, RaftInput.Propose.class).forEach(propose -> all.addAll(propose.entries()));
     return all;
   }
 
   /** The one context of a read round that was asked for since the last look. */
-  long readContext() {
+  public long readContext() {
     List<RaftInput.ReadIndex> rounds = take(raft, RaftInput.ReadIndex.class);
     assertThat(rounds).as("read rounds").hasSize(1);
     return rounds.get(0).context();
@@ -359,7 +364,7 @@ final class SoloReplica implements Outbox {
     return take(events, type);
   }
 
-  void assertRefused(long number, Refusal refusal, boolean unknown) {
+  public void assertRefused(long number, Refusal refusal, boolean unknown) {
     assertThat(replies.get(number))
         .isInstanceOfSatisfying(
             Reply.Refused.class,
@@ -370,12 +375,12 @@ final class SoloReplica implements Outbox {
             });
   }
 
-  Reply.MemberStatus status() {
+  public Reply.MemberStatus status() {
     return ((Reply.Status) replies.get(ask(new Request.Status()))).status();
   }
 
   /** The value of a key in this member's own state, null for none. */
-  String value(String key) {
+  public String value(String key) {
     Reply.Done read = (Reply.Done) replies.get(ask(get(key, true)));
     List<KeyValue> items = ((OpResult.Ranged) read.result()).items();
     return items.isEmpty() ? null : items.get(0).value().asUtf8().orElseThrow();

@@ -8,6 +8,7 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.RandomCommands;
 import java.util.HexFormat;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.balsa.mvcc.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.balsa.mvcc.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.Values;
@@ -11,7 +12,6 @@ import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
-import io.balsa.mvcc.command.Refusal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,0 +1,303 @@
+package io.balsa.api.etcd.service;
+
+import io.balsa.api.etcd.transport.Errors;
+import io.balsa.api.etcd.transport.LongCalls;
+import io.balsa.api.etcd.transport.StatusException;
+import io.balsa.api.etcd.transport.UnaryCall;
+import io.balsa.bus.ReplicaClient;
+import io.balsa.data.Bytes;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.Command;
+import io.balsa.mvcc.command.Compare;
+import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.KeyValue;
+import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.OpResult;
+import io.balsa.port.EventLoopState;
+import io.balsa.protocol.GrpcCode;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * A call that waits for a lock or for leadership. As in etcd, the queue is a set of keys {@code
+ * name/lease}, each attached to its lease, and the key with the lowest create revision is in front.
+ * A waiter watches its own key and the one created just before it, so that each key that goes wakes
+ * one waiter.
+ *
+ * <pre>
+ *   NEW      the key is being written          -> QUEUED, FRONT
+ *   QUEUED   the key exists                    -> WAITING, FRONT
+ *   WAITING  others are in front, the call counts as a watch  -> FRONT
+ *   FRONT    the key is in front, the call is answered
+ * </pre>
+ *
+ * <p>A call that ends while QUEUED or WAITING deletes its key.
+ */
+final class LockWaiter {
+  private static final long OWN_LEASE_SECONDS = 60;
+  private static final long WATCH_BYTES = 1 << 10;
+  private static final long NO_TIMER = -1;
+
+  private enum State {
+    NEW,
+    QUEUED,
+    WAITING,
+    FRONT
+  }
+
+  private final LongCalls calls;
+  private final UnaryCall call;
+  private final Bytes prefix;
+  private final Bytes key;
+  private final Bytes value;
+  private final long lease;
+  private final StatusException lost; // The error if the key is deleted while the call waits.
+  private State state = State.NEW;
+  private long created; // The key's create revision.
+  private long enteredRevision;
+  private long timer = NO_TIMER;
+  private LongConsumer then;
+  private final List<ReplicaClient.Watch> watches = new ArrayList<>(2);
+
+  /**
+   * A waiter that is not in the queue yet.
+   *
+   * @param lost the error if the key is deleted before it is in front
+   */
+  LockWaiter(
+      LongCalls calls, UnaryCall call, Bytes name, Bytes value, long lease, StatusException lost) {
+    this.calls = calls;
+    this.call = call;
+    this.prefix = prefix(name);
+    this.key = prefix.append(Bytes.utf8(Long.toString(lease, 16)));
+    this.value = value;
+    this.lease = lease;
+    this.lost = lost;
+  }
+
+  /** The prefix of all keys of a queue. */
+  static Bytes prefix(Bytes name) {
+    return name.append('/');
+  }
+
+  /** Continues with the given lease, or with a new one that nobody keeps alive, as in etcd. */
+  static void lease(UnaryCall call, long given, LongConsumer then) {
+    if (given != 0) {
+      then.accept(given);
+    } else {
+      call.whenOver(() -> {}); // Notices a client that disconnects.
+      ask(
+          call,
+          new Request.Change(new Command.LeaseGrant(0, OWN_LEASE_SECONDS)),
+          Reply.Lease.class,
+          reply -> then.accept(reply.lease().id()));
+    }
+  }
+
+  /**
+   * Asks the replica. Errors keep their text only, as in etcd, whose locks and elections are
+   * clients of its other services.
+   */
+  static <T extends Reply> void ask(
+      UnaryCall call, Request asked, Class<T> kind, Consumer<T> then) {
+    call.ask(asked, reply -> then.accept(expect(kind, reply)));
+  }
+
+  private static <T extends Reply> T expect(Class<T> kind, Reply reply) {
+    if (reply instanceof Reply.Refused refused) {
+      throw Errors.unknown(Errors.of(refused));
+    }
+    return kind.cast(reply);
+  }
+
+  /** Reads the key in front. */
+  static Op.Range front(Bytes prefix) {
+    return oldest(prefix, Op.SortOrder.ASCEND, 0);
+  }
+
+  private static Op.Range oldest(Bytes prefix, Op.SortOrder order, long maxCreateRevision) {
+    return new Op.Range(
+        KeyRange.prefix(prefix),
+        0,
+        1,
+        order,
+        Op.SortTarget.CREATE_REVISION,
+        false,
+        false,
+        0,
+        0,
+        0,
+        maxCreateRevision);
+  }
+
+  /** An operation for the case that the key was created at that revision. */
+  static Op.Txn ifCreated(Bytes key, long revision, Op then) {
+    return new Op.Txn(
+        List.of(
+            Compare.number(key, Compare.Target.CREATE_REVISION, Compare.Operator.EQUAL, revision)),
+        List.of(then),
+        List.of());
+  }
+
+  static List<KeyValue> items(OpResult result) {
+    return ((OpResult.Ranged) result).items();
+  }
+
+  Bytes key() {
+    return key;
+  }
+
+  long created() {
+    return created;
+  }
+
+  /** The revision of the store when the key was written or found. */
+  long enteredRevision() {
+    return enteredRevision;
+  }
+
+  /**
+   * Writes the key, or finds that the lease has it already.
+   *
+   * @param then called with the found key, or null
+   */
+  void enter(Consumer<KeyValue> then) {
+    call.whenOver(this::over);
+    long wanted = call.wantedMillis();
+    if (wanted > 0) {
+      timer = call.loop().vertx().setTimer(wanted, none -> call.fail(Errors.deadlineExceeded()));
+    }
+    Op.Txn txn =
+        new Op.Txn(
+            List.of(Compare.number(key, Compare.Target.CREATE_REVISION, Compare.Operator.EQUAL, 0)),
+            List.of(Op.Put.of(key, value, lease), front(prefix)),
+            List.of(Op.Range.of(KeyRange.of(key), 0, 0, false), front(prefix)));
+    // Not call.ask, which drops a late reply: the key of a call that has ended must be deleted, or
+    // it would block the queue.
+    write(txn).onSuccess(reply -> call.run(() -> entered(reply, then)));
+  }
+
+  private void entered(Reply reply, Consumer<KeyValue> then) {
+    Reply.Done written = expect(Reply.Done.class, reply);
+    OpResult.Txn txn = (OpResult.Txn) written.result();
+    KeyValue found = txn.succeeded() ? null : items(txn.results().get(0)).get(0);
+    created = found == null ? written.revision() : found.createRevision();
+    enteredRevision = written.revision();
+    boolean isFirst = items(txn.results().get(1)).get(0).createRevision() == created;
+    state = isFirst ? State.FRONT : State.QUEUED;
+    if (!call.isClosed()) {
+      then.accept(found);
+    } else if (found == null || !isFirst) { // A key that was found may belong to another call.
+      leave();
+    }
+  }
+
+  /** Waits for the front; {@code inFront} is called with the store's revision when it is there. */
+  void await(LongConsumer inFront) {
+    then = inFront;
+    if (state == State.FRONT) {
+      then.accept(enteredRevision);
+    } else {
+      look();
+    }
+  }
+
+  private void look() {
+    Op.Range before = oldest(prefix, Op.SortOrder.DESCEND, created - 1);
+    ask(
+        call,
+        new Request.Read(ifCreated(key, created, before), false),
+        Reply.Done.class,
+        reply -> {
+          OpResult.Txn txn = (OpResult.Txn) reply.result();
+          if (!txn.succeeded()) {
+            throw lost;
+          }
+          List<KeyValue> last = items(txn.results().get(0));
+          if (last.isEmpty()) {
+            state = State.FRONT;
+            then.accept(reply.revision());
+          } else {
+            beginToWait();
+            watch(key, reply.revision());
+            watch(last.get(0).key(), reply.revision());
+          }
+        });
+  }
+
+  private void beginToWait() {
+    if (state == State.QUEUED) {
+      call.enterWatch();
+      state = State.WAITING;
+      calls.enter(call);
+    }
+  }
+
+  private void watch(Bytes watched, long seen) {
+    ReplicaClient.Watch[] watch = new ReplicaClient.Watch[1];
+    watch[0] =
+        call.loop()
+            .replica()
+            .watch(
+                KeyRange.of(watched),
+                seen + 1,
+                false,
+                WATCH_BYTES,
+                call.credentials(),
+                event -> call.run(() -> changed(watch[0], event)));
+    watches.add(watch[0]);
+  }
+
+  private void changed(ReplicaClient.Watch watch, WatchEvent event) {
+    if (event instanceof WatchEvent.Changed changed) {
+      if (changed.changes().get(changed.changes().size() - 1).deletion()) {
+        lookAgain();
+      } else {
+        watch.credit(changed.bytes());
+      }
+    } else if (event instanceof WatchEvent.Ended ended) {
+      throw Errors.error(GrpcCode.UNAVAILABLE, ended.reason());
+    } else if (event.isLast()) {
+      lookAgain();
+    }
+  }
+
+  private void lookAgain() {
+    closeWatches();
+    look();
+  }
+
+  private void closeWatches() {
+    watches.forEach(ReplicaClient.Watch::close);
+    watches.clear();
+  }
+
+  private void over() {
+    closeWatches();
+    call.loop().vertx().cancelTimer(timer);
+    calls.leave(call);
+    if (state == State.QUEUED || state == State.WAITING) {
+      leave();
+    }
+  }
+
+  /** Deletes the key. If that fails, the key goes with its lease. */
+  private void leave() {
+    write(ifCreated(key, created, new Op.DeleteRange(KeyRange.of(key), false)));
+  }
+
+  private Future<Reply> write(Op op) {
+    EventLoopState loop = call.loop();
+    return loop.replica()
+        .call(
+            new Request.Write(op),
+            loop.options().timeouts().requestMillis(),
+            call.credentials(),
+            call.client().number());
+  }
+}

@@ -1,0 +1,149 @@
+package io.balsa.api.etcd.service;
+
+import io.balsa.api.etcd.transport.KvResponse;
+import io.balsa.api.etcd.transport.StreamMethod;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.ProtoWriter;
+import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.Change;
+import io.balsa.mvcc.command.ChangeBytes;
+import io.balsa.port.EventLoopState;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The service {@code etcdserverpb.Watch}. Each call is a {@link WatchSession}.
+ *
+ * <p>Changes that many watches see are encoded once: the replica gives the same list to all watches
+ * of the same keys, and the encoded form of the newest lists is kept here.
+ */
+public final class WatchService {
+  public static final String WATCH = "/etcdserverpb.Watch/Watch";
+
+  /** The filters of a watch, as bits. */
+  static final int NO_PUT = 1;
+
+  static final int NO_DELETE = 2;
+
+  private static final int KEPT = 128; // A power of two.
+  private static final int KEPT_BYTES_MAX = 4 << 10;
+
+  private final EventLoopState loop;
+  private final Written[] kept = new Written[KEPT]; // By revision.
+
+  private record Written(List<Change> changes, int unwanted, byte[] events) {}
+
+  public WatchService(EventLoopState loop) {
+    this.loop = loop;
+  }
+
+  public void register(Map<String, StreamMethod> methods) {
+    methods.put(WATCH, call -> new WatchSession(loop, this, call));
+  }
+
+  /** The encoded events of several revisions, which are past: few other watches need them too. */
+  byte[] events(List<WatchEvent.Changed> past, int unwanted) {
+    if (past.size() == 1) {
+      return events(past.get(0), unwanted);
+    }
+    long bytes = 0;
+    for (WatchEvent.Changed changed : past) {
+      bytes += changed.bytes();
+    }
+    ProtoWriter out = new ProtoWriter(Math.toIntExact(bytes));
+    for (int i = past.size() - 1; i >= 0; i--) {
+      write(out, past.get(i).changes(), unwanted);
+    }
+    return out.toArray();
+  }
+
+  /** The encoded events of a revision, without those that are filtered out. */
+  byte[] events(WatchEvent.Changed changed, int unwanted) {
+    int place = (int) changed.revision() & KEPT - 1;
+    Written written = kept[place];
+    if (written != null
+        && written.changes() == changed.changes()
+        && written.unwanted() == unwanted) {
+      return written.events();
+    }
+    byte[] events = write(changed, unwanted);
+    if (events.length <= KEPT_BYTES_MAX && changed.bytes() <= 2 * KEPT_BYTES_MAX) {
+      kept[place] = new Written(changed.changes(), unwanted, events);
+    }
+    return events;
+  }
+
+  /** The encoded events of some changes, without those that are filtered out. */
+  static byte[] write(WatchEvent.Changes changed, int unwanted) {
+    List<Change> changes = changed.changes();
+    ProtoWriter out = new ProtoWriter(Math.toIntExact(changed.bytes()));
+    write(out, changes, unwanted);
+    return out.toArray();
+  }
+
+  private static void write(ProtoWriter out, List<Change> changes, int unwanted) {
+    for (int i = changes.size() - 1; i >= 0; i--) {
+      Change change = changes.get(i);
+      if (isWanted(change, unwanted)) {
+        int before = out.size();
+        if (change.previous() != null) {
+          KvResponse.item(out, 3, change.previous());
+        }
+        KvResponse.item(out, 2, change.item());
+        out.bool(1, change.deletion()).message(11, before);
+      }
+    }
+  }
+
+  private static boolean isWanted(Change change, int unwanted) {
+    return (unwanted & (change.deletion() ? NO_DELETE : NO_PUT)) == 0;
+  }
+
+  /** Tells the lengths that {@link #write} gives to changes. */
+  static ChangeBytes measure(int unwanted) {
+    return (change, valueLength, previousLength) -> {
+      if (!isWanted(change, unwanted)) {
+        return 0;
+      }
+      long bytes =
+          ProtoWriter.numberBytes(change.deletion() ? 1 : 0)
+              + KvResponse.itemBytes(change.item(), valueLength)
+              + (change.previous() == null
+                  ? 0
+                  : KvResponse.itemBytes(change.previous(), previousLength));
+      return 1 + ByteWriter.varintBytes(bytes) + bytes;
+    };
+  }
+
+  /**
+   * Where to cut encoded events into messages.
+   *
+   * @return the end of a fragment from {@code start} on, which is shorter than {@code bytesMax} or
+   *     has one event
+   */
+  static int endOfFragment(byte[] events, int start, int bytesMax) {
+    if (events.length - start < bytesMax) {
+      return events.length;
+    }
+    int end = endOfEvent(events, start);
+    int next = end;
+    while (next - start < bytesMax) {
+      end = next;
+      next = endOfEvent(events, end);
+    }
+    return end;
+  }
+
+  /** The end of the event at {@code start}, which has a tag of one byte and its length in front. */
+  private static int endOfEvent(byte[] events, int start) {
+    int position = start + 1;
+    int length = 0;
+    for (int shift = 0; ; shift += 7) {
+      byte part = events[position++];
+      length |= (part & 0x7f) << shift;
+      if (part >= 0) {
+        return position + length;
+      }
+    }
+  }
+}

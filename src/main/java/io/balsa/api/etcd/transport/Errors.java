@@ -1,0 +1,122 @@
+package io.balsa.api.etcd.transport;
+
+import io.balsa.api.etcd.service.KvRequest;
+import io.balsa.data.Refusal;
+import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.command.Ops;
+import io.balsa.port.InboundCall;
+import io.balsa.protocol.GrpcCode;
+import io.balsa.protocol.ProblemException;
+import io.balsa.protocol.RefusalCodes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** etcd's errors, word for word: clients tell them apart by their text. */
+public final class Errors {
+  private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final StatusException OVERLOAD = of(Refusal.TOO_MANY_REQUESTS, "");
+
+  private Errors() {}
+
+  public static StatusException emptyKey() {
+    return invalid("key is not provided");
+  }
+
+  public static StatusException tooLarge() {
+    return invalid("request is too large");
+  }
+
+  public static StatusException badSort() {
+    return invalid("invalid sort option");
+  }
+
+  public static StatusException overload() {
+    return OVERLOAD;
+  }
+
+  public static StatusException noLeader() {
+    return error(GrpcCode.UNAVAILABLE, "no leader");
+  }
+
+  /** As gRPC for Go says it: clients do not send the call again. */
+  public static StatusException deadlineExceeded() {
+    return new StatusException(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
+  }
+
+  /** A request that breaks a rule which does not depend on the store. */
+  public static StatusException of(Ops.Violation violation) {
+    return violation.op() == KvRequest.NOTHING
+        ? of(Refusal.KEY_NOT_FOUND, violation.detail())
+        : of(violation.refusal(), violation.detail());
+  }
+
+  /** A refusal by the replica, or an unknown outcome. */
+  public static StatusException of(Reply.Refused refused) {
+    return of(refused.refusal(), refused.detail());
+  }
+
+  /** The reply as the kind that was asked for; a refusal is thrown. */
+  public static <T extends Reply> T expect(Class<T> kind, Reply reply) {
+    if (reply instanceof Reply.Refused refused) {
+      throw of(refused);
+    }
+    return kind.cast(reply);
+  }
+
+  private static StatusException of(Refusal refusal, String detail) {
+    String text = refusal.etcdText() == null ? detail : refusal.etcdText();
+    return error(RefusalCodes.of(refusal).grpc(), text);
+  }
+
+  /** This member can check tokens, but has no key to sign them. */
+  public static StatusException noSigningKey() {
+    return new StatusException(
+        GrpcCode.UNKNOWN, "auth: token signing attempted with verify-only key");
+  }
+
+  /**
+   * The error of a call that threw an exception.
+   *
+   * @param path of the call, for the log
+   */
+  public static StatusException of(RuntimeException thrown, String path) {
+    if (thrown instanceof StatusException status) {
+      return status;
+    }
+    if (thrown instanceof ProblemException problem) {
+      return of(problem);
+    }
+    LOG.error("call failed path={}", path, InboundCall.withoutMessage(thrown));
+    return error(GrpcCode.INTERNAL, "internal error");
+  }
+
+  /** A refusal by a limit or a check of this API. */
+  public static StatusException of(ProblemException e) {
+    return e.problem().status() == TOO_MANY_REQUESTS ? OVERLOAD : invalid(e.problem().detail());
+  }
+
+  /** Whether there were too many requests, for this API or for the replica. */
+  static boolean isOverload(StatusException status) {
+    return OVERLOAD.getMessage().equals(status.getMessage());
+  }
+
+  public static boolean is(Reply reply, Refusal refusal) {
+    return reply instanceof Reply.Refused refused && refused.refusal() == refusal;
+  }
+
+  /**
+   * An error of locks and elections. As in etcd, where these are clients, only the text is kept.
+   */
+  public static StatusException unknown(StatusException error) {
+    return new StatusException(GrpcCode.UNKNOWN, error.getMessage());
+  }
+
+  public static StatusException invalid(String text) {
+    return error(GrpcCode.INVALID_ARGUMENT, text);
+  }
+
+  public static StatusException error(GrpcCode code, String text) {
+    return new StatusException(code, "etcdserver: " + text);
+  }
+}

@@ -1,0 +1,297 @@
+package io.balsa.cli.server;
+
+import io.balsa.cli.BalsaCommand;
+import io.balsa.cli.CommandException;
+import io.balsa.config.MemberConfig;
+import io.balsa.config.ProcessConfig;
+import io.balsa.discovery.HazelcastDiscovery;
+import io.balsa.logging.ServerLog;
+import io.balsa.member.Member;
+import io.balsa.member.WarmUp;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Runs members in this JVM until all were removed from their cluster, one of them fails, or a
+ * signal stops the process.
+ */
+public final class Launch {
+
+  private static final Duration STOP_MAX = Duration.ofSeconds(10);
+
+  // Vert.x warns if an event loop is blocked for longer, because that delays heartbeats.
+  private static final long EVENT_LOOP_MILLIS_MAX = 100;
+
+  private final Starter starter;
+  private final Vertx vertx;
+  private final Logger log;
+  private final List<Running> running = new CopyOnWriteArrayList<>();
+  private State state = State.RUNNING;
+
+  private enum State {
+    RUNNING,
+    STOPPED,
+    /** A member failed to stop, or took too long. */
+    STOP_FAILED
+  }
+
+  /** Starts one member; completes when it serves. */
+  interface Starter {
+    Future<Running> start(Vertx vertx, MemberConfig config);
+  }
+
+  /**
+   * A member that serves.
+   *
+   * @param ended succeeds when the member was removed from its cluster, fails when it had to stop
+   * @param stop completes when everything is closed
+   */
+  record Running(Future<Void> ended, Supplier<Future<Void>> stop) {
+    static Running of(Member member) {
+      return new Running(member.ended(), member::stop);
+    }
+  }
+
+  Launch(Starter starter, Vertx vertx, Logger log) {
+    this.starter = starter;
+    this.vertx = vertx;
+    this.log = log;
+  }
+
+  /**
+   * Opens the log and returns the logger of this class. Call it before any other logger is made.
+   *
+   * @param member the name of the only member; null for several
+   */
+  public static Logger logger(ProcessConfig config, String member) {
+    ServerLog.open(
+        config.logLevel().name(), config.logFormat() == ProcessConfig.LogFormat.JSON, member);
+    return LoggerFactory.getLogger(Launch.class);
+  }
+
+  /**
+   * Runs members on a new Vert.x until they end, or until a signal stops the process.
+   *
+   * @param err for the reason why members ended
+   * @param serving called once all members serve
+   * @return the exit code
+   */
+  public static int run(List<MemberConfig> configs, Logger log, PrintWriter err, Runnable serving)
+      throws CommandException {
+    LostThread lostThread = new LostThread(log);
+    Thread.setDefaultUncaughtExceptionHandler(lostThread);
+    TraceExport traces =
+        TraceExport.start(
+            configs.get(0).process().tracing(), configs.size() == 1 ? configs.get(0).name() : null);
+    Vertx vertx = Vertx.vertx(traces.applyTo(vertxOptions())).exceptionHandler(lostThread::caught);
+    Future<?> warmedUp = warmUp(vertx);
+    Launch launch = new Launch((own, config) -> member(own, config, warmedUp, traces), vertx, log);
+    Thread hook =
+        new Thread(
+            () -> {
+              log.info("stopping on a signal");
+              boolean inTime = launch.stop();
+              traces.close();
+              if (inTime) {
+                log.info("stopped");
+              }
+              ServerLog.drain();
+              // The JVM would exit with 143, which service managers take for a failure.
+              Runtime.getRuntime().halt(inTime ? BalsaCommand.OK : BalsaCommand.FAILED);
+            },
+            "balsa-stop");
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      HeapKeeper.start(vertx);
+      launch.await(
+          configs,
+          () -> {
+            serving.run();
+            Systemd.notifyReady(System.getenv(), log);
+          });
+    } finally {
+      withdraw(hook);
+      traces.close();
+    }
+    for (MemberConfig config : configs) {
+      ServerLog.printEnd(
+          err,
+          Level.WARN,
+          config.name()
+              + " was removed from its cluster and has stopped; its data directory "
+              + config.dataDir()
+              + " can be deleted");
+    }
+    return BalsaCommand.OK;
+  }
+
+  /**
+   * Starts all members, returns when all were removed from their cluster, and stops everything in
+   * any case.
+   *
+   * @throws CommandException when one cannot start, or had to stop
+   */
+  void await(List<MemberConfig> configs, Runnable serving) throws CommandException {
+    try {
+      get(
+          Future.all(
+              configs.stream()
+                  .map(config -> starter.start(vertx, config).onSuccess(running::add))
+                  .toList()));
+      serving.run();
+      get(Future.all(running.stream().map(Running::ended).toList()));
+    } finally {
+      stop();
+    }
+  }
+
+  /** Stops all members, at the first call; true if that succeeded in time. */
+  synchronized boolean stop() {
+    if (state == State.RUNNING) {
+      state = stopMembers() ? State.STOPPED : State.STOP_FAILED;
+    }
+    return state == State.STOPPED;
+  }
+
+  private boolean stopMembers() {
+    try {
+      Future.join(running.stream().map(member -> member.stop().get()).toList())
+          .eventually(vertx::close)
+          .toCompletionStage()
+          .toCompletableFuture()
+          .get(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      log.error("could not stop within seconds={}", STOP_MAX.toSeconds());
+    } catch (InterruptedException | ExecutionException e) {
+      log.error("could not stop cleanly reason={}", reason(e));
+    }
+    return false;
+  }
+
+  /** Warms the JVM up on a thread of its own, while the members read their files. */
+  private static Future<?> warmUp(Vertx vertx) {
+    Promise<Void> warmedUp = Promise.promise();
+    Context context = vertx.getOrCreateContext();
+    Thread thread =
+        new Thread(
+            () -> {
+              Future<?> outcome =
+                  Future.succeededFuture()
+                      .map(
+                          none -> {
+                            WarmUp.run();
+                            return null;
+                          });
+              try {
+                context.runOnContext(none -> outcome.<Void>mapEmpty().onComplete(warmedUp));
+              } catch (RejectedExecutionException e) {
+                // No member could start, and Vert.x is closed.
+              }
+            },
+            "balsa-warm-up");
+    thread.setDaemon(true);
+    thread.start();
+    return warmedUp.future();
+  }
+
+  private static Future<Running> member(
+      Vertx vertx, MemberConfig config, Future<?> warmedUp, TraceExport traces) {
+    return config.hazelcast().isPresent()
+        ? warmedUp.compose(none -> discoveredMember(vertx, config, traces))
+        : Member.start(vertx, config, warmedUp).map(Running::of);
+  }
+
+  private static Future<Running> discoveredMember(
+      Vertx vertx, MemberConfig config, TraceExport traces) {
+    return Member.discover(vertx, config)
+        .compose(
+            discovery ->
+                closing(
+                    discovery::close,
+                    () ->
+                        config.eventBus() == MemberConfig.EventBus.CLUSTERED
+                            ? clusteredMember(vertx, config, discovery, traces)
+                            : Member.start(vertx, config, discovery).map(Running::of)));
+  }
+
+  private static Future<Running> clusteredMember(
+      Vertx vertx, MemberConfig config, HazelcastDiscovery discovery, TraceExport traces) {
+    return discovery
+        .clusteredVertx(traces.applyTo(vertxOptions()))
+        .map(clustered -> clustered.exceptionHandler(vertx.exceptionHandler()))
+        .compose(
+            clustered ->
+                closing(
+                    clustered::close,
+                    () -> Member.start(clustered, config, discovery).map(Running::of)));
+  }
+
+  /** Starts a member, and closes what it runs on after its stop, or after a failed start. */
+  private static Future<Running> closing(
+      Supplier<Future<Void>> close, Supplier<Future<Running>> start) {
+    return Future.succeededFuture()
+        .compose(none -> start.get())
+        .map(member -> new Running(member.ended(), () -> member.stop().get().eventually(close)))
+        .recover(failure -> close.get().transform(closed -> Future.failedFuture(failure)));
+  }
+
+  private static VertxOptions vertxOptions() {
+    return new VertxOptions()
+        // Otherwise Vert.x makes a directory for files of the class path, which are not used.
+        .setFileSystemOptions(
+            new FileSystemOptions()
+                .setClassPathResolvingEnabled(false)
+                .setFileCachingEnabled(false))
+        .setBlockedThreadCheckInterval(EVENT_LOOP_MILLIS_MAX)
+        .setMaxEventLoopExecuteTime(EVENT_LOOP_MILLIS_MAX)
+        .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS);
+  }
+
+  /** Removes the hook, or waits for it if a signal has started it. */
+  private static void withdraw(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException isShuttingDown) {
+      try {
+        hook.join(); // The hook writes the last line and ends the process.
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private static void get(Future<?> future) throws CommandException {
+    try {
+      future.toCompletionStage().toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      throw new CommandException(reason(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandException("interrupted");
+    }
+  }
+
+  private static String reason(Exception failure) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    return cause.getMessage() == null || cause instanceof Error
+        ? cause.toString()
+        : cause.getMessage();
+  }
+}

@@ -1,9 +1,0 @@
-package io.balsa.engine.replica;
-
-/**
- * Somebody who takes turns with others.
- *
- * @param address that the answers go to
- * @param number of one connection among those that share the address
- */
-record Client(String address, long number) {}

@@ -1,0 +1,93 @@
+package io.balsa.engine.replica.cluster;
+
+import io.balsa.engine.Envelope;
+import io.balsa.engine.replica.state.ClusterState;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.request.Reply;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a member proposes for the {@link ClusterState}: its release and its index share; as the
+ * leader, a higher cluster version, and the beginning of a restored cluster's history.
+ */
+public final class ClusterDuties {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterDuties.class);
+
+  private record Reported(int version, long term) {}
+
+  private final ReplicaState state;
+  private final RandomGenerator random;
+  // Not part of the state: snapshots of earlier releases would lose them. So each term asks anew.
+  private final Map<Long, Reported> releases = new HashMap<>();
+  private final Resend release = new Resend();
+  private final Resend upgrade = new Resend();
+  private final Resend share = new Resend();
+  private final Resend history = new Resend();
+
+  public ClusterDuties(ReplicaState state, RandomGenerator random) {
+    this.state = state;
+    this.random = random;
+  }
+
+  /** A notice was applied that {@code origin} proposed in this term. */
+  public void applied(long origin, long term, Envelope.Notice notice) {
+    if (notice instanceof Envelope.Release reported) {
+      releases.put(origin, new Reported(reported.version(), term));
+    } else if (notice instanceof Envelope.Upgrade) {
+      LOG.info("cluster version agreed version={}", state.machine.cluster().version());
+    }
+  }
+
+  /** Proposes what is due. A leader must be known. */
+  public void propose(Consumer<Envelope.Notice> proposals) {
+    ClusterState cluster = state.machine.cluster();
+    long self = state.options.self.id();
+    if (!state.machine.membership().members().containsKey(self)) {
+      return;
+    }
+    if (versionOf(self) < state.options.release && release.isDue(state)) {
+      proposals.accept(new Envelope.Release(state.options.release));
+    }
+    long indexBytes = state.options.budget.indexBytes();
+    if (cluster.isVersioned()
+        && cluster.indexBytesMax().getOrDefault(self, 0L) != indexBytes
+        && share.isDue(state)) {
+      proposals.accept(new Envelope.IndexShare(indexBytes));
+    }
+    if (state.view.isLeader()) {
+      int common = state.options.release;
+      for (long member : state.machine.membership().members().keySet()) {
+        common = Math.min(common, versionOf(member));
+      }
+      if (common > cluster.version() && upgrade.isDue(state)) {
+        proposals.accept(new Envelope.Upgrade(common));
+      }
+      boolean knowsTime = !state.surroundings.equals(Reply.Surroundings.UNKNOWN);
+      if (cluster.awaitsHistory() && knowsTime && history.isDue(state)) {
+        proposals.accept(new Envelope.NewHistory(random.nextLong() | 1, firstRevision()));
+      }
+    }
+  }
+
+  /** The highest version that a member is known to have in this term. */
+  private int versionOf(long member) {
+    Reported reported = releases.get(member);
+    int agreed = state.machine.cluster().version();
+    return reported == null || reported.term() != state.view.term()
+        ? agreed
+        : Math.max(agreed, reported.version());
+  }
+
+  private long firstRevision() {
+    long restored = state.machine.store().revision();
+    long byClock = ClusterState.revisionAt(state.surroundings.clockMillis());
+    return byClock > restored
+        ? byClock
+        : restored + random.nextLong(ClusterState.REVISIONS_LEFT_OUT);
+  }
+}

@@ -1,0 +1,129 @@
+package io.balsa.engine.replica.replication;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * A queue in which clients take turns. A turn takes some items of one client, in the order in which
+ * they came. Clients that have few items open come first, but every fourth turn is one of the
+ * others, if there are any. An item is open from {@link #add} until {@link #close}, and so still
+ * after it was taken.
+ */
+final class FairQueue<T> {
+  private static final int FEW = 16;
+  private static final int MANY = 64;
+  private static final int TURNS_OF_FEW = 3; // Before one of the others.
+  private static final int TURN_ITEMS = 32; // The answers of one client are sent together.
+
+  /** What one client has open. */
+  private static final class Line<T> {
+    private final ArrayDeque<T> items = new ArrayDeque<>(4); // Not taken yet.
+    private int open;
+    // Since the last look. A busy client has few open too, for a moment after many answers.
+    private int peak;
+    private boolean hasAdded;
+  }
+
+  private final Map<Client, Line<T>> lines = new HashMap<>();
+  // Those with items, by what was open when they were put there.
+  private final ArrayDeque<Line<T>> few = new ArrayDeque<>();
+  private final ArrayDeque<Line<T>> others = new ArrayDeque<>();
+  private int turnsOfFew; // Since one of the others.
+  private Line<T> turn; // Null between turns.
+  private int turnItems; // Taken in it.
+  private int open;
+
+  boolean isEmpty() {
+    return turn == null && few.isEmpty() && others.isEmpty();
+  }
+
+  /** How many items are open. */
+  int open() {
+    return open;
+  }
+
+  /** How many items of the client are open. */
+  int openOf(Client client) {
+    Line<T> line = lines.get(client);
+    return line == null ? 0 : line.open;
+  }
+
+  /**
+   * Whether, since this was asked last, clients with many open items had most of them, and a client
+   * that had few all the time has added one. Must be asked regularly: clients are remembered until
+   * then.
+   */
+  boolean wasUneven() {
+    boolean hasFew = false;
+    long surplusOfMany = 0;
+    for (Line<T> line : lines.values()) {
+      hasFew |= line.hasAdded && line.peak <= FEW;
+      surplusOfMany += line.peak > MANY ? line.peak : -line.peak;
+      line.peak = line.open;
+      line.hasAdded = false;
+    }
+    lines.values().removeIf(line -> line.open == 0);
+    return hasFew && surplusOfMany > 0;
+  }
+
+  void add(Client client, T item) {
+    Line<T> line = lines.computeIfAbsent(client, none -> new Line<>());
+    line.open++;
+    open++;
+    line.peak = Math.max(line.peak, line.open);
+    line.hasAdded = true;
+    line.items.add(item);
+    if (line.items.size() == 1) { // It is not the one whose turn it is: that has more.
+      giveTurn(line);
+    }
+  }
+
+  private void giveTurn(Line<T> line) {
+    (line.open <= FEW ? few : others).add(line);
+  }
+
+  /** Takes the next item of the client whose turn it is; null if there is none. */
+  T poll() {
+    if (turn == null) {
+      boolean isOfFew = !few.isEmpty() && (others.isEmpty() || turnsOfFew < TURNS_OF_FEW);
+      turnsOfFew = isOfFew ? turnsOfFew + 1 : 0;
+      turn = (isOfFew ? few : others).poll();
+      turnItems = 0;
+    }
+    if (turn == null) {
+      return null;
+    }
+    Line<T> line = turn;
+    T item = line.items.remove();
+    turnItems++;
+    if (line.items.isEmpty()) {
+      turn = null;
+    } else if (turnItems == TURN_ITEMS) {
+      turn = null;
+      giveTurn(line);
+    }
+    return item;
+  }
+
+  /** Takes the items that meet the condition. */
+  List<T> pollIf(Predicate<T> condition) {
+    List<T> taken = new ArrayList<>();
+    for (Line<T> line : lines.values()) {
+      line.items.removeIf(item -> condition.test(item) && taken.add(item));
+    }
+    few.removeIf(line -> line.items.isEmpty());
+    others.removeIf(line -> line.items.isEmpty());
+    turn = turn == null || turn.items.isEmpty() ? null : turn;
+    return taken;
+  }
+
+  /** An item of the client is done with, which was taken. */
+  void close(Client client) {
+    open--;
+    lines.get(client).open--;
+  }
+}

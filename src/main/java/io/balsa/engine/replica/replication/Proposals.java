@@ -1,0 +1,390 @@
+package io.balsa.engine.replica.replication;
+
+import io.balsa.data.Bytes;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.request.Trace;
+import io.balsa.engine.request.WriteKind;
+import io.balsa.raft.message.ConfChange;
+import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.EntryType;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * The proposals of one member that are not applied yet. Each either waits for a leader or for the
+ * turn of its client, and is certainly in no log, or was sent, and may be in one.
+ *
+ * <p>A proposal is sent under a number, to the leader of one term. The numbers grow with each
+ * sending, and the state machine skips what arrives behind a larger one. So a proposal that was
+ * sent is known to be dead, and may be sent again under a new number, as soon as a larger number of
+ * this member is applied, or an entry of a later term than that of its leader: an entry of an older
+ * term can then no longer be committed.
+ */
+public final class Proposals {
+  /**
+   * What a proposal takes beside its place in the log.
+   *
+   * @param indexBytes by which it can enlarge the index
+   * @param keptBytes of values that it writes again
+   */
+  public record Cost(long indexBytes, long keptBytes) {
+    public static final Cost NONE = new Cost(0, 0);
+  }
+
+  /** A proposal and its caller. */
+  public static final class Pending {
+    private final Caller caller;
+    private final Bytes payload;
+    private final Cost cost;
+    private final ConfChange change;
+    private final WriteKind kind;
+    private final Trace trace;
+    private final long sinceNanos;
+    private final long deadlineNanos;
+    private long number; // 0 while it waits.
+    private long term; // Of the leader it was sent to.
+    private long sentNanos;
+    private Bytes sealed; // As it was sent.
+
+    /**
+     * A proposal.
+     *
+     * @param payload as {@link Envelope#encode} gives it
+     * @param change null for a normal entry
+     * @param kind null for what is not a write of keys
+     * @param trace null if it is not traced
+     */
+    public Pending(
+        Caller caller,
+        Bytes payload,
+        Cost cost,
+        ConfChange change,
+        WriteKind kind,
+        Trace trace,
+        long sinceNanos,
+        long deadlineNanos) {
+      this.caller = caller;
+      this.payload = payload;
+      this.cost = cost;
+      this.change = change;
+      this.kind = kind;
+      this.trace = trace;
+      this.sinceNanos = sinceNanos;
+      this.deadlineNanos = deadlineNanos;
+    }
+
+    public Caller caller() {
+      return caller;
+    }
+
+    /** Null for what is not a write of keys. */
+    public WriteKind kind() {
+      return kind;
+    }
+
+    public long deadlineNanos() {
+      return deadlineNanos;
+    }
+
+    /** When the caller asked. */
+    public long sinceNanos() {
+      return sinceNanos;
+    }
+
+    /** When it was sent to the leader the last time. */
+    public long sentNanos() {
+      return sentNanos;
+    }
+
+    /** Whether it may be in a log. */
+    public boolean isSent() {
+      return number != 0;
+    }
+
+    public boolean isLate(long nowNanos) {
+      return deadlineNanos - nowNanos <= 0;
+    }
+
+    int bytes() {
+      return payload.length();
+    }
+
+    long keptBytes() {
+      return cost.keptBytes();
+    }
+
+    private Entry send(long self, long asNumber, long toTerm, long nowNanos) {
+      number = asNumber;
+      term = toTerm;
+      sentNanos = nowNanos;
+      Bytes envelope = Envelope.seal(self, number, payload);
+      EntryType type = change == null ? EntryType.NORMAL : EntryType.CONF_CHANGE_V2;
+      sealed =
+          change == null
+              ? envelope
+              : new ConfChange(change.transition(), change.operations(), envelope).encode();
+      return Entry.proposal(type, sealed);
+    }
+
+    private void backToWaiting() {
+      number = 0;
+      sealed = null;
+    }
+  }
+
+  private static final long NUMBERS_SKIPPED_MAX = 1L << 40;
+
+  private final long self;
+  private final RandomGenerator random;
+  private final FairQueue<Pending> waiting = new FairQueue<>();
+  private final ArrayDeque<Pending> again = new ArrayDeque<>(); // Sent in vain: they are next.
+  private final SentProposals sent;
+  // Refused by the present leader, which would refuse them again.
+  private final ArrayDeque<Pending> held = new ArrayDeque<>();
+  private final List<Bytes> own = new ArrayList<>();
+  private Map<Long, Trace> traces = Map.of(); // Of what was sent last, by number.
+
+  private long bytes;
+  private long indexBytes;
+  private long keptBytes;
+  private long nextNumber;
+
+  /**
+   * @param sentBytesMax while so much is sent and not applied, further proposals wait
+   * @param keptBytesMax the same of the values that they write again
+   */
+  public Proposals(
+      long self, long firstNumber, long sentBytesMax, long keptBytesMax, RandomGenerator random) {
+    this.sent = new SentProposals(sentBytesMax, keptBytesMax);
+    this.self = self;
+    this.random = random;
+    this.nextNumber = firstNumber;
+  }
+
+  /**
+   * A number from {@code least} on, by chance one of a trillion: where earlier runs of the member
+   * may have given more numbers than are known, it is none of those.
+   */
+  public static long somewhereFrom(long least, RandomGenerator random) {
+    return least + random.nextLong(NUMBERS_SKIPPED_MAX);
+  }
+
+  public int size() {
+    return waiting.open();
+  }
+
+  public long bytes() {
+    return bytes;
+  }
+
+  /** By how much all of them can enlarge the index. */
+  public long indexBytes() {
+    return indexBytes;
+  }
+
+  /** Of the values that all of them write again. */
+  public long keptBytes() {
+    return keptBytes;
+  }
+
+  /** How many there are of a client. */
+  public int sizeOf(Client client) {
+    return waiting.openOf(client);
+  }
+
+  /** As {@link io.balsa.engine.request.Answers#writeShare}. */
+  public int writeShare() {
+    return sent.writeShare();
+  }
+
+  /** Whether {@link #send} has something to send. */
+  public boolean canSend(boolean ofClients) {
+    return !own.isEmpty()
+        || (ofClients && sent.hasRoom() && !(again.isEmpty() && waiting.isEmpty()));
+  }
+
+  public void add(Pending pending) {
+    bytes += pending.bytes();
+    indexBytes += pending.cost.indexBytes();
+    keptBytes += pending.keptBytes();
+    waiting.add(pending.caller.client(), pending);
+  }
+
+  /**
+   * Adds one of this member's own that nobody waits for. It is sent once, and forgotten: what it is
+   * about is judged anew after a change of leaders.
+   */
+  public void addOwn(Bytes payload) {
+    own.add(payload);
+  }
+
+  /**
+   * Numbers the next proposals and sends them to the leader of {@code term}.
+   *
+   * @param ofClients false sends only this member's own
+   */
+  public List<Entry> send(long term, boolean ofClients, long nowNanos) {
+    List<Entry> batch = new ArrayList<>();
+    while (ofClients && sent.hasRoom()) {
+      Pending pending = again.isEmpty() ? waiting.poll() : again.remove();
+      if (pending == null) {
+        break;
+      }
+      batch.add(pending.send(self, nextNumber++, term, nowNanos));
+      if (pending.trace != null) {
+        traces = traces.isEmpty() ? new HashMap<>() : traces;
+        traces.put(pending.number, pending.trace);
+      }
+      sent.add(pending);
+    }
+    for (Bytes payload : own) {
+      Bytes sealed = Envelope.seal(self, nextNumber++, payload);
+      batch.add(Entry.proposal(EntryType.NORMAL, sealed));
+    }
+    own.clear();
+    return batch;
+  }
+
+  /** The traces of what {@link #send} has just sent, by the number of the proposal. */
+  public Map<Long, Trace> takeTraces() {
+    Map<Long, Trace> taken = traces;
+    traces = Map.of();
+    return taken;
+  }
+
+  /** Drops this member's own proposals: there is no leader. */
+  public void dropOwn() {
+    own.clear();
+  }
+
+  /**
+   * An entry of this number took effect. It may be one of an earlier run, if the clock that gave
+   * the first number was set back since: then the present proposal of that number never will.
+   *
+   * @return null if nobody waits for it
+   */
+  public Pending applied(long number, Bytes data, long nowNanos) {
+    keepAwayFrom(number);
+    passed(number);
+    Pending oldest = sent.peek();
+    if (oldest == null || oldest.number != number) {
+      return null;
+    }
+    if (!oldest.sealed.equals(data)) {
+      passed(number + 1);
+      return null;
+    }
+    return finished(sent.removeApplied(nowNanos));
+  }
+
+  /** The entry of this number was skipped: it came behind a larger one. */
+  public void skipped(long number) {
+    keepAwayFrom(number);
+    passed(number + 1);
+  }
+
+  /**
+   * A number that this run has not given is of an earlier one, which was ahead because the clock
+   * was set back; more of them may come. This run goes on where by chance none of those is, or one
+   * of the same content would pass for its own.
+   */
+  private void keepAwayFrom(long number) {
+    if (number >= nextNumber) {
+      nextNumber = somewhereFrom(number + 1, random);
+    }
+  }
+
+  /** No smaller number will take effect any more. */
+  private void passed(long number) {
+    waitAgain(sent.removeWhile(pending -> pending.number < number));
+  }
+
+  /** An entry of this term was applied: what was sent to leaders of earlier ones is dead. */
+  public void termApplied(long term) {
+    waitAgain(sent.removeWhile(pending -> pending.term < term));
+  }
+
+  private void waitAgain(List<Pending> dead) {
+    for (int i = dead.size() - 1; i >= 0; i--) {
+      dead.get(i).backToWaiting();
+      again.addFirst(dead.get(i));
+    }
+  }
+
+  /**
+   * These proposals will never be in any log, so they wait again. If the leader of the present
+   * {@code term} refused them, they wait for another, or for the next {@link #tick}.
+   */
+  public void refusedForNow(List<Long> numbers, long term) {
+    for (Pending pending : takeSent(numbers)) {
+      pending.backToWaiting();
+      if (pending.term == term) {
+        held.add(pending);
+      } else {
+        again.add(pending);
+      }
+    }
+  }
+
+  /** The leader has changed, or what it can do: what was refused may be sent again. */
+  public void leaderChanged() {
+    release();
+    sent.leaderChanged();
+  }
+
+  private void release() {
+    again.addAll(held);
+    held.clear();
+  }
+
+  /** Time has passed. */
+  public void tick(long nowNanos) {
+    release();
+    sent.tick(waiting.wasUneven(), nowNanos);
+  }
+
+  /** These proposals will never be in any log. Returns those that have a caller. */
+  public List<Pending> refused(List<Long> numbers) {
+    List<Pending> refused = takeSent(numbers);
+    refused.forEach(this::finished);
+    return refused;
+  }
+
+  private List<Pending> takeSent(List<Long> numbers) {
+    TreeSet<Long> wanted = new TreeSet<>(numbers);
+    return sent.removeIf(pending -> wanted.contains(pending.number));
+  }
+
+  /** Takes out those that meet the condition. A proposal that was sent may yet be applied. */
+  public List<Pending> takeIf(Predicate<Pending> condition) {
+    List<Pending> taken = sent.removeIf(condition);
+    for (ArrayDeque<Pending> queue : List.of(held, again)) {
+      queue.removeIf(pending -> condition.test(pending) && taken.add(pending));
+    }
+    taken.addAll(waiting.pollIf(condition));
+    taken.forEach(this::finished);
+    return taken;
+  }
+
+  /** Takes out proposals that an installed snapshot may contain. */
+  public List<Pending> overtaken(long lastNumber) {
+    keepAwayFrom(lastNumber);
+    List<Pending> maybeApplied = sent.removeWhile(pending -> pending.number <= lastNumber);
+    maybeApplied.forEach(this::finished);
+    return maybeApplied;
+  }
+
+  private Pending finished(Pending pending) {
+    bytes -= pending.bytes();
+    indexBytes -= pending.cost.indexBytes();
+    keptBytes -= pending.keptBytes();
+    waiting.close(pending.caller.client());
+    return pending;
+  }
+}

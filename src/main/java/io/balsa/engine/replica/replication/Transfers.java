@@ -1,0 +1,75 @@
+package io.balsa.engine.replica.replication;
+
+import io.balsa.engine.replica.store.ClientRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The requests to move leadership that are not fulfilled yet. */
+public final class Transfers {
+  private static final int WAITING_MAX = 64;
+
+  public static final class Transfer {
+    private final ClientRequest asked;
+    private final long target; // 0 for any but the leader before.
+    private final long before;
+    private long askedTerm; // 0 while no leader was asked.
+
+    private Transfer(ClientRequest asked, long target, long before) {
+      this.asked = asked;
+      this.target = target;
+      this.before = before;
+    }
+
+    public Caller caller() {
+      return asked.caller();
+    }
+
+    public boolean isLate(long nowNanos) {
+      return asked.isLate(nowNanos);
+    }
+
+    /** Whether a leader was asked, so that it may yet happen. */
+    public boolean isAsked() {
+      return askedTerm != 0;
+    }
+
+    public boolean isFulfilled(long leader) {
+      return target == 0 ? leader != 0 && leader != before : leader == target;
+    }
+  }
+
+  private final List<Transfer> waiting = new ArrayList<>();
+
+  public boolean isFull() {
+    return waiting.size() >= WAITING_MAX;
+  }
+
+  /**
+   * Adds a request.
+   *
+   * @param target 0 for any member but the present leader
+   * @param before the present leader
+   */
+  public void add(ClientRequest asked, long target, long before) {
+    waiting.add(new Transfer(asked, target, before));
+  }
+
+  public List<Transfer> takeIf(Predicate<Transfer> condition) {
+    List<Transfer> taken = new ArrayList<>();
+    waiting.removeIf(transfer -> condition.test(transfer) && taken.add(transfer));
+    return taken;
+  }
+
+  /** The targets that the leader of this term has not been asked for. */
+  public List<Long> toAsk(long term) {
+    List<Long> targets = new ArrayList<>();
+    for (Transfer transfer : waiting) {
+      if (transfer.askedTerm != term) {
+        transfer.askedTerm = term;
+        targets.add(transfer.target);
+      }
+    }
+    return targets;
+  }
+}

@@ -1,0 +1,274 @@
+package io.balsa.engine.replica.snapshot;
+
+import io.balsa.data.Bytes;
+import io.balsa.engine.DiskInput;
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.RaftView;
+import io.balsa.engine.SnapshotIo;
+import io.balsa.engine.ValueIo;
+import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.state.StateMachine;
+import io.balsa.raft.message.Snapshot;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.SortedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when to take a snapshot of this member's own state, and takes it in parts while entries
+ * go on being applied. One part is at the disk at a time, which bounds the memory. The last part
+ * goes there once the values that the others name are durable.
+ *
+ * <p>Space comes back only when the two snapshots that the disk keeps are recent. Without new
+ * entries, the newest is taken again if it names other value segments than the state does now, and
+ * then a copy of it takes the place of the older one.
+ */
+final class Snapshots {
+  private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+  private static final int PART_BYTES = 256 * 1024;
+  private static final int RETRY_TICKS = 50;
+  private static final long SMALL_BYTES = 1 << 20;
+
+  // What snapshots cost the disk stays a part of what the log does. Of a large store, which needs
+  // long to be written, a start should not have much more to apply than that.
+  private static final int LOG_TO_SNAPSHOT = 3;
+  private static final long LOG_BEYOND_SNAPSHOT_BYTES = 128 << 20;
+
+  /**
+   * A snapshot of this process.
+   *
+   * @param segments that it names, with their lengths
+   */
+  record Taken(long index, SortedMap<Long, Long> segments) {
+    static final Taken NONE = new Taken(0, Collections.emptySortedMap());
+
+    boolean namesAny(Collection<Long> some) {
+      return !Collections.disjoint(segments.keySet(), some);
+    }
+  }
+
+  private final ReplicaState state;
+  private final StoredValues values;
+  private Taken newest = Taken.NONE; // The raft loop may not have heard of it yet.
+  private boolean newestLost;
+  private boolean hasCopy; // Of the newest.
+  private boolean owesCopy; // The newest was taken again, which deletes a copy that it had.
+  private long indexWanted; // By a full disk, to release its log; 0 for none.
+  private long expectedBytes; // Of the next one, as the disk was told.
+
+  private Taken taking; // Null while none is taken.
+  private boolean isCopy;
+  private long ticket;
+  private Snapshot snapshot; // Null while none is taken.
+  private StateMachine.Content content;
+  private DiskInput.WriteSnapshot last; // Null while it is not there.
+  private long forceTicket;
+  private long lastBytes;
+  private int waitTicks;
+  private long pausedAt = -1; // The offset of the part that waits for the next tick.
+
+  Snapshots(ReplicaState state, StoredValues values) {
+    this.state = state;
+    this.values = values;
+  }
+
+  /**
+   * Begins a snapshot of the state if it is time for one.
+   *
+   * @param isWanted whether there is another reason for one than the length of the log
+   */
+  void maybeTake(boolean isWanted) {
+    StateMachine machine = state.machine;
+    RaftView view = state.view;
+    if (snapshot != null || waitTicks > 0 || view.lastSnapshot() < newest.index()) {
+      return;
+    }
+    long entries = machine.applied().index() - view.lastSnapshot();
+    if (newestLost && entries >= 0) {
+      begin(machine);
+      return;
+    }
+    boolean isForSpace =
+        isWanted || owesCopy || (indexWanted > 0 && indexWanted <= machine.applied().index());
+    if (entries == 0 && isForSpace && view.lastSnapshot() > 0) {
+      takeAgain(machine);
+    }
+    if (entries <= 0) {
+      return;
+    }
+    boolean isBetterSoon = view.commitIndex() - machine.applied().index() > entries;
+    if (view.snapshotNeeded()
+        || isForSpace
+        || (isLong(entries, view) && isWorthIt(view) && !isBetterSoon)) {
+      begin(machine);
+    }
+  }
+
+  private void takeAgain(StateMachine machine) {
+    if (!newest.equals(new Taken(machine.applied().index(), values.segments()))) {
+      begin(machine);
+    } else if (!hasCopy) {
+      begin(machine, true);
+    }
+  }
+
+  /** The newest snapshot of this process, if none is under way that could replace it; else none. */
+  Taken newestAlone() {
+    return snapshot == null ? newest : Taken.NONE;
+  }
+
+  /** Whether a start would have much to apply. */
+  private boolean isLong(long entries, RaftView view) {
+    return entries >= state.options.snapshotEntries
+        || view.logBytesSinceSnapshot() >= state.options.snapshotLogBytes;
+  }
+
+  /**
+   * Whether the snapshot, which names every key, will be small beside the log that it stands for.
+   */
+  private boolean isWorthIt(RaftView view) {
+    long last = lastBytes;
+    return last <= SMALL_BYTES
+        || view.logBytesSinceSnapshot()
+            >= Math.min(LOG_TO_SNAPSHOT * last, last + LOG_BEYOND_SNAPSHOT_BYTES);
+  }
+
+  /** The newest snapshot is damaged: another is taken, even of the same state. */
+  void replaceNewest() {
+    newestLost = true;
+  }
+
+  boolean isTaking() {
+    return snapshot != null;
+  }
+
+  void tick() {
+    // A snapshot has what the index has, mostly in less space.
+    long bytes = Math.max(lastBytes, state.machine.store().indexBytes());
+    if (Math.abs(bytes - expectedBytes) > Math.max(PART_BYTES, expectedBytes / 8)) {
+      expectedBytes = bytes;
+      state.out.toDisk(new DiskInput.ExpectSnapshot(bytes));
+    }
+    if (waitTicks > 0) {
+      waitTicks--;
+    }
+    if (pausedAt >= 0) {
+      long offset = pausedAt;
+      pausedAt = -1;
+      write(offset);
+    }
+  }
+
+  private void begin(StateMachine machine) {
+    begin(machine, false);
+  }
+
+  private void begin(StateMachine machine, boolean asCopy) {
+    snapshot = machine.snapshotName();
+    taking = new Taken(snapshot.last().index(), values.segments());
+    isCopy = asCopy;
+    content = machine.content(taking.segments());
+    write(0);
+  }
+
+  private void write(long offset) {
+    ticket++;
+    if (offset == 0 && !state.view.snapshotNeeded() && content.prepare()) {
+      pausedAt = 0;
+      return;
+    }
+    Bytes part = content.nextPart(PART_BYTES);
+    DiskInput.WriteSnapshot write =
+        new DiskInput.WriteSnapshot(
+            DiskInput.REPLICA,
+            ticket,
+            state.options.self.id(),
+            snapshot,
+            offset,
+            part,
+            content.isAtEnd(),
+            isCopy);
+    if (content.isAtEnd()) {
+      last = write;
+      forceTicket = values.force();
+    } else {
+      state.out.toDisk(write);
+    }
+  }
+
+  /** The values were made durable, or could not be. */
+  void answered(ValueIo answer) {
+    if (last == null) {
+      return;
+    }
+    if (answer instanceof ValueIo.Forced forced && forced.ticket() == forceTicket) {
+      state.out.toDisk(last);
+      last = null;
+    } else if (answer instanceof ValueIo.Failed failed && failed.ticket() == forceTicket) {
+      giveUp(failed.reason());
+    }
+  }
+
+  /** The disk wrote a part, failed to, or wants a snapshot. */
+  void answered(SnapshotIo answer) {
+    if (answer instanceof SnapshotIo.Wanted wanted) {
+      indexWanted = wanted.index();
+      return;
+    }
+    if (snapshot == null || answer.ticket() != ticket) {
+      return;
+    }
+    if (answer instanceof SnapshotIo.Failed failed) {
+      giveUp(failed.reason());
+    } else if (answer instanceof SnapshotIo.Written written && written.durable()) {
+      taken(written.nextOffset());
+    } else if (answer instanceof SnapshotIo.Written written) {
+      if (content.isPaused() && !state.view.snapshotNeeded()) { // Else a member waits for it.
+        pausedAt = written.nextOffset();
+      } else {
+        write(written.nextOffset());
+      }
+    }
+  }
+
+  private void taken(long bytes) {
+    LOG.info(
+        "snapshot taken member={} index={} bytes={} copy={}",
+        Long.toHexString(state.options.self.id()),
+        snapshot.last().index(),
+        bytes,
+        isCopy);
+    lastBytes = bytes;
+    state.counts.snapshotsTaken++;
+    owesCopy = !isCopy && taking.index() == state.view.lastSnapshot() && (hasCopy || !newestLost);
+    hasCopy = isCopy;
+    newestLost &= isCopy;
+    newest = taking;
+    indexWanted = 0;
+    state.out.toRaft(new RaftInput.SnapshotTaken(snapshot));
+    end();
+  }
+
+  private void giveUp(String reason) {
+    LOG.warn("snapshot not taken index={} reason={}", snapshot.last().index(), reason);
+    waitTicks = RETRY_TICKS;
+    end();
+  }
+
+  void abandon() {
+    if (snapshot != null) {
+      end();
+    }
+  }
+
+  private void end() {
+    content.close();
+    content = null;
+    pausedAt = -1;
+    snapshot = null;
+    taking = null;
+    last = null;
+  }
+}

@@ -1,0 +1,141 @@
+package io.balsa.engine.replica.state;
+
+import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.MalformedException;
+import io.balsa.data.OtherVersionException;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.mvcc.WorkLimits;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What the members have agreed on about their cluster, through the log. Part of the replicated
+ * state; in snapshots from cluster version 3 on, before which it holds nothing.
+ */
+public final class ClusterState {
+  /**
+   * How far above the revision of a backup a cluster goes on that is founded out of it, at least:
+   * its first leader goes further, see {@link #revisionAt}. More than were given out since the
+   * backup was taken: else a client that resumes a watch, or holds a revision for a condition,
+   * could meet another change under the same number. The number that etcd recommends for its {@code
+   * --bump-revision}.
+   */
+  public static final long REVISIONS_LEFT_OUT = 1_000_000_000;
+
+  private static final long EPOCH_MILLIS = 1_735_689_600_000L;
+  private static final long REVISIONS_PER_MILLI = 1_000;
+
+  private int version = ClusterVersion.FIRST;
+  private boolean awaitsHistory;
+  private long historyId; // 0 unless the cluster was restored.
+  // By member.
+  private final SortedMap<Long, Long> indexBytesMax = new TreeMap<>();
+  private final SortedMap<Long, Long> divergedSince = new TreeMap<>();
+
+  /**
+   * Where a restored history begins at this time of day: the microseconds since 2025. That is above
+   * all that earlier restores have given out, and below 2^53, where JSON numbers stop being exact.
+   */
+  public static long revisionAt(long clockMillis) {
+    return (clockMillis - EPOCH_MILLIS) * REVISIONS_PER_MILLI;
+  }
+
+  /** The cluster goes on with the keys of another: its first leader begins its history. */
+  public void markRestored() {
+    version = ClusterVersion.LATEST;
+    awaitsHistory = true;
+  }
+
+  public int version() {
+    return version;
+  }
+
+  /** Whether every member runs release 0.3.0 or a later one. */
+  public boolean isVersioned() {
+    return version > ClusterVersion.FIRST;
+  }
+
+  WorkLimits workLimits() {
+    return isVersioned() ? WorkLimits.WRITES : WorkLimits.NONE;
+  }
+
+  /**
+   * Raises the version; it never falls.
+   *
+   * @throws OtherVersionException if this release does not know it
+   */
+  void raise(long to) throws OtherVersionException {
+    if (to > ClusterVersion.LATEST) {
+      throw new OtherVersionException(to, ClusterVersion.LATEST);
+    }
+    version = (int) Math.max(version, to);
+  }
+
+  /** Whether it was restored, and must not give out revisions yet. */
+  public boolean awaitsHistory() {
+    return awaitsHistory;
+  }
+
+  public boolean isRestored() {
+    return awaitsHistory || historyId != 0;
+  }
+
+  void beginHistory(long id) {
+    awaitsHistory = false;
+    historyId = id;
+  }
+
+  /**
+   * The id that clients see. Members know each other by {@code foundingId}, which restores share.
+   */
+  long clusterId(long foundingId) {
+    return historyId == 0 ? foundingId : historyId;
+  }
+
+  /** The index share that each member has told. */
+  public Map<Long, Long> indexBytesMax() {
+    return indexBytesMax;
+  }
+
+  /** The members that found their state to differ from the majority's, and at which index. */
+  public Map<Long, Long> divergedSince() {
+    return divergedSince;
+  }
+
+  /** Forgets what concerns others than these members. */
+  void keep(Set<Long> members) {
+    indexBytesMax.keySet().retainAll(members);
+    divergedSince.keySet().retainAll(members);
+  }
+
+  void encode(ByteWriter writer) {
+    writer.varint(version).bool(awaitsHistory).fixed64(historyId);
+    encode(indexBytesMax, writer);
+    encode(divergedSince, writer);
+  }
+
+  private static void encode(Map<Long, Long> byMember, ByteWriter writer) {
+    writer.varint(byMember.size());
+    byMember.forEach((member, value) -> writer.fixed64(member).varint(value));
+  }
+
+  static ClusterState decode(ByteReader reader) throws MalformedException {
+    ClusterState state = new ClusterState();
+    state.raise(reader.varint());
+    state.awaitsHistory = reader.bool();
+    state.historyId = reader.fixed64();
+    decode(state.indexBytesMax, reader);
+    decode(state.divergedSince, reader);
+    return state;
+  }
+
+  private static void decode(Map<Long, Long> byMember, ByteReader reader)
+      throws MalformedException {
+    for (int left = reader.count(Long.BYTES + 1); left > 0; left--) {
+      byMember.put(reader.fixed64(), reader.varint());
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.balsa.engine.replica.status;
+
+import io.balsa.data.Text;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Reply.Certificate;
+import io.balsa.engine.request.Reply.Surroundings;
+import io.balsa.engine.request.Reply.Warning;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds problems of a member that it can see itself, most of them before they do harm. */
+final class SelfCheck {
+  private static final long SYNC_MICROS_MAX = 50_000;
+  private static final long CERTIFICATE_MILLIS_MIN = 14L * 24 * 60 * 60 * 1_000;
+  private static final long CLOCK_MILLIS_MAX = 5_000;
+  private static final long QUOTA_PERCENT_MAX = 80;
+  private static final long INDEX_PERCENT_MAX = 80; // Keys may take 87.
+
+  private SelfCheck() {}
+
+  /**
+   * At most one warning for each kind of problem.
+   *
+   * @param syncMicros the recent mean time of a sync of the log; 0 if unknown
+   * @param names gives the name of a member
+   */
+  static List<Warning> warnings(
+      Reply.Agreement agreement,
+      Reply.StoreSize store,
+      Reply.Disk disk,
+      Reply.Memory memory,
+      long syncMicros,
+      Surroundings surroundings,
+      LongFunction<String> names) {
+    return Stream.of(
+            diverged(agreement, names),
+            diskFull(disk),
+            nearQuota(store),
+            heapSmall(memory),
+            syncSlow(syncMicros),
+            certificateEnds(surroundings),
+            clocksApart(surroundings, names),
+            noDiscovery(surroundings))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<Warning> diverged(Reply.Agreement agreement, LongFunction<String> names) {
+    if (agreement.diverged().isEmpty()) {
+      return warning(
+          agreement.undecided(),
+          Warning.DIVERGED,
+          "the members' state hashes differ, and no majority agrees on one: see balsa doctor");
+    }
+    return warning(
+        true,
+        Warning.DIVERGED,
+        "%s: %s",
+        agreement.diverged().stream()
+            .map(
+                each ->
+                    Text.format(
+                        "the state of %s differs from the majority's since index %d",
+                        names.apply(each.member()), each.sinceIndex()))
+            .collect(Collectors.joining(", and ")),
+        Reply.Diverged.CURE);
+  }
+
+  private static Optional<Warning> diskFull(Reply.Disk disk) {
+    return warning(
+        disk.full(),
+        Warning.DISK_FULL,
+        "the disk is full, puts and lease grants are refused: %s free; delete keys and compact, or enlarge the disk",
+        mib(disk.freeBytes()));
+  }
+
+  private static Optional<Warning> nearQuota(Reply.StoreSize store) {
+    long percent = store.liveBytes() * 100 / Math.max(1, store.quotaBytes());
+    return store.isOverQuota()
+        ? warning(
+            true,
+            Warning.OVER_QUOTA,
+            "the store has reached its quota of %s, puts are refused",
+            mib(store.quotaBytes()))
+        : warning(
+            percent >= QUOTA_PERCENT_MAX,
+            Warning.NEAR_QUOTA,
+            "the store uses %d%% of its quota of %s",
+            percent,
+            mib(store.quotaBytes()));
+  }
+
+  private static Optional<Warning> heapSmall(Reply.Memory memory) {
+    long percent = memory.keyBytes() * 100 / Math.max(1, memory.indexBytesMax());
+    String limit =
+        mib(memory.indexBytesMax())
+            + (memory.indexBytesMax() < memory.index().limitBytes()
+                ? ", set by the member with the smallest memory budget"
+                : "");
+    return memory.indexFull()
+        ? warning(
+            true,
+            Warning.HEAP_FULL,
+            "the index has reached its limit of %s, puts are refused: delete keys and compact, or raise -Xmx or --memory-budget-bytes",
+            limit)
+        : warning(
+            percent >= INDEX_PERCENT_MAX,
+            Warning.HEAP_SMALL,
+            "the index uses %d%% of its limit of %s",
+            percent,
+            limit);
+  }
+
+  private static Optional<Warning> syncSlow(long micros) {
+    return warning(
+        micros > SYNC_MICROS_MAX,
+        Warning.FSYNC_SLOW,
+        "the disk takes %d ms to sync the log, on average over the last minute",
+        micros / 1_000);
+  }
+
+  private static Optional<Warning> certificateEnds(Surroundings surroundings) {
+    return surroundings.certificates().stream()
+        .min(Comparator.comparingLong(Certificate::endsMillis))
+        .flatMap(
+            first -> {
+              long leftMillis = first.endsMillis() - surroundings.clockMillis();
+              return warning(
+                  leftMillis < CERTIFICATE_MILLIS_MIN,
+                  leftMillis < 0 ? Warning.CERTIFICATE_ENDED : Warning.CERTIFICATE_ENDS,
+                  "the certificate of the %s port %s at %s",
+                  first.port(),
+                  leftMillis < 0 ? "ended" : "ends",
+                  Instant.ofEpochMilli(first.endsMillis()).truncatedTo(ChronoUnit.SECONDS));
+            });
+  }
+
+  private static Optional<Warning> clocksApart(
+      Surroundings surroundings, LongFunction<String> names) {
+    return surroundings.links().stream()
+        .max(Comparator.comparingLong(link -> Math.abs(link.clockAheadMillis())))
+        .flatMap(
+            farthest ->
+                warning(
+                    Math.abs(farthest.clockAheadMillis()) > CLOCK_MILLIS_MAX,
+                    Warning.CLOCKS_APART,
+                    "the clock of %s is %d s %s this one",
+                    names.apply(farthest.member()),
+                    Math.abs(farthest.clockAheadMillis()) / 1_000,
+                    farthest.clockAheadMillis() > 0 ? "ahead of" : "behind"));
+  }
+
+  private static Optional<Warning> noDiscovery(Surroundings surroundings) {
+    return warning(
+        !surroundings.discoveryTrouble().isEmpty(),
+        Warning.NO_DISCOVERY,
+        "Hazelcast is down and is being retried, so new members cannot find this one: %s",
+        surroundings.discoveryTrouble());
+  }
+
+  private static Optional<Warning> warning(
+      boolean isGiven, String name, String detail, Object... figures) {
+    return isGiven
+        ? Optional.of(new Warning(name, Text.format(detail, figures)))
+        : Optional.empty();
+  }
+
+  private static String mib(long bytes) {
+    return (bytes >> 20) + " MiB";
+  }
+}

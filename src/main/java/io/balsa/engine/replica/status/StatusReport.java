@@ -1,0 +1,159 @@
+package io.balsa.engine.replica.status;
+
+import io.balsa.data.Text;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.MemoryBudget;
+import io.balsa.engine.RaftView;
+import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.WatchDesk;
+import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.Store;
+import io.balsa.storage.values.ValueRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects the status of this member. */
+public final class StatusReport {
+  // A member that is further behind serves old data.
+  private static final long READY_LAG_ENTRIES_MAX = 5_000;
+
+  private final ReplicaState state;
+  private final StoredValues values;
+
+  public StatusReport(ReplicaState state, StoredValues values) {
+    this.state = state;
+    this.values = values;
+  }
+
+  public Reply.MemberStatus of(
+      Proposals proposals, WatchDesk watches, boolean isInstalling, boolean isStopping) {
+    Store store = state.machine.store();
+    RaftView view = state.view;
+    Membership membership = state.machine.membership();
+    MemberInfo about =
+        membership.members().getOrDefault(state.options.self.id(), state.options.self);
+    MemberInfo leader = membership.members().get(view.leader());
+    long applied = state.machine.applied().index();
+    Reply.StoreSize size =
+        new Reply.StoreSize(
+            store.keys(),
+            store.revisions(),
+            values.diskBytes(),
+            store.valueBytes() + store.values() * ValueRecord.HEADER_BYTES,
+            store.liveBytes(),
+            state.options.quotaBytes,
+            state.quota.largestBytes());
+    Reply.Disk disk =
+        new Reply.Disk(
+            view.diskUse().logBytes(),
+            view.diskUse().snapshotBytes(),
+            view.diskUse().freeBytes(),
+            view.diskFull());
+    Reply.Memory memory = memory(store, watches, proposals);
+    Reply.Agreement agreement = state.checks.status();
+    return new Reply.MemberStatus(
+        state.clusterId(),
+        state.options.clusterId,
+        membership.toReply(about),
+        leader == null ? null : membership.toReply(leader),
+        view.term(),
+        Math.max(view.commitIndex(), applied),
+        applied,
+        store.revision(),
+        store.compactRevision(),
+        state.machine.stateHash(),
+        agreement,
+        view.progress(),
+        view.wal(),
+        size,
+        disk,
+        memory,
+        new Reply.Counters(
+            state.counts.leaderChanges,
+            proposals.size(),
+            state.counts.proposalsApplied,
+            state.counts.proposalsFailed,
+            state.counts.readsServed,
+            state.answers.failures(),
+            watches.size(),
+            watches.cutOff(),
+            store.leaseCount(),
+            state.counts.leasesExpired,
+            state.counts.snapshotsTaken,
+            state.counts.snapshotsInstalled),
+        state.surroundings,
+        SelfCheck.warnings(
+            agreement,
+            size,
+            disk,
+            memory,
+            state.history.recentSyncMicros(),
+            state.surroundings,
+            id -> name(membership, id)),
+        view.trouble(),
+        ready(agreement, isInstalling, isStopping));
+  }
+
+  private Reply.Memory memory(Store store, WatchDesk watches, Proposals proposals) {
+    MemoryBudget budget = state.options.budget;
+    return new Reply.Memory(
+        store.indexBytes(),
+        values.memoryBytes(),
+        budget.bytes(),
+        new Reply.Share(
+            "index", budget.indexBytes(), state.index.keyBytes() + store.historyIndexBytes()),
+        List.of(
+            new Reply.Share(
+                "values", budget.cacheBytes() + budget.transitBytes(), values.memoryBytes()),
+            new Reply.Share("log", budget.logBytes(), state.view.logMemoryBytes()),
+            new Reply.Share("requests", budget.requestBytes(), proposals.bytes()),
+            new Reply.Share("answers", budget.answerBytes(), state.answerMemory.usedBytes()),
+            new Reply.Share("watches", budget.watchBytes(), watches.usedBytes())),
+        state.index.keyBytes(),
+        state.index.shareBytes(),
+        state.index.isFull());
+  }
+
+  private static String name(Membership membership, long id) {
+    MemberInfo member = membership.members().get(id);
+    return member == null || member.name().isEmpty() ? Long.toHexString(id) : member.name();
+  }
+
+  private List<String> ready(Reply.Agreement agreement, boolean isInstalling, boolean isStopping) {
+    RaftView view = state.view;
+    List<String> reasons = new ArrayList<>(view.trouble());
+    reasons.addAll(agreement.corruptionOf(state.options.self.id()));
+    if (isStopping) {
+      reasons.add("the member is stopping");
+    }
+    if (!view.isVoter()) {
+      reasons.add(Reply.MemberStatus.NO_VOTER);
+    }
+    if (!state.knowsLeader()) {
+      reasons.add("no leader is known");
+    } else if (view.commitAtStart() == RaftView.UNKNOWN) {
+      reasons.add("the leader has not confirmed the commit index yet");
+    }
+    if (state.machine.cluster().awaitsHistory()) {
+      reasons.add("the restored cluster has not begun its history yet");
+    }
+    MemberInfo own = state.options.self;
+    MemberInfo listed = state.machine.membership().members().get(own.id());
+    if (state.knowsLeader() && listed != null && !listed.clientUrls().equals(own.clientUrls())) {
+      reasons.add("the member's client URLs are not published yet");
+    }
+    if (isInstalling) {
+      reasons.add("a snapshot is being restored");
+    }
+    // The commit index of a member that comes back grows with its log: it would never be behind.
+    long committed = Math.max(view.commitIndex(), view.commitAtStart());
+    long lag = committed - state.machine.applied().index();
+    if (lag > READY_LAG_ENTRIES_MAX) {
+      reasons.add(Text.format("%d committed entries are not applied", lag));
+    }
+    return reasons;
+  }
+}

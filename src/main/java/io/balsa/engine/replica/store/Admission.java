@@ -1,0 +1,317 @@
+package io.balsa.engine.replica.store;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.replica.replication.Client;
+import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.replication.Proposals.Cost;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.engine.request.WriteKind;
+import io.balsa.mvcc.Growth;
+import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.Command;
+import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.Ops;
+import io.balsa.raft.message.ConfChange;
+import io.balsa.raft.message.ConfChange.OperationType;
+import io.balsa.raft.message.Message;
+import io.balsa.storage.DiskUse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * Turns requests into proposals, or refuses them. Rules that depend on the order of the log are
+ * checked when the entry is applied, not here.
+ */
+public final class Admission {
+  private static final long LEASE_BYTES = 320; // As the store counts it.
+  private static final int MEMBERS_MAX = 64;
+  // Of puts that keep a value, however short: it may be long by the time they are applied.
+  private static final int KEEPING_PUTS_MAX = 32;
+
+  private final ReplicaState state;
+  private final Proposals proposals;
+  private final long keptBytesMax;
+  private final RandomGenerator random;
+
+  public Admission(
+      ReplicaState state, Proposals proposals, long keptBytesMax, RandomGenerator random) {
+    this.keptBytesMax = keptBytesMax;
+    this.state = state;
+    this.proposals = proposals;
+    this.random = random;
+  }
+
+  /**
+   * Takes a request that changes something. The user's permissions are judged when it is applied.
+   *
+   * @return null if it is among the proposals now, else why not
+   */
+  public Reply propose(ClientRequest asked) {
+    Request request = asked.request();
+    if (request instanceof Request.Write write) {
+      return write(asked, write);
+    }
+    if (request instanceof Request.Change change) {
+      if (change.command() instanceof Command.LeaseCheckpoint checkpoint) {
+        return add(asked, withRenewals(checkpoint), Cost.NONE, null);
+      }
+      return change.command() instanceof Command.LeaseGrant grant
+          ? grant(asked, grant)
+          : add(asked, change.command(), Cost.NONE, null);
+    }
+    if (request instanceof Request.Auth auth) {
+      return add(
+          asked,
+          Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())),
+          Cost.NONE,
+          null,
+          null);
+    }
+    if (request instanceof Request.MemberAdd member) {
+      return addMember(asked, member);
+    }
+    String named =
+        request instanceof Request.MemberPromote promote
+            ? promote.member()
+            : request instanceof Request.MemberUpdate update
+                ? update.member()
+                : ((Request.MemberRemove) request).member();
+    MemberInfo member = state.machine.membership().find(named);
+    if (member == null) {
+      return noMember(named);
+    }
+    if (request instanceof Request.MemberPromote) {
+      return state.machine.membership().isVoter(member.id())
+          ? new Reply.Refused(Refusal.CONFLICT, named + " is a voter already")
+          : change(asked, OperationType.ADD_VOTER, member, false);
+    }
+    if (request instanceof Request.MemberUpdate update) {
+      MemberInfo about =
+          new MemberInfo(member.id(), member.name(), update.peerUrls(), member.clientUrls());
+      return areUrls(update.peerUrls())
+          ? change(asked, OperationType.UPDATE, about, false)
+          : new Reply.Refused(Refusal.INVALID, "a member needs a peer URL");
+    }
+    boolean force = ((Request.MemberRemove) request).force();
+    return change(asked, OperationType.REMOVE, member, force);
+  }
+
+  private Reply write(ClientRequest asked, Request.Write write) {
+    Once once = write.once();
+    if (write.onlyIf().isImpossible()) {
+      return new Reply.Refused(Refusal.PRECONDITION_FAILED, "no key can have this mod revision");
+    }
+    Op op = write.onlyIf().guard(write.op());
+    Optional<Ops.Violation> violation = Ops.check(op, state.options.txnOpsMax);
+    if (violation.isPresent()) {
+      return refused(violation.get());
+    }
+    String fault = once == null ? null : fault(once, op);
+    if (fault != null) {
+      return new Reply.Refused(Refusal.INVALID, fault);
+    }
+    long growth = Growth.of(op);
+    if (growth > 0 && !state.quota.hasRoom(growth, proposals.bytes()) && !isRepeated(once)) {
+      return state.quota.refuse(growth);
+    }
+    Command command = once == null ? new Command.Write(op) : new Command.WriteOnce(once, op);
+    long indexBytes = Growth.ofIndex(op, key -> false);
+    if (indexBytes > 0
+        && !state.index.hasRoom(indexBytes + proposals.indexBytes())
+        && !isRepeated(once)) {
+      long newBytes = Growth.ofIndex(op, state.machine.store()::contains);
+      Reply refusal = state.index.check(newBytes, indexBytes, proposals.indexBytes());
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    long keptBytes =
+        Growth.ofKeptValues(op, state.machine.store(), keptBytesMax / KEEPING_PUTS_MAX);
+    Reply refusal = keptBytes > keptBytesMax && !isRepeated(once) ? checkDisk(op) : null;
+    return refusal != null
+        ? refusal
+        : add(asked, command, new Cost(indexBytes, keptBytes), WriteKind.of(write));
+  }
+
+  /**
+   * Judges a write that keeps more than a full disk's reserve is meant for. Each member may fill
+   * its part of half the free space with them.
+   */
+  private Reply checkDisk(Op op) {
+    long bytes = Growth.ofKeptValues(op, state.machine.store(), 0);
+    long freeBytes = state.view.diskUse().freeBytes();
+    long members = Math.max(1, state.machine.membership().members().size());
+    if (bytes <= keptBytesMax
+        || state.view.diskUse().equals(DiskUse.UNKNOWN)
+        || proposals.keptBytes() + bytes <= freeBytes / 2 / members) {
+      return null;
+    }
+    return new Reply.Refused(
+        Refusal.DISK_FULL,
+        Text.format(
+            "the write would store %d bytes of kept values again, too much for the %d bytes that this"
+                + " member's disk has free: keep fewer values at once, delete keys and compact, or enlarge the disk",
+            bytes, freeBytes));
+  }
+
+  private static String fault(Once once, Op op) {
+    if (once.session() == 0) {
+      return "session must be the id of a lease: 0";
+    }
+    if (once.sequence() < 1) {
+      return Text.format("sequence must be from 1 to %d: %d", Long.MAX_VALUE, once.sequence());
+    }
+    return Ops.isReadOnly(op) ? once + " must write: it only reads" : null;
+  }
+
+  /** Whether the write was applied before, so that it takes no more space. */
+  private boolean isRepeated(Once once) {
+    return once != null && state.machine.store().remembers(once);
+  }
+
+  private Reply grant(ClientRequest asked, Command.LeaseGrant grant) {
+    if (grant.ttlSeconds() < 1 || grant.ttlSeconds() > Command.LeaseGrant.TTL_SECONDS_MAX) {
+      return new Reply.Refused(
+          Refusal.INVALID,
+          Text.format(
+              "lease TTL must be from 1 to %d seconds: %d",
+              Command.LeaseGrant.TTL_SECONDS_MAX, grant.ttlSeconds()));
+    }
+    if (!state.quota.hasRoom(LEASE_BYTES, proposals.bytes())) {
+      return state.quota.refuse(LEASE_BYTES);
+    }
+    Reply refusal =
+        state.index.hasRoom(LEASE_BYTES + proposals.indexBytes())
+            ? null
+            : state.index.check(LEASE_BYTES, LEASE_BYTES, proposals.indexBytes());
+    if (refusal != null) {
+      return refusal;
+    }
+    long id = grant.id();
+    while (id == 0 || (grant.id() == 0 && state.machine.store().lease(id).isPresent())) {
+      id = random.nextLong() >>> 1;
+    }
+    long ttlSeconds = Math.max(grant.ttlSeconds(), state.options.leaseTtlSecondsMin);
+    return add(asked, new Command.LeaseGrant(id, ttlSeconds), new Cost(LEASE_BYTES, 0), null);
+  }
+
+  /** An API does not know the counts of renewals, and means the leases as they are now. */
+  private Command withRenewals(Command.LeaseCheckpoint checkpoint) {
+    List<Command.Remaining> leases = new ArrayList<>();
+    for (Command.Remaining left : checkpoint.leases()) {
+      state
+          .machine
+          .store()
+          .lease(left.id())
+          .ifPresent(
+              lease ->
+                  leases.add(new Command.Remaining(left.id(), lease.renewals(), left.seconds())));
+    }
+    return new Command.LeaseCheckpoint(leases);
+  }
+
+  private Reply addMember(ClientRequest asked, Request.MemberAdd add) {
+    boolean blank = add.name().isBlank() && !add.name().isEmpty();
+    if (blank || !areUrls(add.peerUrls())) {
+      return new Reply.Refused(Refusal.INVALID, "a member needs a name, or none, and a peer URL");
+    }
+    Membership membership = state.machine.membership();
+    if (membership.members().size() >= MEMBERS_MAX) {
+      return new Reply.Refused(
+          Refusal.CONFLICT, Text.format("a cluster has at most %d members", MEMBERS_MAX));
+    }
+    long id = random.nextLong();
+    while ((id >= Message.APPLY_THREAD && id <= Message.NOBODY)
+        || membership.members().containsKey(id)
+        || membership.removed().contains(id)) {
+      id = random.nextLong();
+    }
+    OperationType type = add.learner() ? OperationType.ADD_LEARNER : OperationType.ADD_VOTER;
+    MemberInfo about = new MemberInfo(id, add.name(), add.peerUrls(), List.of());
+    return change(asked, type, about, false);
+  }
+
+  private static boolean areUrls(List<String> urls) {
+    return !urls.isEmpty() && urls.stream().noneMatch(String::isBlank);
+  }
+
+  private Reply change(ClientRequest asked, OperationType type, MemberInfo about, boolean force) {
+    Bytes payload = Envelope.encode(new Envelope.Change(about, force));
+    return add(asked, payload, Cost.NONE, ConfChange.of(type, about.id()), null);
+  }
+
+  private Reply add(ClientRequest asked, Command command, Cost cost, WriteKind kind) {
+    if (state.view.diskFull() && command.isGrowing()) {
+      return new Reply.Refused(
+          Refusal.DISK_FULL,
+          "this member's disk is full: delete keys and compact, or enlarge the disk");
+    }
+    Reply refusal = overload(asked.caller().client());
+    if (refusal != null) {
+      return refusal; // Under overload, nothing is encoded.
+    }
+    Bytes payload = Envelope.encode(new Envelope.KeyValueCommand(command, inLog(asked.by())));
+    return add(asked, payload, cost, null, kind);
+  }
+
+  /** The user for the log; most clusters have none. */
+  private Credentials inLog(Credentials by) {
+    return by.isUser() || state.machine.auth().isEnabled() ? by : Credentials.NOBODY;
+  }
+
+  private Reply add(
+      ClientRequest asked, Bytes payload, Cost cost, ConfChange change, WriteKind kind) {
+    Reply refusal = overload(asked.caller().client());
+    if (refusal == null) {
+      proposals.add(
+          new Proposals.Pending(
+              asked.caller(),
+              payload,
+              cost,
+              change,
+              kind,
+              asked.trace(),
+              asked.sinceNanos(),
+              asked.deadlineNanos()));
+    }
+    return refusal;
+  }
+
+  /**
+   * A client may have as many proposals as there are free places. So one that asks for too much is
+   * refused, and always leaves places for others.
+   */
+  private Reply overload(Client client) {
+    if (proposals.sizeOf(client) >= state.options.pendingMax - proposals.size()) {
+      return new Reply.Refused(
+          Refusal.TOO_MANY_REQUESTS,
+          Text.format(
+              "%d requests are waiting, %d of this client, which may send no more for now",
+              proposals.size(), proposals.sizeOf(client)));
+    }
+    if (proposals.bytes() >= state.options.pendingBytesMax) {
+      return new Reply.Refused(
+          Refusal.TOO_MANY_REQUESTS,
+          Text.format("requests of %d bytes are waiting, no more are taken", proposals.bytes()));
+    }
+    return null;
+  }
+
+  public static Reply noMember(String idOrName) {
+    return new Reply.Refused(Refusal.MEMBER_NOT_FOUND, "no member has the id or name " + idOrName);
+  }
+
+  public static Reply refused(Ops.Violation violation) {
+    return new Reply.Refused(violation.refusal(), violation.detail());
+  }
+}

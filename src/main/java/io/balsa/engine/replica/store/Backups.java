@@ -1,0 +1,147 @@
+package io.balsa.engine.replica.store;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.backup.EtcdBackupWriter;
+import io.balsa.engine.backup.EtcdBackupWriter.Origin;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.state.StateMachine;
+import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.Effort;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The backups that clients read, each at its own pace. A part is created when the client asks for
+ * it; the first ones are empty, so that no request takes long. A backup that is not read for a
+ * while is closed, because it keeps compacted data and keys in memory.
+ */
+public final class Backups {
+  private static final int OPEN_MAX = 4;
+  private static final long IDLE_NANOS_MAX = 60_000_000_000L;
+
+  private static final class Open {
+    private final String address;
+    private final EtcdBackupWriter writer;
+    private final long revision;
+    private long usedNanos;
+
+    Open(String address, EtcdBackupWriter writer, long revision) {
+      this.address = address;
+      this.writer = writer;
+      this.revision = revision;
+    }
+  }
+
+  private final ReplicaState replica;
+  private final Map<Long, Open> open = new LinkedHashMap<>();
+  private long last;
+
+  public Backups(ReplicaState replica) {
+    this.replica = replica;
+  }
+
+  /** Begins a backup of the present state, the {@link #newest}. Returns null, or a refusal. */
+  public Reply open(String address, StateMachine state, long nowNanos) {
+    if (open.size() >= OPEN_MAX
+        || (!open.isEmpty() && !replica.index.hasRoomForCopies(open.size() + 1))) {
+      return new Reply.Refused(
+          Refusal.TOO_MANY_REQUESTS, open.size() + " snapshots are being read, no more are begun");
+    }
+    EtcdBackupWriter writer =
+        new EtcdBackupWriter(
+            new Origin(replica.clusterId(), state.applied(), state.membership().confState()),
+            state.store(),
+            state.auth().state());
+    Open opened = new Open(address, writer, state.store().revision());
+    opened.usedNanos = nowNanos;
+    open.put(++last, opened);
+    return null;
+  }
+
+  public long newest() {
+    return last;
+  }
+
+  /** The revision of the oldest open backup; {@code Long.MAX_VALUE} for none. */
+  public long oldestRevision() {
+    return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().revision;
+  }
+
+  /** The work for the next part. */
+  public AnswerWork next(String address, long backup) {
+    return new AnswerWork() {
+      @Override
+      public Reply step(Effort effort) {
+        return next(address, backup, replica.nowNanos);
+      }
+
+      @Override
+      public boolean isWaiting() {
+        return true; // A step that gives no part has missed values.
+      }
+
+      @Override
+      public Reply giveUp(Reply.Refused refused) {
+        close(address, backup); // Its client cannot go on, and may not even know its number.
+        return refused;
+      }
+    };
+  }
+
+  private Reply next(String address, long backup, long nowNanos) {
+    Open found = open.get(backup);
+    if (found == null || !found.address.equals(address)) {
+      return new Reply.Refused(
+          Refusal.INVALID,
+          Text.format(
+              "snapshot %d is not being read: it was idle, or kept more compacted history than the index has room for",
+              backup));
+    }
+    found.usedNanos = nowNanos;
+    Bytes part = found.writer.next();
+    if (part == null) {
+      return null;
+    }
+    boolean isLast = found.writer.isAtEnd();
+    if (isLast) {
+      found.writer.close();
+      open.remove(backup);
+    }
+    return new Reply.BackupPart(backup, part, found.writer.remainingBytes(), isLast);
+  }
+
+  public Reply close(String address, long backup) {
+    Open found = open.get(backup);
+    if (found != null && found.address.equals(address)) {
+      found.writer.close();
+      open.remove(backup);
+    }
+    return new Reply.BackupClosed();
+  }
+
+  public void tick(long nowNanos) {
+    closeIf(
+        each ->
+            nowNanos - each.usedNanos > IDLE_NANOS_MAX
+                || (each.writer.isCompacted() && replica.index.isHistoryFull()));
+  }
+
+  public void closeAll(String address) {
+    closeIf(each -> each.address.equals(address));
+  }
+
+  public void closeAll() {
+    closeIf(each -> true);
+  }
+
+  private void closeIf(Predicate<Open> condition) {
+    List<Open> closed = new ArrayList<>();
+    open.values().removeIf(each -> condition.test(each) && closed.add(each));
+    closed.forEach(each -> each.writer.close());
+  }
+}

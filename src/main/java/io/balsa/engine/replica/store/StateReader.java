@@ -1,0 +1,177 @@
+package io.balsa.engine.replica.store;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.engine.request.WriteKind;
+import io.balsa.mvcc.Answer;
+import io.balsa.mvcc.Store;
+import io.balsa.mvcc.auth.Auth;
+import io.balsa.mvcc.auth.AuthAnswer;
+import io.balsa.mvcc.auth.AuthQuery;
+import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.Result;
+import io.balsa.mvcc.lease.Lease;
+import io.balsa.mvcc.lease.LeaseClock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Answers clients from the present state. */
+public final class StateReader {
+  private static final int KEY_BYTES = 64; // In an answer, beside its own.
+
+  private final ReplicaState state;
+  private final Supplier<LeaseClock> leases;
+  private long lastAnswer;
+
+  public StateReader(ReplicaState state, Supplier<LeaseClock> leases) {
+    this.state = state;
+    this.leases = leases;
+  }
+
+  private Store store() {
+    return state.machine.store();
+  }
+
+  /** Begins the answer to a read of keys that {@link #check} allows. */
+  public KeyAnswer begin(Request.Read read) {
+    return new KeyAnswer(
+        new Answer(store(), read.op(), limits(read.inParts())), null, ++lastAnswer);
+  }
+
+  /** Begins the answer to the write that was applied just now. */
+  public KeyAnswer begin(Result.Unread written, WriteKind kind) {
+    return new KeyAnswer(new Answer(store(), written, limits(kind.inParts())), kind, ++lastAnswer);
+  }
+
+  private Answer.Limits limits(Request.InParts inParts) {
+    long max = state.answerMemory.largeBytesMax();
+    return inParts == null
+        ? new Answer.Limits(max, max, null)
+        : new Answer.Limits(Math.min(max, inParts.wholeBytes()), max, inParts.itemBytes());
+  }
+
+  /** Answers a read that is not of keys. */
+  public Reply read(Request request, Credentials by) {
+    if (request instanceof Request.AuthLook look) {
+      return auth(state.machine.auth().answer(look.query(), by));
+    }
+    Refusal denied = check(request, by);
+    if (denied != null) {
+      return new Reply.Refused(denied);
+    }
+    if (request instanceof Request.MemberList) {
+      return members(0);
+    }
+    if (request instanceof Request.WhoAmI) {
+      return identity(by);
+    }
+    if (request instanceof Request.LeaseGet get) {
+      return lease(get);
+    }
+    return leases(((Request.LeaseList) request).byEnd());
+  }
+
+  private Reply lease(Request.LeaseGet get) {
+    Lease lease = store().lease(get.id()).orElse(null);
+    if (lease == null) {
+      return new Reply.Refused(Refusal.LEASE_NOT_FOUND, "no lease " + Long.toHexString(get.id()));
+    }
+    List<Bytes> keys = get.keys() ? store().leaseKeys(get.id()) : List.of();
+    long bytes = keys.stream().mapToLong(key -> KEY_BYTES + key.length()).sum();
+    long max = state.answerMemory.largeBytesMax();
+    return bytes <= max
+        ? new Reply.Lease(leaseState(lease), keys)
+        : new Reply.Refused(
+            Refusal.ANSWER_TOO_LARGE,
+            "the "
+                + keys.size()
+                + " keys of the lease would take more than "
+                + max
+                + " bytes of memory: ask without them, or read them as a range");
+  }
+
+  private Reply identity(Credentials by) {
+    Auth auth = state.machine.auth();
+    String user = by.isUser() ? by.name() : "";
+    // A certificate may name somebody who is no user here.
+    List<String> roles =
+        auth.answer(new AuthQuery.User(user), Credentials.TRUSTED) instanceof AuthAnswer.Names names
+            ? names.names()
+            : List.of();
+    return new Reply.Identity(user, roles, auth.checkAdmin(by) == null);
+  }
+
+  private Reply leases(boolean byEnd) {
+    List<Lease> all = new ArrayList<>(store().leaseCount());
+    store().leases().forEach(all::add);
+    if (byEnd) {
+      all.sort(
+          Comparator.comparingLong(
+              lease -> leases.get().remainingNanos(lease.id(), state.nowNanos)));
+    }
+    return new Reply.Leases(all.stream().map(this::leaseState).toList());
+  }
+
+  /** Why the caller may not read this, or null. */
+  public Refusal check(Request request, Credentials by) {
+    Refusal refusal = RequestAccess.check(state.machine.auth(), request, by);
+    if (refusal != null || !state.machine.auth().isEnabled()) {
+      return refusal;
+    }
+    if (request instanceof Request.Read ofKeys) {
+      return state.machine.access().check(by, ofKeys.op());
+    }
+    return request instanceof Request.LeaseGet get && get.keys()
+        ? state.machine.access().checkLook(by, get.id())
+        : null;
+  }
+
+  /**
+   * The answer to the client whose command was applied just now.
+   *
+   * @param kind of the write; null for another command
+   */
+  public Reply applied(Result result, WriteKind kind) {
+    if (result instanceof Result.Written written) {
+      return kind.reply(written);
+    }
+    if (result instanceof Result.Lease lease) {
+      return new Reply.Lease(leaseState(store().lease(lease.id()).orElseThrow()), List.of());
+    }
+    if (result instanceof Result.LeaseEnded ended) {
+      return new Reply.LeaseEnded(ended.id(), store().revision());
+    }
+    if (result instanceof Result.Recorded) {
+      return new Reply.LeasesRecorded();
+    }
+    if (result instanceof Result.Compacted compacted) {
+      return new Reply.Compacted(store().revision(), compacted.compactRevision());
+    }
+    return new Reply.Refused((Result.Refused) result);
+  }
+
+  private Reply.LeaseState leaseState(Lease lease) {
+    long remaining = leases.get().remainingSeconds(lease.id(), state.nowNanos);
+    return new Reply.LeaseState(lease.id(), lease.ttlSeconds(), remaining);
+  }
+
+  /**
+   * The members.
+   *
+   * @param changed the member that a change was about, 0 for none
+   */
+  public Reply members(long changed) {
+    return state.machine.membership().toReply(state.clusterId(), state.view.leader(), changed);
+  }
+
+  public static Reply auth(AuthAnswer answer) {
+    return answer instanceof AuthAnswer.Refused refused
+        ? new Reply.Refused(refused.refusal())
+        : new Reply.Auth(answer);
+  }
+}

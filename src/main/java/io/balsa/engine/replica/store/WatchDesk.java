@@ -1,0 +1,296 @@
+package io.balsa.engine.replica.store;
+
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.replica.cluster.LeaderContact;
+import io.balsa.engine.request.Request;
+import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.Store;
+import io.balsa.mvcc.auth.Access;
+import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.watch.Delivery;
+import io.balsa.mvcc.watch.WatchLimits;
+import io.balsa.mvcc.watch.Watches;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The watches of one member's clients: opens them, delivers their changes, reports their progress,
+ * cuts off those whose clients accept nothing, and ends those that need a leader when the member is
+ * cut off.
+ */
+public final class WatchDesk {
+  private static final long POLL_BYTES = 1 << 20;
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  // A client that acknowledges nothing is cut off sooner while others wait for the memory it holds.
+  private static final long URGENT_NANOS = 1_000 * NANOS_PER_MILLI;
+  private static final int REPORTS_MAX = 4_096; // In one poll.
+
+  private record Name(String address, long number) {}
+
+  private static final class Open {
+    private final Name id;
+    private final Credentials by;
+    private final KeyRange keys;
+    private final long startRevision;
+    private long reportedNanos; // When its progress was last reported.
+
+    private Open(Name id, Credentials by, Request.WatchOpen asked) {
+      this.id = id;
+      this.by = by;
+      this.keys = asked.keys();
+      this.startRevision = asked.startRevision();
+    }
+  }
+
+  private final WatchLimits limits;
+  private final Watches watches;
+  private final AnswerBatches answers;
+  private final LeaderContact contact;
+
+  private final int watchesMax;
+  private final long progressNanos;
+  private final long stallNanos;
+  private final Map<Name, Open> open = new LinkedHashMap<>(); // By their last progress report.
+  private final Set<Name> asked = new LinkedHashSet<>(); // Their clients wait for a report.
+  private final Set<Name> needLeader = new LinkedHashSet<>();
+  private long cutOff;
+  private long tickNanos;
+  private boolean isReportDue;
+
+  public WatchDesk(
+      Store store, ReplicaOptions options, AnswerBatches answers, LeaderContact contact) {
+    this.limits = new WatchLimits(options.budget.watchBytes() / 2); // The client port has the rest.
+    this.watches = new Watches(store, limits);
+    this.answers = answers;
+    this.contact = contact;
+    this.watchesMax = options.watchesMax;
+
+    this.progressNanos = options.progressMillis * NANOS_PER_MILLI;
+    this.stallNanos = options.watchStallMillis * NANOS_PER_MILLI;
+  }
+
+  public int size() {
+    return watches.size();
+  }
+
+  /** The memory of open watches and of events that their clients have not acknowledged. */
+  public long usedBytes() {
+    return watches.usedBytes();
+  }
+
+  /** The first revision that some of them may have yet to read though it is compacted. */
+  public long nextRevision() {
+    return watches.nextRevision();
+  }
+
+  public long cutOff() {
+    return cutOff;
+  }
+
+  /** Whether some watch ends when the member is cut off. */
+  public boolean needsLeader() {
+    return !needLeader.isEmpty();
+  }
+
+  public void open(
+      String address, Request.WatchOpen wanted, Credentials by, long nowNanos, long revision) {
+    long number = wanted.watch();
+    String refusal = null;
+    watches.setTime(nowNanos);
+    if (wanted.needsLeader() && contact.isCutOff()) {
+      refusal = contact.reason();
+    } else if (watches.size() >= watchesMax) {
+      refusal = "too many watches: the member has " + watchesMax + " open";
+    } else if (!watches.hasRoomFor(wanted.keys())) {
+      refusal =
+          Text.format(
+              "too many watches: %d are open and fill the %d bytes for them; close some, or raise the member's memory budget",
+              watches.size(), limits.openBytesMax());
+    } else if (wanted.startRevision() < 0) {
+      refusal = "start revision must be 0 or more: " + wanted.startRevision();
+    } else if (!watches.open(
+        address,
+        number,
+        wanted.keys(),
+        wanted.startRevision(),
+        wanted.previous(),
+        wanted.creditBytes(),
+        wanted.parts())) {
+      close(address, number); // Both end: the client could not tell their events apart.
+      refusal = "watch " + number + " is open already";
+    }
+    if (refusal != null) {
+      answers.event(address, new WatchEvent.Ended(number, refusal));
+    } else {
+      Name name = new Name(address, number);
+      if (wanted.needsLeader()) {
+        needLeader.add(name);
+      }
+      report(new Open(name, by, wanted), nowNanos, revision);
+    }
+  }
+
+  public void credit(String address, Request.WatchCredit credit) {
+    watches.credit(address, credit.watch(), credit.bytes());
+  }
+
+  public void progress(String address, Request.WatchProgress progress) {
+    Name watch = new Name(address, progress.watch());
+    if (open.containsKey(watch)) {
+      asked.add(watch);
+    }
+  }
+
+  public void close(String address, long watch) {
+    watches.close(address, watch);
+    forget(new Name(address, watch));
+  }
+
+  public void closeAll(String address) {
+    watches.closeAll(address);
+    open.keySet().removeIf(watch -> watch.address().equals(address));
+    asked.removeIf(watch -> watch.address().equals(address));
+    needLeader.removeIf(watch -> watch.address().equals(address));
+  }
+
+  public void endAll(String reason) {
+    end(open.keySet(), reason);
+  }
+
+  private void end(Set<Name> some, String reason) {
+    for (Name watch : List.copyOf(some)) {
+      close(watch.address(), watch.number());
+      answers.event(watch.address(), new WatchEvent.Ended(watch.number(), reason));
+    }
+  }
+
+  /** Users or roles have changed: ends the watches whose users may no longer see their keys. */
+  public void judge(Access access) {
+    for (Open watch : List.copyOf(open.values())) {
+      Refusal refusal = access.checkOpenWatch(watch.by, watch.keys);
+      if (refusal != null) {
+        close(watch.id.address(), watch.id.number());
+        refuse(watch.id.address(), watch.id.number(), refusal);
+      }
+    }
+  }
+
+  public void refuse(String address, long watch, Refusal refusal) {
+    answers.event(address, new WatchEvent.Ended(watch, refusal.etcdText(), refusal));
+  }
+
+  /** Continues with the store of an installed snapshot. */
+  public void moveTo(Store store) {
+    watches.moveTo(store);
+  }
+
+  public boolean hasWork() {
+    return watches.hasWork() || isReportDue;
+  }
+
+  public boolean isWaiting() {
+    return watches.isWaiting();
+  }
+
+  /**
+   * Delivers a bounded number of changes, and progress reports that are due.
+   *
+   * @param revision the store's
+   */
+  public void poll(long revision) {
+    for (Delivery delivery : watches.poll(POLL_BYTES)) {
+      String address = (String) delivery.owner();
+      WatchEvent event = event(delivery);
+      answers.event(address, event);
+      if (event.isLast()) {
+        forget(new Name(address, event.watch()));
+      }
+    }
+    for (Name watch : asked.isEmpty() ? List.<Name>of() : List.copyOf(asked)) {
+      if (watches.isSynced(watch.address(), watch.number())) {
+        asked.remove(watch);
+        report(open.get(watch), tickNanos, revision);
+      }
+    }
+    if (isReportDue) { // After the changes, so that a report counts them.
+      List<Open> due =
+          open.values().stream()
+              .takeWhile(watch -> tickNanos - watch.reportedNanos >= progressNanos)
+              .limit(REPORTS_MAX)
+              .toList();
+      due.forEach(watch -> report(watch, tickNanos, revision));
+      isReportDue = due.size() == REPORTS_MAX;
+    }
+  }
+
+  /** Time has passed: ends watches that cannot go on; the next {@link #poll} reports progress. */
+  public void tick(long nowNanos) {
+    if (needsLeader() && contact.isCutOff()) {
+      end(needLeader, contact.reason());
+    }
+    cutOffStalled(nowNanos);
+    tickNanos = nowNanos;
+    isReportDue = true;
+  }
+
+  private void report(Open watch, long nowNanos, long revision) {
+    watch.reportedNanos = nowNanos;
+    open.remove(watch.id);
+    open.put(watch.id, watch);
+    // A client that resumes behind a complete revision must not get changes before its start.
+    boolean isComplete =
+        watch.startRevision - 1 <= revision
+            && watches.isSynced(watch.id.address(), watch.id.number());
+    answers.event(
+        watch.id.address(), new WatchEvent.Progress(watch.id.number(), revision, isComplete));
+  }
+
+  private void cutOffStalled(long nowNanos) {
+    watches.setTime(nowNanos);
+    for (Watches.Stalled slow : watches.overdue(stallNanos, URGENT_NANOS)) {
+      String address = (String) slow.owner();
+      close(address, slow.watch());
+      cutOff++;
+      answers.event(address, new WatchEvent.Slow(slow.watch(), slow.since()));
+    }
+  }
+
+  private void forget(Name watch) {
+    open.remove(watch);
+    asked.remove(watch);
+    needLeader.remove(watch);
+  }
+
+  /** The event that tells a client of a delivery. */
+  private static WatchEvent event(Delivery delivery) {
+    long watch = delivery.watch();
+    if (delivery instanceof Delivery.Changed changed) {
+      return new WatchEvent.Changed(watch, changed.revision(), changed.changes(), changed.bytes());
+    }
+    if (delivery instanceof Delivery.Part part) {
+      Delivery.Place place = part.place();
+      return new WatchEvent.Part(
+          watch,
+          part.revision(),
+          part.changes(),
+          part.bytes(),
+          place.offset(),
+          place.changes(),
+          place.messageBytes());
+    }
+    if (delivery instanceof Delivery.Failed failed) {
+      return new WatchEvent.Ended(watch, failed.reason(), failed.refusal());
+    }
+    if (delivery instanceof Delivery.Interrupted interrupted) {
+      return new WatchEvent.Slow(watch, interrupted.revision());
+    }
+    return new WatchEvent.Compacted(watch, ((Delivery.Compacted) delivery).compactRevision());
+  }
+}

@@ -1,0 +1,514 @@
+package io.balsa.member;
+
+import io.balsa.bus.Addresses;
+import io.balsa.bus.PassThroughCodec;
+import io.balsa.config.MemberConfig;
+import io.balsa.data.Endpoint;
+import io.balsa.data.InvariantException;
+import io.balsa.data.Text;
+import io.balsa.discovery.AddressBook;
+import io.balsa.discovery.Discovery;
+import io.balsa.discovery.HazelcastDiscovery;
+import io.balsa.discovery.Sighting;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.joining.JoinGrants;
+import io.balsa.engine.replica.snapshot.AdvertisedUrls;
+import io.balsa.engine.replica.snapshot.Recovery;
+import io.balsa.net.ListenAddresses;
+import io.balsa.port.ApiOptions;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.Identity;
+import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.LocalFileSystem;
+import io.balsa.storage.file.StorageException;
+import io.balsa.storage.wal.WalOptions;
+import io.balsa.verticle.DiscoveryVerticle;
+import io.balsa.verticle.MemberVerticles;
+import io.balsa.verticle.SurroundingsVerticle;
+import io.balsa.verticle.peer.PeerMetrics;
+import io.vertx.core.Closeable;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.shareddata.LocalMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One member in a Vert.x, from its data directory to its client port. Any thread.
+ *
+ * <p>A start takes the listen addresses and the data directory, finds out which member this is, and
+ * deploys the verticles. A stop gives all of it back in the opposite order.
+ */
+public final class Member {
+  private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+  private static final long FAILED_STOP_MILLIS_MAX = 10_000;
+  private static final long LEADER_MILLIS_MAX = 2_000;
+
+  private final Vertx vertx;
+  private final MemberConfig config;
+  private final Discovery discovery; // Null if the configuration lists the members.
+  private final Future<?> warmedUp;
+  // Not the context of a verticle, whose thread may end before the last verticle has stopped.
+  private final Context context;
+  private final Promise<Void> started = Promise.promise(); // Succeeds after a failed start too.
+  private final Promise<Void> aborted = Promise.promise(); // Fails if a start must not go on.
+  private final Promise<Void> ended = Promise.promise();
+  private volatile Future<?> othersAnswered = Future.succeededFuture();
+  private ListenAddresses listening;
+  private final Closeable vertxCloses = this::vertxCloses;
+  private MemberTls tls;
+  private Joining joining;
+  private Addresses addresses;
+  private boolean isRegistered; // In runningHere.
+  private volatile MemberVerticles verticles;
+  private Future<Void> stopped;
+
+  private Member(Vertx vertx, MemberConfig config, Discovery discovery, Future<?> warmedUp) {
+    this.vertx = vertx;
+    this.config = config;
+    this.discovery = discovery;
+    this.warmedUp = warmedUp;
+    this.context = vertx.getOrCreateContext();
+  }
+
+  /**
+   * Starts a member whose configuration lists the others: recovers it from its data directory, or
+   * lets it found or join its cluster.
+   *
+   * @return succeeds once clients are served, which does not mean that there is a leader; fails
+   *     with a message for people, and then everything is closed
+   */
+  public static Future<Member> start(Vertx vertx, MemberConfig config) {
+    return start(vertx, config, Future.succeededFuture());
+  }
+
+  /**
+   * The same while a {@link WarmUp} still runs: the member reads its files meanwhile, but does not
+   * connect to other members until {@code warmedUp} completes.
+   */
+  public static Future<Member> start(Vertx vertx, MemberConfig config, Future<?> warmedUp) {
+    return start(new Member(vertx, config, null, warmedUp));
+  }
+
+  /** The same where the others are discovered. */
+  public static Future<Member> start(Vertx vertx, MemberConfig config, Discovery discovery) {
+    return start(new Member(vertx, config, discovery, Future.succeededFuture()));
+  }
+
+  /**
+   * Starts Hazelcast as {@code config} says, and announces this member there. The caller closes it.
+   * If Hazelcast is down, a member that has data uses the addresses that it stored.
+   */
+  public static Future<HazelcastDiscovery> discover(Vertx vertx, MemberConfig config) {
+    return HazelcastDiscovery.start(
+        vertx,
+        config.hazelcast().orElseThrow().besidePeers(config.listenPeerUrl()),
+        new Sighting(config.name(), config.advertisePeerUrls(), config.advertiseClientUrls()));
+  }
+
+  private static Future<Member> start(Member member) {
+    if (member.config.eventBus() == MemberConfig.EventBus.CLUSTERED
+        && !member.vertx.isClustered()) {
+      return Future.failedFuture(
+          new IllegalArgumentException(
+              "event bus: found clustered, but this Vert.x is not clustered: expected local or off"
+                  + " (--event-bus), or a Vert.x that was built with a cluster manager"));
+    }
+    return failingOnThrow(member::takeAddresses)
+        .compose(done -> member.start())
+        .andThen(done -> member.started.complete())
+        .map(member);
+  }
+
+  /** Turns whatever {@code step} throws into a failure, also the error for a missing class. */
+  private static <T> Future<T> failingOnThrow(Supplier<Future<T>> step) {
+    return Future.succeededFuture().compose(none -> step.get());
+  }
+
+  /** Before anything else: a member that cannot listen must not touch files of another one. */
+  private Future<Void> takeAddresses() {
+    PassThroughCodec.register(vertx);
+    List<Endpoint> urls =
+        Stream.of(
+                config.listenClientUrls(),
+                config.listenMetricsUrls(),
+                List.of(config.listenPeerUrl()))
+            .flatMap(List::stream)
+            .toList();
+    String owner = Text.format("member %s (data directory %s)", config.name(), config.dataDir());
+    return vertx
+        .executeBlocking(() -> ListenAddresses.take(owner, urls))
+        .map(
+            taken -> {
+              listening = taken;
+              ((VertxInternal) vertx).addCloseHook(vertxCloses);
+              return null;
+            });
+  }
+
+  private void vertxCloses(Completable<Void> done) {
+    // Other code of the process may use the addresses after that, even if nobody stops this member.
+    listening.close();
+    if (verticles != null) {
+      verticles.vertxCloses();
+    }
+    // Once Vert.x is closed, a start that waits could neither fail nor release its data directory.
+    Future<Void> released =
+        othersAnswered.isComplete() ? Future.succeededFuture() : started.future();
+    aborted.tryFail(
+        new IllegalStateException(
+            "Vert.x was closed before member " + config.name() + " had started"));
+    released.onComplete(done);
+  }
+
+  /** Waits for an answer of other members, which may take for ever, unless the start is aborted. */
+  private <T> Future<T> awaitOthers(Future<T> answer) {
+    Promise<T> first = Promise.promise();
+    othersAnswered = first.future();
+    answer.onComplete(first::tryComplete, first::tryFail);
+    aborted.future().onFailure(first::tryFail);
+    return first.future();
+  }
+
+  private Future<Void> start() {
+    return failingOnThrow(() -> MemberTls.open(vertx, config))
+        .compose(
+            opened -> {
+              tls = opened;
+              return open()
+                  .compose(
+                      data ->
+                          warmedUp
+                              .compose(done -> deploy(data))
+                              .recover(failure -> undo(data, failure)))
+                  .onFailure(failure -> tls.close());
+            })
+        .onFailure(failure -> leaveAddresses());
+  }
+
+  /**
+   * How the member ends by itself: succeeds when it was removed from the cluster, fails with the
+   * reason when it cannot go on. In both cases it has stopped then. {@link #stop} alone does not
+   * complete it.
+   */
+  public Future<Void> ended() {
+    return ended.future();
+  }
+
+  /** The event bus addresses of its verticles in this Vert.x. */
+  public Addresses addresses() {
+    return addresses;
+  }
+
+  /** The ports on which clients are served, in the order of the configuration. */
+  public List<Integer> clientPorts() {
+    return verticles.api().ports();
+  }
+
+  /** The port on which the other members are served. */
+  public int peerPort() {
+    return verticles.peers().port();
+  }
+
+  /**
+   * Lets requests under way finish, hands leadership over, makes everything durable and gives the
+   * data directory back.
+   */
+  public synchronized Future<Void> stop() {
+    if (stopped == null) {
+      tls.close();
+      stopped =
+          (verticles == null ? Future.<Void>succeededFuture() : verticles.undeploy())
+              .onComplete(
+                  done -> {
+                    leaveAddresses();
+                    if (isRegistered) {
+                      runningHere().remove(addresses.prefix());
+                    }
+                  });
+    }
+    return stopped;
+  }
+
+  private void leaveAddresses() {
+    listening.close();
+    ((VertxInternal) vertx).removeCloseHook(vertxCloses);
+  }
+
+  /** The data directories of the members in this Vert.x, by the prefix of their addresses. */
+  private LocalMap<String, String> runningHere() {
+    return vertx.sharedData().getLocalMap("balsa.members");
+  }
+
+  // ---- Data directory
+
+  /**
+   * The opened data directory.
+   *
+   * @param discovered null if the configuration lists the members
+   */
+  private record Data(
+      MemberStore store, Recovery recovery, Discovered discovered, boolean peerUrlsChanged) {}
+
+  /** What the data directory keeps about members that are discovered. */
+  private record Discovered(JoinGrants grants, AddressBook addresses) {
+    static Discovered open(DataDir directory, MemberConfig config) throws StorageException {
+      Set<Long> founders =
+          config.initialCluster().members().stream()
+              .map(MemberInfo::id)
+              .collect(Collectors.toSet());
+      return new Discovered(
+          JoinGrants.open(directory.note("entry"), founders),
+          AddressBook.open(directory.note("addresses")));
+    }
+  }
+
+  private Future<Data> open() {
+    return vertx
+        .executeBlocking(() -> DataDir.open(new LocalFileSystem(), config.dataDir()))
+        .compose(directory -> open(directory).recover(failure -> closed(directory, failure)))
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    failure instanceof DamagedException damage
+                        ? Replacement.explain(damage, config)
+                        : failure));
+  }
+
+  private Future<Data> open(DataDir directory) {
+    return vertx
+        .executeBlocking(() -> discovery == null ? null : Discovered.open(directory, config))
+        .compose(
+            discovered -> {
+              joining =
+                  discovered == null
+                      ? new StaticJoining(vertx, config, tls)
+                      : new DiscoveredJoining(vertx, config, discovery, tls, discovered.grants());
+              return vertx
+                  .executeBlocking(directory::identity)
+                  .compose(this::identity)
+                  .compose(
+                      identity ->
+                          vertx.executeBlocking(() -> open(directory, identity, discovered)));
+            });
+  }
+
+  private Future<Identity> identity(Optional<Identity> stored) {
+    if (stored.isEmpty()) {
+      return awaitOthers(warmedUp.compose(done -> joining.identity()));
+    }
+    if (!stored.get().name().equals(config.name())) {
+      return Future.failedFuture(
+          new StorageException(
+              Text.format(
+                  "data directory %s belongs to member %s, not to %s",
+                  config.dataDir(), stored.get().name(), config.name())));
+    }
+    return Future.succeededFuture(stored.get());
+  }
+
+  private Data open(DataDir directory, Identity identity, Discovered discovered)
+      throws StorageException {
+    WalOptions wal = WalOptions.forStoreOf(config.limits().quotaBytes());
+    MemberStore store = MemberStore.open(directory, identity, wal, System::nanoTime);
+    try {
+      store
+          .recovered()
+          .report()
+          .tornTail()
+          .ifPresent(torn -> LOG.warn("torn tail of the log cut off: {}", torn));
+      store.recovered().report().quarantined().forEach(why -> LOG.warn("{}", why));
+      ValueOptions values = ValueOptions.ofBudget(config.budget());
+      List<MemberInfo> founders = config.initialCluster().members();
+      boolean isFounder =
+          config.isNew()
+              && founders.stream().anyMatch(founder -> founder.id() == identity.memberId());
+      Recovery recovery =
+          (isFounder && Recovery.isBlank(store)
+                  ? Recovery.found(store, founders, values)
+                  : Recovery.of(store, values))
+              .withLeaseTimes(store, MachineClock.name(), System.nanoTime());
+      LOG.info(
+          "recovered member={} name={} cluster={} snapshotIndex={} appliedIndex={} entries={}",
+          Long.toHexString(identity.memberId()),
+          identity.name(),
+          Long.toHexString(identity.clusterId()),
+          recovery.recovered().snapshot().last().index(),
+          recovery.replayed().state().last().index(),
+          recovery.recovered().entries().size());
+      return new Data(
+          store,
+          recovery,
+          discovered,
+          AdvertisedUrls.haveChanged(
+              directory, recovery, identity.memberId(), config.advertisePeerUrls()));
+    } catch (StorageException | RuntimeException | Error e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  private <T> Future<T> closed(AutoCloseable opened, Throwable failure) {
+    return vertx
+        .executeBlocking(
+            () -> {
+              opened.close();
+              return null;
+            })
+        .onFailure(failure::addSuppressed)
+        .transform(done -> Future.failedFuture(failure));
+  }
+
+  // ---- Verticles
+
+  private Future<Void> deploy(Data data) {
+    Identity identity = data.store().identity();
+    addresses = Addresses.of(identity.memberId());
+    String other = runningHere().putIfAbsent(addresses.prefix(), config.dataDir().toString());
+    if (other != null) { // Each would get messages for the other.
+      return Future.failedFuture(
+          new StorageException(
+              Text.format(
+                  "member %s (%x) already runs in this Vert.x, with data directory %s",
+                  identity.name(), identity.memberId(), other)));
+    }
+    isRegistered = true;
+    MemberOptions options = new MemberOptions(config, identity);
+    Optional<Discovered> discovered = Optional.ofNullable(data.discovered());
+    verticles =
+        new MemberVerticles(
+            vertx,
+            identity.memberId(),
+            config.timing().heartbeatMillis(),
+            LoggerFactory::getLogger,
+            this::removed,
+            this::fail);
+    return verticles
+        .deployStore(data.store())
+        .compose(
+            done -> verticles.deployPeers(options.peers(tls), discovered.map(Discovered::grants)))
+        .onSuccess(done -> tls.useForPeers(verticles.peers()::renew))
+        .compose(done -> introduceMembers(data.recovery()))
+        .compose(
+            done ->
+                verticles.deployEngine(
+                    data.recovery(),
+                    options.replica().withPeerUrlsChanged(data.peerUrlsChanged()),
+                    options.raft()))
+        .compose(
+            done ->
+                verticles.deploy(
+                    new SurroundingsVerticle(
+                        addresses,
+                        config.dataDir().toAbsolutePath().normalize().toString(),
+                        config.listenPeerUrl().toString(),
+                        tls::ends,
+                        verticles.peers()::stats,
+                        discovery == null ? Optional::empty : discovery::failure)))
+        .compose(
+            done ->
+                discovered.isEmpty()
+                    ? Future.succeededFuture()
+                    : verticles.deploy(
+                        new DiscoveryVerticle(
+                            identity.memberId(),
+                            addresses,
+                            discovery,
+                            discovered.get().addresses())))
+        .compose(
+            done ->
+                config.eventBus() == MemberConfig.EventBus.OFF
+                    ? Future.succeededFuture()
+                    : verticles.deployEventBusApi(options.eventBus()))
+        // After an outage all clients come at once. Before there is a leader they would only take
+        // the time in which the members find each other.
+        .compose(done -> verticles.awaitLeader(leaderMillisMax()))
+        .compose(done -> deployApis(options))
+        .compose(done -> aborted.future().failed() ? aborted.future() : Future.succeededFuture());
+  }
+
+  /** Releases what a failed deployment has left. */
+  private Future<Void> undo(Data data, Throwable failure) {
+    return stop()
+        .transform(
+            done ->
+                verticles != null && verticles.closesStore()
+                    ? Future.failedFuture(failure)
+                    : closed(data.store(), failure));
+  }
+
+  private long leaderMillisMax() {
+    return Math.min(LEADER_MILLIS_MAX, config.timing().electionMillis());
+  }
+
+  /** A joining member has no state yet that lists the members, and could not answer its leader. */
+  private Future<Void> introduceMembers(Recovery recovery) {
+    if (recovery.knowsMembers()) {
+      return Future.succeededFuture();
+    }
+    return awaitOthers(joining.cluster())
+        .map(
+            cluster -> {
+              verticles.out().toPeers(new PeerInput.Members(cluster.members(), cluster.removed()));
+              return null;
+            });
+  }
+
+  private Future<Void> deployApis(MemberOptions options) {
+    // Instances share a port, but each would pick a free one for port 0.
+    boolean anyPort = config.listenClientUrls().stream().anyMatch(address -> address.port() == 0);
+    int instances = anyPort ? 1 : Runtime.getRuntime().availableProcessors();
+    ApiOptions api = options.api(tls, instances);
+    api.registry()
+        .getPrometheusRegistry()
+        .register(new PeerMetrics(() -> verticles.peers().stats()));
+    return verticles
+        .deployApis(api, instances)
+        .onSuccess(done -> tls.useForClients(verticles.api()::renew))
+        .compose(done -> verticles.deployMetrics(api, config.listenMetricsUrls()));
+  }
+
+  // ---- End
+
+  private void removed() {
+    LOG.info("removed from the cluster name={}", config.name());
+    // No other member answers it any more: requests must not wait for that.
+    verticles.out().toReplica(new ReplicaInput.Stop());
+    stopByItself().onComplete(done -> ended.tryComplete());
+  }
+
+  private void fail(Throwable cause) {
+    if (cause instanceof StorageException || cause instanceof InvariantException) {
+      LOG.error("must stop name={} reason={}", config.name(), cause.getMessage());
+    } else { // A bug: log where it is.
+      LOG.error("must stop name={} reason={}", config.name(), cause.toString(), cause);
+    }
+    // Without memory, a stop may neither succeed nor fail.
+    vertx.setTimer(FAILED_STOP_MILLIS_MAX, none -> ended.tryFail(cause));
+    // Otherwise requests that cannot be served would keep their clients here until they time out.
+    verticles.out().toReplica(new ReplicaInput.Stop());
+    context.runOnContext(none -> aborted.tryFail(cause));
+    stopByItself().onComplete(done -> ended.tryFail(cause));
+  }
+
+  /** Not before the start is over, which would go on to deploy verticles that nobody stops. */
+  private Future<Void> stopByItself() {
+    Promise<Void> done = Promise.promise();
+    started.future().onComplete(over -> context.runOnContext(none -> stop().onComplete(done)));
+    return done.future();
+  }
+}

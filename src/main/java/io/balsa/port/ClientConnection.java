@@ -1,0 +1,118 @@
+package io.balsa.port;
+
+import io.balsa.mvcc.auth.Credentials;
+import io.balsa.port.netty.WriteBacklog;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpVersion;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/** What an event loop knows of one connection: its open calls and the user of its certificate. */
+public final class ClientConnection {
+  private static final Buffer PING = Buffer.buffer("balsa up"); // Eight bytes, RFC 9113 §6.7.
+
+  private final HttpConnection connection;
+  private final long number;
+  private int calls;
+  private int requests; // Those of the calls that count as a request in flight.
+  private long idleSinceNanos = System.nanoTime();
+  private boolean isPinged; // And has not answered.
+  private long pingedNanos;
+  private WriteBacklog backlog; // Null until the first write over HTTP/2.
+  private Credentials certified; // Null until first asked for.
+
+  ClientConnection(HttpConnection connection, long number) {
+    this.connection = connection;
+    this.number = number;
+  }
+
+  /** A number that no other connection of the event loop has. */
+  public long number() {
+    return number;
+  }
+
+  /** A call has begun. */
+  public void begin() {
+    calls++;
+  }
+
+  /** A call has ended. */
+  public void end() {
+    calls--;
+    if (calls == 0) {
+      idleSinceNanos = System.nanoTime();
+    }
+  }
+
+  /** Counts a request in flight until {@link #leaveRequest}, or refuses it. */
+  void enterRequest(InFlightLimits limits) {
+    limits.enterRequest(requests);
+    requests++;
+  }
+
+  void leaveRequest(InFlightLimits limits) {
+    limits.leaveRequest();
+    requests--;
+  }
+
+  /** The open writes of a connection of HTTP/2. */
+  WriteBacklog backlog(EventLoopState loop) {
+    if (backlog == null) {
+      backlog = WriteBacklog.install(connection, loop);
+    }
+    return backlog;
+  }
+
+  /**
+   * Whether no call has been open for longer than {@code limitNanos}, and no ping was answered.
+   * Clients of gRPC keep a connection for later calls, and do not expect that it is closed. Call
+   * this several times within the limit: it also sends the pings.
+   */
+  boolean isAbandoned(long nowNanos, long limitNanos) {
+    if (calls > 0 || connection.protocolVersion() != HttpVersion.HTTP_2) {
+      return calls == 0 && nowNanos - idleSinceNanos > limitNanos;
+    }
+    if (!isPinged) {
+      isPinged = true;
+      pingedNanos = nowNanos;
+      connection.ping(PING).onSuccess(pong -> isPinged = false);
+    }
+    return nowNanos - pingedNanos > limitNanos;
+  }
+
+  /**
+   * The user of the client certificate: its common name, as in etcd where clients must have
+   * certificates. Nobody if there is no such certificate or name.
+   */
+  public Credentials certified() {
+    if (certified == null) {
+      certified = readCertificate();
+    }
+    return certified;
+  }
+
+  private Credentials readCertificate() {
+    try {
+      Certificate first = connection.peerCertificates().get(0);
+      return first instanceof X509Certificate certificate
+          ? named(certificate.getSubjectX500Principal().getName())
+          : Credentials.NOBODY;
+    } catch (SSLPeerUnverifiedException | InvalidNameException e) {
+      return Credentials.NOBODY;
+    }
+  }
+
+  private static Credentials named(String subject) throws InvalidNameException {
+    for (Rdn part : new LdapName(subject).getRdns()) {
+      if (part.getType().equalsIgnoreCase("CN") && !part.getValue().toString().isEmpty()) {
+        return Credentials.connected(part.getValue().toString());
+      }
+    }
+    return Credentials.NOBODY;
+  }
+}

@@ -1,0 +1,396 @@
+package io.balsa.port;
+
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.mvcc.auth.Credentials;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One call of a client, from its first byte to its end, and its account: the place that it takes of
+ * the {@link InFlightLimits}, the bytes that it holds, and the time in which its request must be
+ * complete. The account is closed once, whichever way the call ends. The documentation of this
+ * package shows the states.
+ *
+ * <p>Confined to the event loop of its connection. A subclass knows one protocol: how a request is
+ * read and how an answer is written.
+ */
+public abstract class InboundCall {
+  private static final long HTTP2_CANCEL = 8; // RFC 9113 §7.
+  private static final int PART_BYTES_MIN = 256 << 10;
+  private static final int PARTS_MAX = 64;
+
+  private enum State {
+    ARRIVED,
+    REQUEST,
+    WATCH,
+    CLOSED
+  }
+
+  protected final EventLoopState loop;
+  protected final HttpServerRequest request;
+  protected final HttpServerResponse response;
+  private final ClientConnection client;
+  private State state = State.ARRIVED;
+  private long heldBytes;
+  private long slowBytes; // Included in heldBytes: the rest of the request has yet to arrive.
+  private boolean receiving; // Under the timeout for slow clients.
+  private long receivingSinceNanos;
+  private boolean isWrite;
+  private boolean invited; // The client was sent 100 (Continue).
+  private Buffer body; // Null if there are no unread bytes.
+  private boolean bodyCopied; // The buffer is our own, so that more can be appended.
+  private int bodyRead; // The first bytes of the buffer, which were read.
+
+  protected InboundCall(EventLoopState loop, HttpServerRequest request) {
+    this.loop = loop;
+    this.request = request;
+    this.response = request.response();
+    this.client = loop.slowClients().of(request.connection());
+    client.begin();
+  }
+
+  /** The connection of the client. */
+  public final ClientConnection client() {
+    return client;
+  }
+
+  /** What the call shares with the others on its event loop. */
+  public final EventLoopState loop() {
+    return loop;
+  }
+
+  /**
+   * An exception for the log. Its message may contain a key or value of a user, and is left out.
+   */
+  public static RuntimeException withoutMessage(RuntimeException e) {
+    RuntimeException bare = new RuntimeException(e.getClass().getName());
+    bare.setStackTrace(e.getStackTrace());
+    return bare;
+  }
+
+  // ---- The account
+
+  /**
+   * Counts the call as a request in flight.
+   *
+   * @throws io.balsa.protocol.ProblemException if there are too many
+   */
+  protected final void enter() {
+    client.enterRequest(loop.limits());
+    state = State.REQUEST;
+  }
+
+  /**
+   * Counts the call as a watch, because it may take long. What it held as a request is released.
+   *
+   * @throws io.balsa.protocol.ProblemException if there are too many watches
+   */
+  public final void enterWatch() {
+    loop.limits().enterWatch();
+    if (state == State.REQUEST) {
+      client.leaveRequest(loop.limits());
+    }
+    state = State.WATCH;
+    release(heldBytes);
+  }
+
+  /** Asks the replica, in the turn of this client. A refusal is a reply like others. */
+  protected final Future<Reply> askReplica(Request asked, long timeoutMillis, Credentials by) {
+    if (asked instanceof Request.Write && !isWrite && !isClosed()) {
+      isWrite = true;
+      if (request.version() == HttpVersion.HTTP_2) {
+        client.backlog(loop).add();
+      }
+    }
+    return loop.replica().call(asked, timeoutMillis, by, client.number());
+  }
+
+  /** Whether the replica was asked to write keys: then only the replica may refuse the call. */
+  protected final boolean isWrite() {
+    return isWrite;
+  }
+
+  /** Holds bytes of the request until the call is closed. */
+  protected final void hold(long bytes) {
+    loop.limits().hold(bytes);
+    heldBytes += bytes;
+  }
+
+  /** Holds bytes of a request that is still arriving. */
+  protected final void holdSlow(long bytes) {
+    loop.limits().holdSlow(bytes);
+    heldBytes += bytes;
+    slowBytes += bytes;
+  }
+
+  /** How many bytes of the request are held. */
+  protected final long heldBytes() {
+    return heldBytes;
+  }
+
+  /** Releases bytes of the request, first those that count as slow. */
+  protected final void release(long bytes) {
+    long slow = Math.min(bytes, slowBytes);
+    loop.limits().settleSlow(slow);
+    loop.limits().release(bytes);
+    slowBytes -= slow;
+    heldBytes -= bytes;
+  }
+
+  /**
+   * Starts the time in which the client must complete what it sends, or {@link #late} is called.
+   */
+  protected final void startReceiving(long sinceNanos) {
+    if (!receiving) {
+      receiving = true;
+      receivingSinceNanos = sinceNanos;
+      loop.slowClients().add(this);
+    }
+  }
+
+  /** The client owes nothing at the moment: what it sent is complete, or no longer awaited. */
+  protected final void stopReceiving() {
+    if (receiving) {
+      receiving = false;
+      loop.slowClients().remove(this);
+    }
+  }
+
+  /** The whole request has arrived: what is held of it no longer depends on the client. */
+  protected final void requestComplete() {
+    stopReceiving();
+    loop.limits().settleSlow(slowBytes);
+    slowBytes = 0;
+  }
+
+  /** Whether so many milliseconds have passed since the request began to arrive. */
+  protected final boolean hasTaken(long millis) {
+    return System.nanoTime() - receivingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+
+  final long receivingSinceNanos() {
+    return receivingSinceNanos;
+  }
+
+  /** The client did not complete its request in time. */
+  protected abstract void late();
+
+  /**
+   * Returns all that the call holds.
+   *
+   * @return whether the call was open until now
+   */
+  protected final boolean close() {
+    if (state == State.CLOSED) {
+      return false;
+    }
+    stopReceiving();
+    release(heldBytes);
+    if (state == State.REQUEST) {
+      client.leaveRequest(loop.limits());
+    } else if (state == State.WATCH) {
+      loop.limits().leaveWatch();
+    }
+    if (isWrite && request.version() == HttpVersion.HTTP_2) {
+      client.backlog(loop).remove();
+    }
+    state = State.CLOSED;
+    body = null;
+    client.end();
+    return true;
+  }
+
+  /** Whether the call has ended. */
+  public final boolean isClosed() {
+    return state == State.CLOSED;
+  }
+
+  /** Whether the client can still be sent an answer. */
+  protected boolean canAnswer() {
+    return !response.closed() && !response.ended();
+  }
+
+  // ---- The body
+
+  /** Adds a part of the body to the unread bytes. The only part, the usual case, is not copied. */
+  protected final void append(Buffer part) {
+    int unread = unreadBytes();
+    if (unread == 0) {
+      body = part;
+      bodyCopied = false;
+      bodyRead = 0;
+      return;
+    }
+    if (bodyRead > 0 || !bodyCopied) { // Drops what was read, or a long stream would pile up.
+      body = Buffer.buffer(2 * (unread + part.length())).appendBuffer(body, bodyRead, unread);
+      bodyCopied = true;
+      bodyRead = 0;
+    }
+    body.appendBuffer(part);
+  }
+
+  protected final int unreadBytes() {
+    return body == null ? 0 : body.length() - bodyRead;
+  }
+
+  /** The byte at an index, counted from the first unread byte. */
+  protected final byte byteAt(int index) {
+    return body.getByte(bodyRead + index);
+  }
+
+  /** Four bytes at an index as an unsigned number. */
+  protected final long numberAt(int index) {
+    return body.getUnsignedInt(bodyRead + index);
+  }
+
+  /** Reads the next bytes. */
+  protected final byte[] read(int count) {
+    if (count == 0) {
+      return new byte[0];
+    }
+    byte[] read = body.getBytes(bodyRead, bodyRead + count);
+    skip(count);
+    return read;
+  }
+
+  /** Drops the next bytes. */
+  protected final void skip(int count) {
+    bodyRead += count;
+    if (unreadBytes() == 0) {
+      body = null;
+      bodyRead = 0;
+    }
+  }
+
+  /**
+   * Whether the client waits for 100 (Continue) or a refusal before it sends the body ({@code
+   * Expect: 100-continue}, RFC 9110 §10.1.1).
+   */
+  protected final boolean awaitsContinue() {
+    if (invited) {
+      return false;
+    }
+    String expect = request.getHeader(HttpHeaders.EXPECT);
+    return expect != null
+        && expect.equalsIgnoreCase("100-continue")
+        && request.version() != HttpVersion.HTTP_1_0;
+  }
+
+  /** Lets a client that {@link #awaitsContinue} send the body. */
+  protected final void inviteBody() {
+    invited = true;
+    response.writeContinue();
+  }
+
+  protected final boolean isInvited() {
+    return invited;
+  }
+
+  // ---- The answer
+
+  /**
+   * Writes the refusal of a closed call at the time that {@link OverloadRefusals} chooses.
+   *
+   * @param millisMax how long it may wait at most
+   */
+  protected final void refuseOverload(long millisMax, Runnable refusal) {
+    loop.refusals()
+        .write(
+            millisMax,
+            () -> {
+              if (canAnswer()) {
+                refusal.run();
+              }
+            });
+  }
+
+  /**
+   * Ends the response with an answer that holds no bytes of the {@link InFlightLimits}. A
+   * connection of HTTP/1.1 serves its next request after that.
+   *
+   * @param answer null for none
+   * @return completes when the socket has taken it
+   */
+  protected final Future<Void> endWith(Buffer answer) {
+    if (answer != null) {
+      loop.streams().answering(request, answer.length());
+    }
+    if (!response.writeQueueFull()) {
+      return endNow(answer);
+    }
+    return Future.future(taken -> response.drainHandler(none -> endNow(answer).onComplete(taken)));
+  }
+
+  private Future<Void> endNow(Buffer answer) {
+    return answer == null ? response.end() : response.end(answer);
+  }
+
+  /**
+   * Writes a part of an answer; completes when the socket has taken it. A client that does not take
+   * it in time is cut off.
+   */
+  protected final Future<Void> send(Buffer part) {
+    loop.slowClients().sending(this);
+    return response.write(part).onComplete(none -> loop.slowClients().sent(this));
+  }
+
+  /**
+   * Writes a long answer and ends the response when the socket has taken it: responses that are
+   * ended earlier would fill the memory if a client sent many requests and read no answer.
+   *
+   * @param over called when the answer is no longer in memory
+   */
+  protected final void endWhenTaken(Buffer answer, Runnable over) {
+    (request.version() == HttpVersion.HTTP_2 ? sendInParts(answer) : response.write(answer))
+        .onComplete(
+            written -> {
+              over.run();
+              if (written.succeeded()) {
+                response.end();
+              }
+            });
+  }
+
+  /**
+   * Gives the client the time limit for each part. HTTP/1.1 does without: a connection on which
+   * nothing moves is closed. Other calls may keep one of HTTP/2 busy.
+   */
+  private Future<Void> sendInParts(Buffer answer) {
+    return sendFrom(answer, 0, Math.max(PART_BYTES_MIN, answer.length() / PARTS_MAX + 1));
+  }
+
+  private Future<Void> sendFrom(Buffer answer, int from, int partBytes) {
+    int to = Math.min(answer.length(), from + partBytes);
+    Future<Void> sent = send(to - from == answer.length() ? answer : answer.slice(from, to));
+    return to == answer.length() ? sent : sent.compose(none -> sendFrom(answer, to, partBytes));
+  }
+
+  /**
+   * Makes the answer to come the last of the connection. In HTTP/1.1 a body that was not read
+   * cannot be told from the next request. In HTTP/2 each call has its own stream, which is enough.
+   */
+  protected final void closeAfterAnswer() {
+    if (request.version() != HttpVersion.HTTP_2) {
+      response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+      response.endHandler(none -> request.connection().close());
+    }
+  }
+
+  /**
+   * Ends the call in the middle, so that the client notices that the answer is not complete. In
+   * HTTP/2 this ends one stream: other calls of the client use the same connection.
+   */
+  public void abort() {
+    if (request.version() == HttpVersion.HTTP_2) {
+      response.reset(HTTP2_CANCEL);
+    } else {
+      request.connection().close();
+    }
+  }
+}

@@ -1,0 +1,200 @@
+package io.balsa.port.netty;
+
+import io.balsa.port.ApiOptions;
+import io.balsa.port.PortMemory;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Bounds the memory of the streams of HTTP/2 on one event loop. A stream outlives its call, and the
+ * call's place in the {@code InFlightLimits}, until the client has sent all of the request and
+ * taken all of the answer. Refusals cannot bound that, because they are such answers too.
+ *
+ * <p>Streams that lack only the rest of their request are reset without an error (RFC 9113 §8.1)
+ * when there are many. Not always, because some clients then report a failure in place of the
+ * answer. If all streams still take too much, the connection that takes most is closed.
+ */
+public final class OpenStreams {
+  private static final Logger LOG = LoggerFactory.getLogger(OpenStreams.class);
+  private static final int STREAMS_OF_A_READ = 2_048; // They are open before any is answered.
+  private static final int SMALL_ANSWER_BYTES = 1 << 10; // ApiOptions.CALL_BYTES covers it.
+  private static final String REASON = "too many calls whose answers are not read";
+
+  private final PortMemory memory;
+  private final long bytesMax;
+  private final long unfinishedMax;
+  private final Map<HttpConnection, Account> accounts = new HashMap<>();
+  private final Set<Http2Stream> unfinished = new HashSet<>();
+  private long bytes;
+
+  /**
+   * Has room for all calls that the limits admit. Of as many bytes as bodies may have, half is for
+   * {@code OverloadRefusals}, a quarter for unfinished requests, and the rest for unread answers.
+   */
+  public OpenStreams(ApiOptions.FlightLimits limits) {
+    this(limits, PortMemory.unbounded());
+  }
+
+  /** The same for one of the event loops that share some memory. */
+  public OpenStreams(ApiOptions.FlightLimits limits, PortMemory memory) {
+    this.memory = memory;
+    long streams = (long) limits.maxRequests() + limits.maxWatches() + STREAMS_OF_A_READ;
+    this.bytesMax = streams * ApiOptions.CALL_BYTES + limits.maxHeldBytes();
+    this.unfinishedMax =
+        Math.min(limits.maxHeldBytes(), memory.streams.max() / memory.loops)
+            / 4
+            / ApiOptions.CALL_BYTES;
+  }
+
+  /** Call this for a new connection, before its first request. */
+  public void watch(HttpConnection connection) {
+    ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+    if (context.handler() instanceof Http2ConnectionHandler http2) {
+      Account account = new Account(context, http2);
+      accounts.put(connection, account);
+      http2.connection().addListener(account);
+      context.channel().closeFuture().addListener(closed -> accounts.remove(connection).closed());
+    }
+  }
+
+  /** Counts the only answer of a request until its stream ends. */
+  public void answering(HttpServerRequest request, int length) {
+    Account account = length > SMALL_ANSWER_BYTES ? accounts.get(request.connection()) : null;
+    if (account != null) {
+      account.answering((int) request.streamId(), length);
+    }
+  }
+
+  /** An event loop that has less than its part of the shared memory closes nothing. */
+  private boolean isFull() {
+    long sharedMax = memory.streams.max() + STREAMS_OF_A_READ * ApiOptions.CALL_BYTES;
+    return bytes > bytesMax
+        || (bytes > sharedMax / memory.loops && memory.streams.used() > sharedMax);
+  }
+
+  /** What the streams of one connection take. */
+  private final class Account extends Http2ConnectionAdapter {
+    private final ChannelHandlerContext context;
+    private final Http2ConnectionHandler http2;
+    private final Http2Connection.PropertyKey answerLength;
+    private long answerBytes;
+    private long counted; // Its part of the bytes of all; 0 once it is being closed.
+    private boolean isClosing;
+
+    Account(ChannelHandlerContext context, Http2ConnectionHandler http2) {
+      this.context = context;
+      this.http2 = http2;
+      this.answerLength = http2.connection().newKey();
+    }
+
+    void answering(int id, int length) {
+      Http2Stream stream = http2.connection().stream(id);
+      if (stream != null) {
+        stream.setProperty(answerLength, length);
+        answerBytes += length;
+        grown();
+      }
+    }
+
+    @Override
+    public void onStreamActive(Http2Stream stream) {
+      grown();
+    }
+
+    @Override
+    public void onStreamHalfClosed(Http2Stream stream) {
+      if (stream.state() != Http2Stream.State.HALF_CLOSED_LOCAL) {
+        return;
+      }
+      if (unfinished.size() < unfinishedMax) {
+        unfinished.add(stream);
+      } else {
+        context.executor().execute(() -> reset(stream)); // Netty is in the middle of a write.
+      }
+    }
+
+    @Override
+    public void onStreamClosed(Http2Stream stream) {
+      if (!unfinished.isEmpty()) {
+        unfinished.remove(stream);
+      }
+      Integer length = stream.getProperty(answerLength);
+      answerBytes -= length == null ? 0 : length;
+      count();
+    }
+
+    private void grown() {
+      count();
+      if (isFull()) {
+        Collections.max(accounts.values(), Comparator.comparingLong(each -> each.counted)).close();
+      }
+    }
+
+    private void count() {
+      long now = http2.connection().numActiveStreams() * ApiOptions.CALL_BYTES + answerBytes;
+      long grown = (isClosing ? 0 : now) - counted;
+      counted += grown;
+      bytes += grown;
+      memory.streams.add(grown);
+    }
+
+    private void reset(Http2Stream stream) {
+      if (stream.state() != Http2Stream.State.CLOSED) {
+        http2.resetStream(context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
+        context.flush();
+      }
+    }
+
+    private void close() {
+      LOG.warn(
+          "connection closed client={} calls={} reason=\"{}\"",
+          context.channel().remoteAddress(),
+          http2.connection().numActiveStreams(),
+          REASON);
+      leave();
+      context.executor().execute(this::goAway);
+    }
+
+    /**
+     * Ends the streams before Netty fails the writes that wait. Vert.x reports each such failure to
+     * every stream: with thousands of both that would block the event loop for many seconds.
+     */
+    void closed() {
+      leave();
+      http2.connection().close(context.newPromise());
+    }
+
+    private void leave() {
+      isClosing = true;
+      count();
+    }
+
+    private void goAway() {
+      http2.goAway(
+          context,
+          http2.connection().remote().lastStreamCreated(),
+          Http2Error.ENHANCE_YOUR_CALM.code(),
+          ByteBufUtil.writeAscii(context.alloc(), REASON),
+          context.newPromise());
+      context.flush();
+      // Below all handlers: each of them would wait until the client has read what was written.
+      context.channel().unsafe().close(context.voidPromise());
+    }
+  }
+}

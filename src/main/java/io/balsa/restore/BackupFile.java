@@ -1,0 +1,92 @@
+package io.balsa.restore;
+
+import io.balsa.data.Sha256;
+import io.balsa.data.Text;
+import io.balsa.engine.backup.Progress;
+import io.balsa.storage.file.LocalFileSystem;
+import io.balsa.storage.file.StorageException;
+import io.balsa.storage.file.StoreFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/**
+ * An open backup, with the SHA-256 of its contents behind them. A copy of etcd's own file has none.
+ */
+final class BackupFile implements AutoCloseable {
+  private static final int BLOCK_BYTES = 512; // The contents are a multiple of it.
+  private static final int PART_BYTES = 256 * 1024;
+
+  private final Path path;
+  private final StoreFile file;
+  private final long fileBytes;
+  private final long contentBytes;
+
+  BackupFile(Path path, boolean skipHashCheck) throws IOException, StorageException {
+    this.path = path;
+    this.file = new LocalFileSystem().openForRead(path);
+    this.fileBytes = file.size();
+    boolean hasHash = fileBytes > Sha256.BYTES && fileBytes % BLOCK_BYTES == Sha256.BYTES;
+    this.contentBytes = hasHash ? fileBytes - Sha256.BYTES : fileBytes;
+    if (!hasHash && !skipHashCheck) {
+      file.close();
+      throw new StorageException(
+          Text.format(
+              "snapshot: %s has no checksum at its end, or is cut off; for a copy of etcd's"
+                  + " member/snap/db use --skip-hash-check",
+              path));
+    }
+  }
+
+  StoreFile file() {
+    return file;
+  }
+
+  /** All of the file. */
+  long fileBytes() {
+    return fileBytes;
+  }
+
+  /** Without the checksum. */
+  long contentBytes() {
+    return contentBytes;
+  }
+
+  /**
+   * The SHA-256 of the contents in hexadecimal.
+   *
+   * @param isExpected whether that must stand behind them
+   */
+  String sha256(boolean isExpected, Progress progress) throws IOException, StorageException {
+    MessageDigest digest = Sha256.digest();
+    ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
+    for (long at = 0; at < contentBytes; at += part.limit()) {
+      part.clear().limit((int) Math.min(PART_BYTES, contentBytes - at));
+      if (file.read(part, at) < part.limit()) {
+        throw new StorageException(Text.format("snapshot: %s became shorter", path));
+      }
+      digest.update(part.flip());
+      progress.reached(at, contentBytes);
+    }
+    byte[] found = digest.digest();
+    ByteBuffer expected = ByteBuffer.allocate(Sha256.BYTES);
+    if (isExpected) {
+      file.read(expected, contentBytes);
+    }
+    if (isExpected && !Arrays.equals(found, expected.array())) {
+      throw new StorageException(
+          Text.format(
+              "snapshot: checksum mismatch in %s: expected %s, found %s",
+              path, HexFormat.of().formatHex(expected.array()), HexFormat.of().formatHex(found)));
+    }
+    return HexFormat.of().formatHex(found);
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

@@ -1,0 +1,100 @@
+package io.balsa.restore;
+
+import io.balsa.data.MalformedException;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.ValueInput;
+import io.balsa.engine.ValueIo;
+import io.balsa.engine.backup.Progress;
+import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.replica.snapshot.Recovery;
+import io.balsa.engine.replica.state.ClusterState;
+import io.balsa.mvcc.Store;
+import io.balsa.mvcc.StoreLoader;
+import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.StorageException;
+import io.balsa.storage.file.StoreFile;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Founds another cluster with the keys, leases and users of a backup, in a blank store. Values go
+ * to the member's files while the backup is read: the heap has to hold the keys only.
+ *
+ * <p>The caller has it {@link #read} the backup and then calls {@link #found}, once. Both wait for
+ * the disk. After an exception neither the restorer nor the store is of any more use.
+ */
+public final class Restorer {
+  private final MemberStore store;
+  private final StoredValues values;
+  private StorageException failure;
+  private Backup backup;
+
+  /** Begins to fill a blank store, which it does not close. */
+  public Restorer(MemberStore store) {
+    this.store = store;
+    this.values = new StoredValues(new TreeMap<>(), ValueOptions.of(0), this::keep);
+  }
+
+  // Unlike the keeper of a member that runs, it does not wait for room on the disk.
+  private void keep(ValueInput input) {
+    if (failure != null) {
+      return;
+    }
+    try {
+      if (input instanceof ValueInput.Write write) {
+        store.values().write(write.segment(), write.offset(), write.records());
+        long end = write.offset() + write.records().length();
+        values.answered(new ValueIo.Written(write.segment(), end));
+      } else if (input instanceof ValueInput.Force) {
+        store.values().force();
+      }
+    } catch (StorageException e) {
+      failure = e;
+    }
+  }
+
+  private void check() throws StorageException {
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  /**
+   * Reads the backup.
+   *
+   * @param length without the checksum behind it
+   * @throws io.balsa.storage.file.DiskFullException if there is no room for its values
+   */
+  public void read(StoreFile file, long length, Progress progress)
+      throws IOException, MalformedException, StorageException {
+    backup =
+        Backup.read(
+            file,
+            length,
+            values,
+            (done, total) -> {
+              check();
+              progress.reached(done, total);
+            });
+    check();
+  }
+
+  /**
+   * Begins the cluster. Keys keep their revisions; the next one is {@link
+   * ClusterState#REVISIONS_LEFT_OUT} higher, and all before it counts as compacted, so that clients
+   * notice that they missed something.
+   *
+   * @param founders the same on every founder, as is the backup
+   */
+  public void found(List<MemberInfo> founders) throws StorageException {
+    Store keys =
+        StoreLoader.goOnAt(
+            backup.revision() + ClusterState.REVISIONS_LEFT_OUT, backup.state().store());
+    values.force(); // The snapshot names their places.
+    check();
+    Recovery.found(store, founders, Set.of(), keys, backup.state().auth(), values);
+  }
+}

@@ -1,0 +1,161 @@
+package io.balsa.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cli.SpanCollector;
+import io.balsa.cli.SpanCollector.Span;
+import io.balsa.cluster.Await;
+import io.balsa.cluster.Ports;
+import io.balsa.config.Flag;
+import io.balsa.config.MemberConfig;
+import io.balsa.config.ProcessConfig;
+import io.balsa.config.Settings;
+import io.balsa.member.Member;
+import io.balsa.verticle.trace.Traces;
+import io.opentelemetry.api.GlobalOpenTelemetry;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three members that send their spans to a collector. */
+class TraceExportTest {
+  private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
+  private static final String CLIENT = "b7ad6b7169203331";
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final List<Integer> ports = new ArrayList<>();
+  @TempDir private Path directory;
+
+  @AfterEach
+  void forget() {
+    GlobalOpenTelemetry.resetForTest();
+  }
+
+  private static <T> T await(Future<T> future) throws Exception {
+    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
+  }
+
+  private void startThree(Vertx vertx) throws Exception {
+    List<Integer> peers = List.of(Ports.free(), Ports.free(), Ports.free());
+    String cluster =
+        "n1=http://127.0.0.1:%d,n2=http://127.0.0.1:%d,n3=http://127.0.0.1:%d"
+            .formatted(peers.toArray());
+    List<Future<Member>> starting = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      ports.add(Ports.free());
+      Map<Flag, String> flags =
+          Map.of(
+              Flag.NAME, "n" + (i + 1),
+              Flag.DATA_DIR, directory.resolve("n" + i).toString(),
+              Flag.INITIAL_CLUSTER, cluster,
+              Flag.LISTEN_CLIENT_URLS, "http://127.0.0.1:" + ports.get(i),
+              Flag.LISTEN_PEER_URLS, "http://127.0.0.1:" + peers.get(i));
+      starting.add(Member.start(vertx, MemberConfig.of(Settings.of(flags, Map.of()))));
+    }
+    await(Future.all(starting));
+  }
+
+  private HttpResponse<String> send(int port, String path, String value, String parent) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+    if (parent != null) {
+      request.header("traceparent", parent);
+    }
+    if (value != null) {
+      request.PUT(HttpRequest.BodyPublishers.ofString(value));
+    }
+    try {
+      return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private int followersPort() {
+    return Await.value(
+        "a follower that knows its leader",
+        LIMIT,
+        () ->
+            ports.stream()
+                .filter(
+                    port -> {
+                      JsonObject status =
+                          new JsonObject(send(port, "/v1/status", null, null).body());
+                      JsonObject leader = status.getJsonObject("leader");
+                      return leader != null && !leader.equals(status.getJsonObject("self"));
+                    })
+                .findFirst());
+  }
+
+  @Test
+  void aPutIsOneTraceOverThreeMembers() throws Exception {
+    try (SpanCollector collector = new SpanCollector()) {
+      TraceExport export =
+          TraceExport.start(
+              Optional.of(new ProcessConfig.Tracing(collector.endpoint(), 0)), "three");
+      Vertx vertx = Vertx.vertx(export.applyTo(new VertxOptions()));
+      startThree(vertx);
+      int port = followersPort();
+
+      assertThat(send(port, "/v1/kv/a", "1", "00-" + TRACE + "-" + CLIENT + "-01").statusCode())
+          .isEqualTo(200);
+      assertThat(send(port, "/v1/kv/untraced", "1", null).statusCode()).isEqualTo(200);
+      for (int each : ports) { // It is applied everywhere, and so all spans have ended.
+        Await.until(
+            "the write is on " + each,
+            LIMIT,
+            () ->
+                send(each, "/v1/kv/untraced?consistency=serializable", null, null).statusCode()
+                    == 200);
+      }
+      await(vertx.close());
+      export.close();
+
+      List<Span> trace = collector.of(TRACE);
+      Map<String, List<Span>> byName = trace.stream().collect(Collectors.groupingBy(Span::name));
+      assertThat(byName).containsOnlyKeys("PUT", "balsa write", "balsa sync", "balsa apply");
+      Span request = byName.get("PUT").get(0);
+      Span write = byName.get("balsa write").get(0);
+      assertThat(request.parentId()).isEqualTo(CLIENT);
+      assertThat(request.instance()).isEqualTo("three");
+      assertThat(write.parentId()).isEqualTo(request.spanId());
+      for (String stage : List.of("balsa sync", "balsa apply")) {
+        assertThat(byName.get(stage))
+            .hasSize(3)
+            .allMatch(span -> span.parentId().equals(write.spanId()))
+            .extracting(span -> span.attributes().get("balsa.member"))
+            .doesNotHaveDuplicates();
+      }
+      assertThat(trace).hasSize(8);
+      assertThat(collector.all()).as("others are not sampled").hasSize(8);
+    }
+  }
+
+  @Test
+  void withoutACollectorNothingIsTraced() throws Exception {
+    Vertx vertx =
+        Vertx.vertx(TraceExport.start(Optional.empty(), "n1").applyTo(new VertxOptions()));
+    try {
+      assertThat(Traces.of(vertx, 1)).isNull();
+    } finally {
+      await(vertx.close());
+    }
+  }
+}

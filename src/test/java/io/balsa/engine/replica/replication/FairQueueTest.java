@@ -1,0 +1,126 @@
+package io.balsa.engine.replica.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class FairQueueTest {
+  private record Item(Client client, int number) {}
+
+  private final FairQueue<Item> queue = new FairQueue<>();
+  private final Map<Client, Integer> added = new HashMap<>();
+
+  private static Client client(int number) {
+    return new Client("api", number);
+  }
+
+  private void add(Client client, int count) {
+    for (int i = 0; i < count; i++) {
+      queue.add(client, new Item(client, added.merge(client, 1, Integer::sum)));
+    }
+  }
+
+  private List<Item> take(int count) {
+    List<Item> taken = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      taken.add(queue.poll());
+    }
+    return taken;
+  }
+
+  @Test
+  void clientsWithManyItemsTakeTurns() {
+    add(client(1), 1_000);
+    add(client(2), 1_000);
+    take(16 + 16 + 32); // Before they had many.
+
+    List<Item> next = take(320);
+
+    assertThat(next).filteredOn(item -> item.client().equals(client(1))).hasSize(160);
+  }
+
+  @Test
+  void whoHasFewItemsComesFirstAndTheOthersStillGetTurns() {
+    add(client(1), 1_000);
+    take(3 * 32);
+    for (int i = 2; i < 100; i++) {
+      add(client(i), 2);
+    }
+
+    List<Item> next = take(4 * 32);
+
+    assertThat(next.subList(0, 2)).extracting(Item::client).containsOnly(client(2));
+    assertThat(next).filteredOn(item -> item.client().equals(client(1))).hasSizeBetween(64, 120);
+  }
+
+  @Test
+  void tellsWhetherClientsWithFewAndWithManyCompete() {
+    add(client(1), 1_000);
+    assertThat(queue.wasUneven()).isFalse();
+
+    add(client(2), 1);
+    assertThat(queue.wasUneven()).isTrue();
+    assertThat(queue.wasUneven()).as("since it was asked last").isFalse();
+
+    take(1_001).forEach(item -> queue.close(item.client()));
+    queue.wasUneven();
+    for (int i = 1; i <= 100; i++) {
+      add(client(i), 10);
+    }
+    assertThat(queue.wasUneven()).as("many clients, each with few").isFalse();
+  }
+
+  @Test
+  void aBusyClientThatGotAllItsAnswersAtOnceHasNotFew() {
+    for (int i = 1; i <= 8; i++) {
+      add(client(i), 125);
+    }
+    queue.wasUneven();
+
+    queue.pollIf(item -> item.client().equals(client(1))).forEach(item -> queue.close(client(1)));
+    add(client(1), 125);
+
+    assertThat(queue.wasUneven()).isFalse();
+  }
+
+  @Test
+  void givesEachItemOnceAndThoseOfAClientInTheirOrder() {
+    long seed = Long.getLong("seed", System.nanoTime());
+    Random random = new Random(seed);
+    Map<Client, Integer> last = new HashMap<>();
+    ArrayDeque<Item> open = new ArrayDeque<>();
+    int left = 0;
+    for (int i = 0; i < 100_000; i++) {
+      int what = random.nextInt(100);
+      if (what < 2) {
+        Client client = client(random.nextInt(10));
+        int count = random.nextInt(random.nextBoolean() ? 3 : 100);
+        add(client, count);
+        left += count;
+      } else if (what == 2) {
+        int part = random.nextInt(10);
+        List<Item> removed = queue.pollIf(item -> item.number() % 10 == part);
+        removed.forEach(item -> queue.close(item.client()));
+        left -= removed.size();
+      } else if (what < 60 && !open.isEmpty()) {
+        queue.close(open.remove().client());
+      } else {
+        Item item = queue.poll();
+        assertThat(item == null).as("seed %d", seed).isEqualTo(left == 0);
+        if (item != null) {
+          left--;
+          open.add(item);
+          Integer before = last.put(item.client(), item.number());
+          assertThat(before == null ? 0 : before).as("seed %d", seed).isLessThan(item.number());
+        }
+      }
+      assertThat(queue.isEmpty()).as("seed %d", seed).isEqualTo(left == 0);
+    }
+  }
+}

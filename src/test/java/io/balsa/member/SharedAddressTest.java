@@ -1,0 +1,118 @@
+package io.balsa.member;
+
+import static io.balsa.verticle.TestPeer.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.Balsa;
+import io.balsa.BalsaOptions;
+import io.balsa.cluster.Ports;
+import io.balsa.config.MemberConfig;
+import io.balsa.verticle.TestConfigs;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Vert.x lets the servers of one application share an address; two stores must not. */
+class SharedAddressTest {
+  private static final Vertx VERTX = Vertx.vertx();
+  private static final String HOST = "127.0.0.1";
+
+  @TempDir private Path dir;
+
+  @AfterAll
+  static void close() {
+    await(VERTX.close());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1, 127.0.0.1", "0.0.0.0, 127.0.0.1", "127.0.0.1, localhost"})
+  void aSecondMemberIsRefusedWhileTheFirstIsThere(String firstHost, String secondHost) {
+    int client = Ports.free();
+    int peer = Ports.free();
+    Balsa first = await(start("first", "http://" + firstHost + ":" + client, url(peer)));
+
+    assertThatThrownBy(
+            () -> await(start("second", "http://" + secondHost + ":" + client, url(Ports.free()))))
+        .hasStackTraceContaining(
+            "cannot listen on http://%s:%d: member first (data directory %s) of this process has that address"
+                .formatted(secondHost, client, dir.resolve("first")));
+    assertThatThrownBy(() -> await(start("second", url(Ports.free()), url(peer))))
+        .hasStackTraceContaining("cannot listen on " + url(peer) + ": member first");
+
+    await(first.stop());
+    await(await(start("second", url(client), url(peer))).stop());
+  }
+
+  @Test
+  void addressesAreFreeOnceTheVertxOfTheirMemberIsClosed() {
+    Vertx another = Vertx.vertx();
+    MemberConfig config = TestConfigs.cluster(1, dir, MemberConfig.EventBus.OFF).get(0);
+    await(Member.start(another, config));
+    await(another.close());
+
+    await(await(Member.start(VERTX, config)).stop());
+  }
+
+  @Test
+  void ofTwoThatStartAtOnceOneIsRefused() {
+    String client = url(Ports.free());
+    Future<Balsa> one = start("one", client, url(Ports.free()));
+    Future<Balsa> other = start("other", client, url(Ports.free()));
+
+    await(Future.join(one, other).otherwiseEmpty());
+
+    assertThat(one.succeeded()).isNotEqualTo(other.succeeded());
+    await((one.succeeded() ? one : other).result().stop());
+  }
+
+  @Test
+  void noServerOfTheApplicationSharesTheAddressOfAMember() {
+    int port = Ports.free();
+    HttpServer own = server();
+    await(own.listen(port, HOST));
+    String refusal =
+        "cannot listen on 127.0.0.1:%d: another server, of this application or of another process,"
+            + " has that address";
+
+    assertThatThrownBy(() -> await(start("client", url(port), url(Ports.free()))))
+        .hasStackTraceContaining(refusal.formatted(port));
+    assertThatThrownBy(() -> await(start("peer", url(Ports.free()), url(port))))
+        .hasStackTraceContaining(refusal.formatted(port));
+
+    await(own.close());
+    int peer = Ports.free();
+    Balsa member = await(start("member", url(port), url(peer)));
+    for (int taken : List.of(port, peer)) {
+      assertThatThrownBy(() -> await(server().listen(taken, HOST)))
+          .hasStackTraceContaining("Address already in use");
+    }
+    await(member.stop());
+  }
+
+  private Future<Balsa> start(String name, String clientUrl, String peerUrl) {
+    return Balsa.start(
+        VERTX,
+        new BalsaOptions()
+            .setName(name)
+            .setDataDir(dir.resolve(name).toString())
+            .setListenClientUrls(List.of(clientUrl))
+            .setAdvertiseClientUrls(List.of(url(1)))
+            .setListenPeerUrl(peerUrl));
+  }
+
+  private static HttpServer server() {
+    return VERTX.createHttpServer().requestHandler(request -> request.response().end());
+  }
+
+  private static String url(int port) {
+    return "http://" + HOST + ":" + port;
+  }
+}

@@ -1,0 +1,110 @@
+package io.balsa.port.netty;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.http.ApiServer;
+import io.balsa.bus.Addresses;
+import io.balsa.data.Endpoint;
+import io.balsa.port.ApiOptions;
+import io.balsa.verticle.ApiVerticle;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class DescriptorReserveTest {
+  private static final long SECOND = 1_000_000_000L;
+
+  private final AtomicLong open = new AtomicLong();
+  private final AtomicLong nanos = new AtomicLong();
+
+  @Test
+  void letsConnectionsInUpToItsReserve() {
+    DescriptorReserve descriptors = new DescriptorReserve(1_000, open::get, nanos::get);
+    open.set(100);
+
+    int connections = 0;
+    while (open.incrementAndGet() < 2_000 && descriptors.hasRoom()) {
+      connections++;
+    }
+
+    assertThat(connections).isEqualTo(750);
+  }
+
+  @Test
+  void letsThemInAgainWhenOthersAreClosed() {
+    DescriptorReserve descriptors = new DescriptorReserve(1_000, open::get, nanos::get);
+    open.set(851);
+    assertThat(descriptors.hasRoom()).isFalse();
+    open.set(850);
+
+    nanos.addAndGet(SECOND / 10);
+
+    assertThat(descriptors.hasRoom()).isTrue();
+    assertThat(descriptors.hasRoom()).isTrue(); // Not counted as open: it is closed again.
+  }
+
+  @Test
+  void seesWhatOthersOpenMeanwhile() {
+    DescriptorReserve descriptors = new DescriptorReserve(1_000, open::get, nanos::get);
+    assertThat(descriptors.hasRoom()).isTrue();
+    open.set(900);
+
+    nanos.addAndGet(SECOND);
+
+    assertThat(descriptors.hasRoom()).isFalse();
+  }
+
+  @Test
+  void keepsHalfOfASmallLimit() {
+    open.set(51);
+
+    assertThat(new DescriptorReserve(100, open::get, nanos::get).hasRoom()).isFalse();
+  }
+
+  /** Also those that send nothing. */
+  @Test
+  void aClientBeyondTheLimitIsClosedAtOnceAndOthersAreServed() throws Exception {
+    DescriptorReserve descriptors = new DescriptorReserve(300, open::get, nanos::get);
+    ApiVerticle api =
+        new ApiVerticle(
+            ApiOptions.of(
+                List.of(new Endpoint(false, "127.0.0.1", 0)),
+                null,
+                "1.2.3",
+                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)),
+            Addresses.of(0xde5c),
+            descriptors);
+    String deployment = ApiServer.await(ApiServer.VERTX.deployVerticle(api));
+    int port = api.ports().get(0);
+    try (Socket served = new Socket("127.0.0.1", port)) {
+      assertThat(firstByteOfAnAnswer(served)).isEqualTo('H');
+      open.set(151);
+      nanos.addAndGet(SECOND);
+
+      try (Socket silent = new Socket("127.0.0.1", port)) {
+        silent.setSoTimeout(20_000);
+        assertThat(silent.getInputStream().read()).isEqualTo(-1);
+      }
+      assertThat(firstByteOfAnAnswer(served)).isEqualTo('H');
+    } finally {
+      ApiServer.await(ApiServer.VERTX.undeploy(deployment));
+    }
+  }
+
+  private static int firstByteOfAnAnswer(Socket socket) throws IOException {
+    socket
+        .getOutputStream()
+        .write("GET /version HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    int first = socket.getInputStream().read();
+    int last = first;
+    while (last != '}' && last >= 0) { // The end of its body.
+      last = socket.getInputStream().read();
+    }
+    return first;
+  }
+}
