@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Writes the answer to each {@link RequestKind}. A document is a list of pieces. */
-final class ReplyJson {
+public final class ReplyJson {
   private ReplyJson() {}
 
-  static List<Consumer<JsonWriter>> put(Reply reply) {
+  /** The new revision and version of the key. */
+  public static List<Consumer<JsonWriter>> put(Reply reply) {
     OpResult.Put put = (OpResult.Put) ((Reply.Done) reply).result();
     return one(
         json -> {

@@ -141,7 +141,12 @@ public final class Requests {
   static Op.Put put(Fields fields) {
     Bytes key = key(fields);
     Bytes value = fields.bytes("value");
-    return Op.Put.of(key, value, fields.has("lease") ? fields.id("lease") : 0);
+    return Op.Put.of(key, value, lease(fields));
+  }
+
+  /** Reads the lease of a put; 0 for none. */
+  public static long lease(Fields fields) {
+    return fields.has("lease") ? fields.id("lease") : 0;
   }
 
   static Bytes key(Fields fields) {

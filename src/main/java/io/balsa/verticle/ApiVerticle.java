@@ -82,8 +82,8 @@ public final class ApiVerticle extends VerticleBase {
     PassThroughCodec.register(vertx);
     replica = new ReplicaClient(vertx, addresses);
     loop = EventLoopState.of(vertx, options, replica);
-    http = new HttpApi(loop);
     etcd = new EtcdApi(loop);
+    http = new HttpApi(loop, etcd::serveJson);
     List<Future<HttpServer>> listening = new ArrayList<>();
     for (Endpoint address : options.listen()) {
       HttpServer server =
@@ -157,7 +157,7 @@ public final class ApiVerticle extends VerticleBase {
   }
 
   private void handle(HttpServerRequest request) {
-    if (!etcd.serveGrpc(request) && http.admits(request) && !etcd.serveJson(request)) {
+    if (!etcd.serveGrpc(request)) {
       http.handle(request);
     }
   }

@@ -1,7 +1,6 @@
 package io.balsa.verticle;
 
 import io.balsa.api.http.HttpApi;
-import io.balsa.api.http.MetricsApi;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.bus.ReplicaClient;
@@ -10,9 +9,11 @@ import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,7 @@ final class MetricsVerticle extends VerticleBase {
   public Future<?> start() {
     PassThroughCodec.register(vertx);
     loop = EventLoopState.of(vertx, options, new ReplicaClient(vertx, addresses));
-    MetricsApi http = new MetricsApi(loop);
+    Handler<HttpServerRequest> http = HttpApi.monitoring(loop);
     HttpServerOptions server =
         new HttpServerOptions()
             .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)

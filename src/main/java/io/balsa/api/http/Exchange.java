@@ -50,7 +50,6 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
 
   private final RequestMetrics metrics;
   private final Route route;
-  private final String rawQuery;
   private final String pathId;
   private final long startNanos = System.nanoTime();
   private Once once; // Null without an idempotency key.
@@ -62,7 +61,6 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   /**
    * An exchange that has just begun.
    *
-   * @param rawQuery as sent, null for none
    * @param pathId the id in the path, null where the route has none
    */
   Exchange(
@@ -70,12 +68,10 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
       RequestMetrics metrics,
       HttpServerRequest request,
       Route route,
-      String rawQuery,
       String pathId) {
     super(loop, request);
     this.metrics = metrics;
     this.route = route;
-    this.rawQuery = rawQuery;
     this.pathId = pathId;
   }
 
@@ -144,26 +140,26 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     return once;
   }
 
-  /** The refusal of a request whose method the resource does not have. */
-  ProblemException notAllowed(Collection<HttpMethod> allowed) {
+  /** Refuses a method that the resource does not have. */
+  void refuseMethod(Collection<HttpMethod> allowed) {
     String methods = String.join(", ", allowed.stream().map(HttpMethod::name).toList());
     response.putHeader(HttpHeaders.ALLOW, methods);
-    return new ProblemException(Problem.methodNotAllowed(method().name(), methods));
+    refuse(Problem.methodNotAllowed(method().name(), methods));
   }
 
   /** The query of a health check. */
   ProbeQuery probe() {
-    return new ProbeQuery(rawQuery);
+    return new ProbeQuery(request.query());
   }
 
   /** The query, which its reader ends. */
   Query query() {
-    return Query.parse(rawQuery);
+    return Query.parse(request.query());
   }
 
   /** The query, which may have {@code known} parameters only. */
   Query query(List<String> known) {
-    return Query.parse(rawQuery, known);
+    return Query.parse(request.query(), known);
   }
 
   /**

@@ -1,76 +1,122 @@
 package io.balsa.api.http;
 
+import static io.vertx.core.http.HttpMethod.DELETE;
+import static io.vertx.core.http.HttpMethod.GET;
+import static io.vertx.core.http.HttpMethod.POST;
+import static io.vertx.core.http.HttpMethod.PUT;
+
 import io.balsa.data.Bytes;
 import io.balsa.port.EventLoopState;
 import io.balsa.protocol.JsonText;
-import io.balsa.protocol.Keys;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/**
- * The HTTP API on one event loop.
- *
- * <p>Keys may hold any bytes, which a router would normalise. So their paths are taken from the
- * request target as it was sent. All other paths go through a router.
- */
+/** The HTTP API on one event loop: which resource serves which path and method. */
 public final class HttpApi implements Handler<HttpServerRequest> {
-  private static final String KEYS_PATH = Route.KEYS.template();
-  private static final String KEY_PATH = KEYS_PATH + "/";
-  private static final List<HttpMethod> KEY_METHODS =
-      List.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.PUT, HttpMethod.DELETE);
-  private static final List<HttpMethod> KEYS_METHODS =
-      List.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.DELETE);
-
-  private final EventLoopState loop;
-  private final RequestMetrics metrics;
-  private final KeyResource key;
+  private final HttpRouter router;
   private final DocumentResource documents;
   private final WatchResource watches;
-  private final HttpRouter router;
-  private final OriginPolicy origins;
-
-  /** Must be called on the event loop that it will serve. */
-  public HttpApi(EventLoopState loop) {
-    this.loop = loop;
-    this.metrics = new RequestMetrics(loop.options().registry());
-    this.documents = new DocumentResource(loop.options());
-    this.key = new KeyResource(loop, documents);
-    this.watches = new WatchResource(loop);
-    this.router = HttpRouter.ofAll(loop, metrics, documents, watches);
-    this.origins = new OriginPolicy(loop, metrics);
-  }
 
   /**
-   * Whether a request may be served, whichever API it is for. If not, it is answered here. Call
-   * this first for each request that is not gRPC, which browsers cannot send by themselves.
+   * Must be called on the event loop that it will serve.
+   *
+   * @param gateway serves the request if its path is one of etcd's JSON gateway, and says so
    */
-  public boolean admits(HttpServerRequest request) {
-    return origins.admits(request);
+  public HttpApi(EventLoopState loop, Predicate<HttpServerRequest> gateway) {
+    this.router = new HttpRouter(loop);
+    this.documents = new DocumentResource(loop.options());
+    this.watches = new WatchResource(loop);
+    // Keys come first: they are the hot path, and the later routes match a normalised path, in
+    // which the key "../txn" would be /v1/txn.
+    routeKeys(new KeyResource(loop, documents));
+    router.refuseOtherMethods();
+    router.delegate(gateway);
+    routeData();
+    routeMembers(new MemberResource(loop));
+    StatusResource status = new StatusResource(loop);
+    routeMonitoring(router, status);
+    routeOperations(loop, status);
+    router.refuseOtherMethods();
+  }
+
+  /** Serves metrics and health checks on the calling event loop, and refuses everything else. */
+  public static Handler<HttpServerRequest> monitoring(EventLoopState loop) {
+    HttpRouter router = new HttpRouter(loop);
+    routeMonitoring(router, new StatusResource(loop));
+    router.refuseOtherMethods();
+    return router;
+  }
+
+  private void routeKeys(KeyResource key) {
+    router.get(Route.KEY, key::get);
+    router.route(PUT, Route.KEY, key::put);
+    router.route(DELETE, Route.KEY, key::delete);
+    router.get(Route.KEYS, document(RequestKind.RANGE));
+    router.route(DELETE, Route.KEYS, document(RequestKind.DELETE_PREFIX));
+  }
+
+  private void routeData() {
+    router.route(POST, Route.TXN, document(RequestKind.TXN));
+    router.route(GET, Route.WATCH, watches::get); // No HEAD: a stream has no length.
+    router.route(POST, Route.COMPACT, document(RequestKind.COMPACT));
+    router.get(Route.LEASES, document(RequestKind.LEASES));
+    router.route(POST, Route.LEASES, document(RequestKind.LEASE_GRANT));
+    router.get(Route.LEASE, lease(RequestKind.LEASE_GET));
+    router.route(DELETE, Route.LEASE, lease(RequestKind.LEASE_REVOKE));
+    router.route(POST, Route.LEASE_KEEPALIVE, lease(RequestKind.LEASE_KEEP_ALIVE));
+    router.get(Route.WHO_AM_I, document(RequestKind.WHO_AM_I));
+  }
+
+  private void routeMembers(MemberResource members) {
+    router.get(Route.MEMBERS, members::list);
+    router.route(POST, Route.MEMBERS, members::add);
+    router.route(DELETE, Route.MEMBER, members::remove);
+    router.route(POST, Route.MEMBER_PROMOTE, members::promote);
+    router.route(POST, Route.LEADER, members::transferLeader);
+  }
+
+  private static void routeMonitoring(HttpRouter router, StatusResource status) {
+    router.get(Route.LIVEZ, status::livez);
+    router.get(Route.LIVEZ_CHECK, exchange -> status.check(exchange, HealthCheck.LIVE));
+    router.get(Route.READYZ, status::readyz);
+    router.get(Route.READYZ_CHECK, exchange -> status.check(exchange, HealthCheck.READY));
+    router.get(Route.HEALTH, status::health);
+    router.get(Route.METRICS, status::metrics);
+  }
+
+  private void routeOperations(EventLoopState loop, StatusResource status) {
+    router.get(Route.STATUS, status::status);
+    router.get(Route.VERSION, status::version);
+    router.get(Route.HISTORY, new HistoryResource(loop.options().timeouts().requestMillis())::get);
+    LoggerResource loggers = new LoggerResource(loop);
+    router.get(Route.LOGGERS, loggers::list);
+    router.get(Route.LOGGER, loggers::get);
+    router.route(PUT, Route.LOGGER, loggers::put);
+    PageResource page = new PageResource(loop.vertx(), loop.options().web());
+    router.get(Route.PAGE, page::index);
+    router.get(Route.PAGE_FILE, page::file);
+  }
+
+  private Consumer<Exchange> document(RequestKind kind) {
+    return exchange -> documents.serve(exchange, kind);
+  }
+
+  /** An operation on the lease that the path names. */
+  private Consumer<Exchange> lease(RequestKind kind) {
+    return exchange ->
+        documents.serve(
+            exchange, kind, exchange.query().withPath("id", Bytes.utf8(exchange.pathId())));
   }
 
   @Override
   public void handle(HttpServerRequest request) {
-    RequestTarget target = RequestTarget.of(request);
-    String path = target.path();
-    if (path.startsWith(KEY_PATH)) {
-      Exchange exchange = exchange(request, Route.KEY, target.query());
-      exchange.run(() -> serveKey(exchange, path.substring(KEY_PATH.length())));
-    } else if (path.equals(KEYS_PATH)) {
-      Exchange exchange = exchange(request, Route.KEYS, target.query());
-      exchange.run(() -> serveKeys(exchange));
-    } else {
-      router.handle(request);
-    }
-  }
-
-  private Exchange exchange(HttpServerRequest request, Route route, String rawQuery) {
-    return new Exchange(loop, metrics, request, route, rawQuery, null);
+    router.handle(request);
   }
 
   /** Answers a request whose first line is longer than the server takes. */
@@ -101,28 +147,5 @@ public final class HttpApi implements Handler<HttpServerRequest> {
   /** Ends the watches, which would keep the server from stopping. */
   public void stop() {
     watches.stop();
-  }
-
-  private void serveKey(Exchange exchange, String escaped) {
-    begin(exchange, KEY_METHODS);
-    Bytes name = Keys.key(PercentCoding.decode(escaped, false, "key"), "key");
-    switch (exchange.method().name()) {
-      case "PUT" -> key.put(exchange, name);
-      case "DELETE" -> key.delete(exchange, name);
-      default -> key.get(exchange, name);
-    }
-  }
-
-  private void serveKeys(Exchange exchange) {
-    begin(exchange, KEYS_METHODS);
-    boolean deletes = exchange.method() == HttpMethod.DELETE;
-    documents.serve(exchange, deletes ? RequestKind.DELETE_PREFIX : RequestKind.RANGE);
-  }
-
-  private static void begin(Exchange exchange, List<HttpMethod> allowed) {
-    if (!allowed.contains(exchange.method())) {
-      throw exchange.notAllowed(allowed);
-    }
-    exchange.begin();
   }
 }

@@ -1,175 +1,148 @@
 package io.balsa.api.http;
 
-import io.balsa.data.Bytes;
 import io.balsa.port.EventLoopState;
 import io.balsa.protocol.Problem;
-import io.balsa.protocol.RequestKind;
+import io.balsa.protocol.ProblemException;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/** Routes all paths but those of keys to the resource and method that answer them. */
+/**
+ * A vertx-web {@link Router} whose routes each serve an {@link Exchange}, behind the {@link
+ * OriginPolicy}. Every failure is answered as a problem document and counted in the metrics.
+ */
 final class HttpRouter implements Handler<HttpServerRequest> {
+  private static final int OK = 200;
+  private static final int BAD_REQUEST = 400;
+  private static final int NOT_FOUND = 404;
+
   private final EventLoopState loop;
   private final RequestMetrics metrics;
+  private final OriginPolicy origins;
   private final Router router;
+  private final Map<Route, List<HttpMethod>> allowed = new LinkedHashMap<>();
 
-  private HttpRouter(EventLoopState loop, RequestMetrics metrics) {
+  HttpRouter(EventLoopState loop) {
     this.loop = loop;
-    this.metrics = metrics;
+    this.metrics = new RequestMetrics(loop.options().registry());
+    this.origins = new OriginPolicy(loop.options());
     this.router = Router.router(loop.vertx());
-    router.route().last().handler(this::notFound);
-    for (int refusedByRouter : new int[] {400, 404, 405, 500}) {
-      router.errorHandler(refusedByRouter, this::notFound); // Malformed paths.
-    }
+    router.route().handler(origins).failureHandler(this::failed);
+    router.options().handler(this::unrouted);
+    router.route().last().handler(this::unrouted);
+    router.errorHandler(BAD_REQUEST, this::unrouted); // A bad escape in the path.
   }
 
-  /** Routes metrics and health checks, and refuses everything else. */
-  static HttpRouter ofMetrics(EventLoopState loop, RequestMetrics metrics) {
-    HttpRouter router = new HttpRouter(loop, metrics);
-    router.metrics(new StatusResource(loop));
-    return router;
+  /** Routes GET and HEAD. */
+  void get(Route route, Consumer<Exchange> action) {
+    add(route, List.of(HttpMethod.GET, HttpMethod.HEAD), action);
   }
 
-  static HttpRouter ofAll(
-      EventLoopState loop,
-      RequestMetrics metrics,
-      DocumentResource documents,
-      WatchResource watches) {
-    HttpRouter router = new HttpRouter(loop, metrics);
-    router.data(documents, watches);
-    router.members(new MemberResource(loop));
-    LoggerResource loggers = new LoggerResource(loop);
-    router.resource(Route.LOGGERS).get(loggers::list);
-    router.resource(Route.LOGGER).get(loggers::get).put(loggers::put);
-    StatusResource status = new StatusResource(loop);
-    router.metrics(status);
-    router.resource(Route.STATUS).get(status::status);
-    router.resource(Route.VERSION).get(status::version);
-    router.page();
-    return router;
+  void route(HttpMethod method, Route route, Consumer<Exchange> action) {
+    add(route, List.of(method), action);
   }
 
-  private void data(DocumentResource documents, WatchResource watches) {
-    resource(Route.TXN).post(document(documents, RequestKind.TXN));
-    resource(Route.WATCH).stream(watches::get);
-    resource(Route.COMPACT).post(document(documents, RequestKind.COMPACT));
-    resource(Route.LEASES)
-        .get(document(documents, RequestKind.LEASES))
-        .post(document(documents, RequestKind.LEASE_GRANT));
-    resource(Route.LEASE)
-        .get(lease(documents, RequestKind.LEASE_GET))
-        .delete(lease(documents, RequestKind.LEASE_REVOKE));
-    resource(Route.LEASE_KEEPALIVE).post(lease(documents, RequestKind.LEASE_KEEP_ALIVE));
-    resource(Route.WHO_AM_I).get(document(documents, RequestKind.WHO_AM_I));
+  private void add(Route route, List<HttpMethod> methods, Consumer<Exchange> action) {
+    allowed.computeIfAbsent(route, first -> new ArrayList<>()).addAll(methods);
+    io.vertx.ext.web.Route added = route.addTo(router);
+    methods.forEach(added::method);
+    added.handler(
+        context -> {
+          Exchange exchange = exchange(context, route);
+          exchange.run(
+              () -> {
+                exchange.begin();
+                action.accept(exchange);
+              });
+        });
   }
 
-  private void members(MemberResource members) {
-    resource(Route.MEMBERS).get(members::list).post(members::add);
-    resource(Route.MEMBER).delete(members::remove);
-    resource(Route.MEMBER_PROMOTE).post(members::promote);
-    resource(Route.LEADER).post(members::transferLeader);
+  /** Answers 405 to all other methods on the paths that were routed since the last call. */
+  void refuseOtherMethods() {
+    allowed.forEach(
+        (route, methods) ->
+            route.addTo(router).handler(context -> exchange(context, route).refuseMethod(methods)));
+    allowed.clear();
   }
 
-  private void metrics(StatusResource status) {
-    resource(Route.LIVEZ).get(status::livez);
-    resource(Route.LIVEZ_CHECK).get(exchange -> status.check(exchange, HealthCheck.LIVE));
-    resource(Route.READYZ).get(status::readyz);
-    resource(Route.READYZ_CHECK).get(exchange -> status.check(exchange, HealthCheck.READY));
-    resource(Route.HEALTH).get(status::health);
-    resource(Route.METRICS).get(status::metrics);
-  }
-
-  private void page() {
-    PageResource page = new PageResource(loop.vertx(), loop.options().web());
-    resource(Route.HISTORY)
-        .get(new HistoryResource(loop.options().timeouts().requestMillis())::get);
-    resource(Route.PAGE).get(page::index);
-    resource(Route.PAGE_FILE).get(page::file);
-  }
-
-  private static Consumer<Exchange> document(DocumentResource documents, RequestKind kind) {
-    return exchange -> documents.serve(exchange, kind);
-  }
-
-  /** An operation on the lease that the path names. */
-  private static Consumer<Exchange> lease(DocumentResource documents, RequestKind kind) {
-    return exchange ->
-        documents.serve(
-            exchange, kind, exchange.query().withPath("id", Bytes.utf8(exchange.pathId())));
+  /** Offers each request that comes this far to another API, which says whether it serves it. */
+  void delegate(Predicate<HttpServerRequest> api) {
+    router
+        .route()
+        .handler(
+            context -> {
+              if (!api.test(context.request())) {
+                context.next();
+              }
+            });
   }
 
   @Override
   public void handle(HttpServerRequest request) {
-    router.handle(request);
+    // The router parses the host before any handler runs, and throws on an escape in it.
+    if (OriginPolicy.isHostWellFormed(request)) {
+      router.handle(request);
+    } else {
+      new Exchange(loop, metrics, request, Route.NONE, null)
+          .refuse(Problem.invalid("host: not well-formed"));
+    }
   }
 
-  private Methods resource(Route route) {
-    Methods methods = new Methods();
-    router
-        .route(route.routerPath())
-        .handler(
-            context -> {
-              Exchange exchange = exchange(context, route);
-              exchange.run(() -> methods.serve(exchange, route));
-            });
-    return methods;
-  }
-
-  private void notFound(RoutingContext context) {
+  private void unrouted(RoutingContext context) {
     Exchange exchange = exchange(context, Route.NONE);
-    exchange.refuse(Problem.routeNotFound(String.valueOf(context.request().path())));
+    if (exchange.method() == HttpMethod.OPTIONS) { // A CORS preflight, or HAProxy's health check.
+      exchange.reply(OK);
+    } else {
+      exchange.refuse(Problem.routeNotFound(String.valueOf(exchange.path())));
+    }
+  }
+
+  private void failed(RoutingContext context) {
+    if (context.statusCode() == BAD_REQUEST || context.statusCode() == NOT_FOUND) {
+      rejected(context);
+    } else if (context.failure() instanceof RuntimeException thrown) {
+      exchange(context, Route.NONE).failWith(thrown);
+    } else if (context.failure() instanceof Error error) {
+      // The router has caught it, but Vert.x's exception handler must see an OutOfMemoryError.
+      loop.vertx()
+          .runOnContext(
+              none -> {
+                throw error;
+              });
+      if (!context.response().ended()) {
+        context.request().connection().close();
+      }
+    }
+  }
+
+  /**
+   * The router has rejected the request before its first route: for a missing or invalid host,
+   * which this API does not need, or for a target that is no path, as in {@code OPTIONS *}.
+   */
+  private void rejected(RoutingContext context) {
+    HttpServerRequest request = context.request();
+    if (request.path() != null && request.path().startsWith("/")) {
+      String target = request.path() + (request.query() == null ? "" : "?" + request.query());
+      context.reroute(target.replace("#", "%23")); // It would be cut off as a fragment.
+      return;
+    }
+    try {
+      origins.check(request);
+      unrouted(context);
+    } catch (ProblemException refusal) {
+      exchange(context, Route.NONE).refuse(refusal.problem());
+    }
   }
 
   private Exchange exchange(RoutingContext context, Route route) {
-    RequestTarget target = RequestTarget.of(context.request());
-    return new Exchange(
-        loop, metrics, context.request(), route, target.query(), context.pathParam("id"));
-  }
-
-  /** The handler of each method of a resource. */
-  private static final class Methods {
-    private final Map<HttpMethod, Consumer<Exchange>> actions = new LinkedHashMap<>();
-
-    Methods get(Consumer<Exchange> action) {
-      actions.put(HttpMethod.GET, action);
-      actions.put(HttpMethod.HEAD, action);
-      return this;
-    }
-
-    /** GET without HEAD: a stream has no length. */
-    Methods stream(Consumer<Exchange> action) {
-      actions.put(HttpMethod.GET, action);
-      return this;
-    }
-
-    Methods post(Consumer<Exchange> action) {
-      actions.put(HttpMethod.POST, action);
-      return this;
-    }
-
-    Methods put(Consumer<Exchange> action) {
-      actions.put(HttpMethod.PUT, action);
-      return this;
-    }
-
-    Methods delete(Consumer<Exchange> action) {
-      actions.put(HttpMethod.DELETE, action);
-      return this;
-    }
-
-    void serve(Exchange exchange, Route route) {
-      Consumer<Exchange> action = actions.get(exchange.method());
-      if (action == null) {
-        throw exchange.notAllowed(actions.keySet());
-      }
-      exchange.begin();
-      action.accept(exchange);
-    }
+    return new Exchange(loop, metrics, context.request(), route, context.pathParam("id"));
   }
 }

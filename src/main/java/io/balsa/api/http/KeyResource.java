@@ -11,8 +11,10 @@ import io.balsa.mvcc.command.Precondition;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.LongAnswer;
 import io.balsa.protocol.HexId;
+import io.balsa.protocol.Keys;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
+import io.balsa.protocol.ReplyJson;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
 import io.vertx.core.buffer.Buffer;
@@ -37,6 +39,7 @@ final class KeyResource {
   private static final CharSequence NO_CACHE = HttpHeaders.createOptimized("no-cache");
   private static final CharSequence OCTETS =
       HttpHeaders.createOptimized("application/octet-stream");
+  private static final int KEY_OFFSET = Route.KEY.template().indexOf("{key}");
   private static final int OK = 200;
   private static final int NOT_MODIFIED = 304;
 
@@ -48,7 +51,14 @@ final class KeyResource {
     this.documents = documents;
   }
 
-  void get(Exchange exchange, Bytes key) {
+  /** The rest of the path as it was sent, without any normalisation. */
+  private static Bytes key(Exchange exchange) {
+    String escaped = exchange.path().substring(KEY_OFFSET);
+    return Keys.key(PercentCoding.decode(escaped, false, "key"), "key");
+  }
+
+  void get(Exchange exchange) {
+    Bytes key = key(exchange);
     Query query = exchange.query().withPath("key", key);
     Request.Read read = (Request.Read) documents.read(RequestKind.GET, query, null).request();
     long timeoutMillis = documents.end(query);
@@ -95,24 +105,19 @@ final class KeyResource {
     return asked > 0 ? asked : presentRevision;
   }
 
-  void put(Exchange exchange, Bytes key) {
-    Query query =
-        exchange
-            .query()
-            .withPath("key", key)
-            .withPath("value", Bytes.EMPTY)
-            .withPrecondition(EntityTags.of(exchange.request().headers()));
-    // Before the body comes: a client may wait for that.
-    Requests.Asked asked = documents.read(RequestKind.PUT, query, exchange.once());
+  /** Checks all but the value before it reads the body: a client may wait for 100 (Continue). */
+  void put(Exchange exchange) {
+    Bytes key = key(exchange);
+    Query query = exchange.query();
+    Precondition onlyIf = EntityTags.of(exchange.request().headers());
+    long lease = Requests.lease(query);
     long timeoutMillis = documents.end(query);
-    Request.Write write = (Request.Write) asked.request();
-    long lease = ((Op.Put) write.op()).lease();
     exchange.body(
         loop.options().request().maxBytes(),
         "the value",
         value ->
             exchange.call(
-                new Request.Write(Op.Put.of(key, value, lease), write.onlyIf(), write.once()),
+                new Request.Write(Op.Put.of(key, value, lease), onlyIf, exchange.once()),
                 timeoutMillis,
                 Reply.Done.class,
                 done -> {
@@ -120,11 +125,12 @@ final class KeyResource {
                     long revision = ((OpResult.Put) done.result()).revision();
                     exchange.response().putHeader(ETAG, EntityTags.tag(revision));
                   }
-                  JsonReply.send(exchange, asked.answer().apply(done));
+                  JsonReply.send(exchange, ReplyJson.put(done));
                 }));
   }
 
-  void delete(Exchange exchange, Bytes key) {
+  void delete(Exchange exchange) {
+    Bytes key = key(exchange);
     Query query =
         exchange
             .query()

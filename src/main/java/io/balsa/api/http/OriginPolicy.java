@@ -1,15 +1,17 @@
 package io.balsa.api.http;
 
 import io.balsa.data.Endpoint;
-import io.balsa.port.EventLoopState;
+import io.balsa.port.ApiOptions;
 import io.balsa.port.WebAccess;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
+import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.ext.web.RoutingContext;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,8 +23,7 @@ import java.util.regex.Pattern;
  * reach, a store on the machine of its user among them; but it says for whose page ({@code Origin},
  * {@code Sec-Fetch-Site}). Clients that are no browsers say nothing of that and are not concerned.
  */
-final class OriginPolicy {
-  private static final int OK = 200;
+final class OriginPolicy implements Handler<RoutingContext> {
   private static final CharSequence ORIGIN = HttpHeaders.ORIGIN;
   private static final CharSequence FETCH_SITE = HttpHeaders.createOptimized("Sec-Fetch-Site");
   private static final CharSequence FETCH_MODE = HttpHeaders.createOptimized("Sec-Fetch-Mode");
@@ -35,54 +36,42 @@ final class OriginPolicy {
   // RFC 3986 without escapes: no client sends any, and Vert.x cannot read them.
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._~!$&'()*+,;=:\\[\\]-]*");
 
-  private final EventLoopState loop;
-  private final RequestMetrics metrics;
   private final WebAccess web;
   private final Set<String> names = new HashSet<>(); // By which no other site can be called.
 
-  OriginPolicy(EventLoopState loop, RequestMetrics metrics) {
-    this.loop = loop;
-    this.metrics = metrics;
-    this.web = loop.options().web();
+  OriginPolicy(ApiOptions options) {
+    this.web = options.web();
     web.hosts().forEach(host -> names.add(host.toLowerCase(Locale.ROOT)));
     web.urls().forEach(url -> names.add(url.host()));
-    loop.options().listen().forEach(address -> names.add(address.host()));
+    options.listen().forEach(address -> names.add(address.host()));
   }
 
-  /** Whether a request may be served. If not, it is answered here. */
-  boolean admits(HttpServerRequest request) {
-    try {
-      check(request);
-    } catch (ProblemException e) {
-      exchange(request).refuse(e.problem());
-      return false;
-    }
-    if (request.method() == HttpMethod.OPTIONS) { // From browsers and HAProxy's health check.
-      exchange(request).reply(OK);
-      return false;
-    }
-    return true;
+  @Override
+  public void handle(RoutingContext context) {
+    check(context.request());
+    context.next();
   }
 
-  private Exchange exchange(HttpServerRequest request) {
-    return new Exchange(loop, metrics, request, Route.NONE, null, null);
-  }
-
-  /** Checks who sends a request and for whom, and lets an allowed page read the answer. */
-  private void check(HttpServerRequest request) {
+  static boolean isHostWellFormed(HttpServerRequest request) {
     String host = host(request);
-    if (host != null && !HOST.matcher(host).matches()) {
-      throw ProblemException.invalid("host: not well-formed");
-    }
+    return host == null || HOST.matcher(host).matches();
+  }
+
+  /**
+   * Checks who sends a request and for whom, and lets an allowed page read the answer.
+   *
+   * @throws ProblemException if the origin or the host is not allowed
+   */
+  void check(HttpServerRequest request) {
     if (!web.hosts().contains(WebAccess.ALL)) {
-      checkHost(host);
+      checkHost(host(request));
     }
     String origin = request.getHeader(ORIGIN);
     if (origin == null) {
       checkSite(request);
     } else if (isAllowed(origin)) {
       share(request, origin);
-    } else if (!isOwn(origin, host)) {
+    } else if (!isOwn(origin, host(request))) {
       throw foreign("Origin: found " + Problem.quote(origin));
     }
   }

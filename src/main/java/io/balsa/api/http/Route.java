@@ -2,6 +2,7 @@ package io.balsa.api.http;
 
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.Router;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -74,8 +75,15 @@ enum Route {
     return methodsWritingKeys.contains(method.name());
   }
 
-  /** As the router of vertx-web writes it. */
-  String routerPath() {
-    return template.replace("{id}", ":id");
+  /** Adds a route for this path, and for any method. */
+  io.vertx.ext.web.Route addTo(Router router) {
+    return switch (this) {
+      // A key is any bytes. A wildcard or a group would be decoded as text, and "/*" would also
+      // match the path of KEYS.
+      case KEY ->
+          router.routeWithRegex("(?s)" + template.replace("{key}", ".*")).useNormalizedPath(false);
+      case KEYS -> router.route(template).useNormalizedPath(false);
+      default -> router.route(template.replace("{id}", ":id"));
+    };
   }
 }

@@ -3,10 +3,12 @@
  * replica and maps the reply. The page {@code docs/http.md} is its contract, {@code docs/secure.md}
  * says who may do what.
  *
- * <p>The caller passes every request of one event loop to {@link io.balsa.api.http.HttpApi} before
- * anything else has read its body, and stops the API before the server. It first calls {@link
- * io.balsa.api.http.HttpApi#admits} for all requests that are not gRPC: {@code OriginPolicy}
- * refuses those of foreign web pages and for foreign hosts.
+ * <p>The caller passes every request of one event loop that is not gRPC to {@link
+ * io.balsa.api.http.HttpApi} before anything else has read its body, and stops the API before the
+ * server. All routes, and etcd's JSON gateway, are handlers of one vertx-web router ({@code
+ * HttpRouter}). Its first handler, {@code OriginPolicy}, refuses foreign web pages and hosts. The
+ * library's {@code CorsHandler} knows nothing of DNS rebinding, and its {@code BodyHandler} cannot
+ * count a body against the member's memory budget, so neither is used.
  *
  * <p>Memory is bounded: bodies ({@code Exchange}), requests in flight ({@code InFlightLimits}),
  * long answers ({@code LongAnswer}, {@code JsonReply}) and watches ({@code SseWatch}) cost a fixed
@@ -19,8 +21,8 @@
  *
  * <p>The health checks ({@code HealthCheck}) take the parameters of etcd's and ignore all others.
  * The addresses of {@code --listen-metrics-urls} serve them and {@code /metrics}, and nothing else
- * ({@code MetricsApi}). {@code MemberMetrics} writes the metrics that etcd has too also under
- * etcd's names: {@code docs/etcd.md} has the table.
+ * ({@code HttpApi.monitoring}). {@code MemberMetrics} writes the metrics that etcd has too also
+ * under etcd's names: {@code docs/etcd.md} has the table.
  *
  * <p>Start with {@link io.balsa.api.http.HttpApi}, then {@code Exchange} and {@code KeyResource}.
  */
