@@ -93,6 +93,7 @@ public final class JsonText implements JsonWriter {
     comma = true;
   }
 
+  @Override
   public void absent(String name) {
     field(name);
     append("null".getBytes(StandardCharsets.ISO_8859_1));

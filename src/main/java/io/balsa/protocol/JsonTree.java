@@ -84,6 +84,11 @@ public final class JsonTree implements JsonWriter {
   }
 
   @Override
+  public void absent(String name) {
+    put(name, null);
+  }
+
+  @Override
   public void text(Bytes value) {
     add(value.asUtf8().orElseThrow());
   }

@@ -22,6 +22,9 @@ public interface JsonWriter {
 
   void text(String name, String value);
 
+  /** A field that is null. */
+  void absent(String name);
+
   /** An element: well-formed UTF-8. */
   void text(Bytes value);
 

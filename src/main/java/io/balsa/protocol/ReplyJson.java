@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Version;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
@@ -156,11 +157,46 @@ public final class ReplyJson {
           if (!identity.user().isEmpty()) {
             json.text("user", identity.user());
           }
-          json.array("roles");
-          identity.roles().forEach(role -> json.text(Bytes.utf8(role)));
-          json.endArray();
+          texts(json, "roles", identity.roles());
           json.flag("unrestricted", identity.unrestricted());
         });
+  }
+
+  static List<Consumer<JsonWriter>> members(Reply reply) {
+    Reply.Members members = (Reply.Members) reply;
+    return one(
+        json -> {
+          json.id("clusterId", members.clusterId());
+          if (members.leader() == 0) {
+            json.absent("leader");
+          } else {
+            json.id("leader", members.leader());
+          }
+          json.array("members");
+          for (Reply.Member member : members.members()) {
+            json.object();
+            json.id("id", member.id());
+            json.text("name", member.name());
+            texts(json, "peerUrls", member.peerUrls());
+            texts(json, "clientUrls", member.clientUrls());
+            json.flag("learner", member.learner());
+            json.endObject();
+          }
+          json.endArray();
+          if (members.changed() != 0) {
+            json.id("changed", members.changed());
+          }
+        });
+  }
+
+  static List<Consumer<JsonWriter>> status(Reply reply) {
+    return List.of(json -> StatusJson.write(json, ((Reply.Status) reply).status(), Version.TEXT));
+  }
+
+  private static void texts(JsonWriter json, String name, List<String> texts) {
+    json.array(name);
+    texts.forEach(text -> json.text(Bytes.utf8(text)));
+    json.endArray();
   }
 
   private static void write(JsonWriter json, Reply.LeaseState lease) {

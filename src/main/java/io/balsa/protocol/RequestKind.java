@@ -6,8 +6,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The kinds of requests of {@code /v1} about keys, leases and the caller. {@link Requests} reads
- * what each asks and {@link ReplyJson} writes what it answers, over HTTP and the event bus alike.
+ * The kinds of requests of {@code /v1} about keys, leases, the caller and the members. {@link
+ * Requests} reads what each asks and {@link ReplyJson} writes what it answers, over HTTP and the
+ * event bus alike. The event bus does not carry those about members, because any code in a Vert.x
+ * can send on it.
  *
  * <p>Over HTTP the fields of a request stand in the path where it names them, in the body, or else
  * in the query.
@@ -25,7 +27,13 @@ public enum RequestKind {
   LEASE_GET("leaseGet", "GET", "/v1/leases/{id}", Body.NONE),
   LEASE_KEEP_ALIVE("leaseKeepAlive", "POST", "/v1/leases/{id}/keepalive", Body.NONE),
   LEASE_REVOKE("leaseRevoke", "DELETE", "/v1/leases/{id}", Body.NONE),
-  WHO_AM_I("whoAmI", "GET", "/v1/whoami", Body.NONE);
+  WHO_AM_I("whoAmI", "GET", "/v1/whoami", Body.NONE),
+  MEMBERS(null, "GET", "/v1/members", Body.NONE),
+  MEMBER_ADD(null, "POST", "/v1/members", Body.DOCUMENT),
+  MEMBER_PROMOTE(null, "POST", "/v1/members/{id}/promote", Body.NONE),
+  MEMBER_REMOVE(null, "DELETE", "/v1/members/{id}", Body.NONE),
+  MOVE_LEADER(null, "POST", "/v1/leader", Body.DOCUMENT),
+  STATUS(null, "GET", "/v1/status", Body.NONE);
 
   /** What the body of a request holds over HTTP. */
   public enum Body {
@@ -37,7 +45,7 @@ public enum RequestKind {
   }
 
   private static final Map<String, RequestKind> BY_BUS_NAME =
-      Stream.of(values()).collect(Collectors.toMap(RequestKind::busName, each -> each));
+      onEventBus().collect(Collectors.toMap(RequestKind::busName, each -> each));
 
   private final String busName;
   private final String method;
@@ -51,12 +59,17 @@ public enum RequestKind {
     this.body = body;
   }
 
+  /** The kinds that the event bus carries. */
+  public static Stream<RequestKind> onEventBus() {
+    return Stream.of(values()).filter(kind -> kind.busName != null);
+  }
+
   /** The kind with this name on the event bus. */
   public static Optional<RequestKind> find(String busName) {
     return Optional.ofNullable(BY_BUS_NAME.get(busName));
   }
 
-  /** The header {@code op} on the event bus. */
+  /** The header {@code op} on the event bus; null if the event bus does not carry it. */
   public String busName() {
     return busName;
   }
@@ -77,18 +90,6 @@ public enum RequestKind {
 
   /** Whether it may write keys, so that an idempotency key has an effect. */
   public boolean writesKeys() {
-    return switch (this) {
-      case PUT, DELETE, DELETE_PREFIX, TXN -> true;
-      case GET,
-          RANGE,
-          COMPACT,
-          LEASES,
-          LEASE_GRANT,
-          LEASE_GET,
-          LEASE_KEEP_ALIVE,
-          LEASE_REVOKE,
-          WHO_AM_I ->
-          false;
-    };
+    return this == PUT || this == DELETE || this == DELETE_PREFIX || this == TXN;
   }
 }

@@ -1,6 +1,8 @@
 package io.balsa.protocol;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Endpoint;
+import io.balsa.data.Names;
 import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -9,6 +11,7 @@ import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Ops;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,6 +27,7 @@ public final class Requests {
   /** The most items of a page. */
   public static final int LIMIT_MAX = 1_000;
 
+  private static final int URLS_MAX = 16;
   private static final List<String> CONSISTENCIES = List.of("linearizable", "serializable");
 
   private Requests() {}
@@ -106,11 +110,68 @@ public final class Requests {
           change(new Command.LeaseKeepAlive(fields.id("id")), ReplyJson::lease);
       case LEASE_REVOKE -> change(new Command.LeaseRevoke(fields.id("id")), ReplyJson::leaseEnded);
       case WHO_AM_I -> new Asked(new Request.WhoAmI(), ReplyJson::identity);
+      case MEMBERS -> new Asked(new Request.MemberList(), ReplyJson::members);
+      case MEMBER_ADD ->
+          new Asked(
+              new Request.MemberAdd(
+                  name(fields.text("name"), "name"),
+                  peerUrls(fields),
+                  fields.flag("learner", true)),
+              ReplyJson::members);
+      case MEMBER_PROMOTE ->
+          new Asked(new Request.MemberPromote(member(fields, "id")), ReplyJson::members);
+      case MEMBER_REMOVE ->
+          new Asked(
+              new Request.MemberRemove(member(fields, "id"), fields.flag("force", false)),
+              ReplyJson::members);
+      case MOVE_LEADER ->
+          new Asked(new Request.TransferLeader(member(fields, "member")), ReplyJson::members);
+      case STATUS -> new Asked(new Request.Status(), ReplyJson::status);
     };
   }
 
   private static Asked change(Command command, Function<Reply, List<Consumer<JsonWriter>>> answer) {
     return new Asked(new Request.Change(command), answer);
+  }
+
+  /**
+   * Reads a change of a member's peer URLs. It has no kind, because {@code /v1} has no route for
+   * it.
+   */
+  public static Asked memberUpdate(Fields fields) {
+    List<String> sorted = peerUrls(fields).stream().sorted().toList(); // As members report them.
+    return new Asked(
+        new Request.MemberUpdate(member(fields, "member"), sorted), ReplyJson::members);
+  }
+
+  /** The name of a member, or its id, which is a valid name too. */
+  private static String member(Fields fields, String field) {
+    return name(fields.text(field), "member");
+  }
+
+  private static String name(String name, String what) {
+    if (!Names.isName(name)) {
+      throw Fields.wrong(what, name, Names.RULE);
+    }
+    return name;
+  }
+
+  /** Normalized as in the members' own settings, so that equal addresses are equal texts. */
+  private static List<String> peerUrls(Fields fields) {
+    List<String> urls = new ArrayList<>();
+    for (String text : fields.texts("peerUrls", URLS_MAX)) {
+      String what = "peerUrls[" + urls.size() + "]";
+      Endpoint url =
+          Endpoint.parse(text).orElseThrow(() -> Fields.wrong(what, text, Endpoint.RULE));
+      if (url.isWildcard()) {
+        throw Fields.wrong(what, text, "an address that others can call");
+      }
+      urls.add(url.toString());
+    }
+    if (urls.isEmpty()) {
+      throw ProblemException.invalid("peerUrls: empty, expected one URL or more");
+    }
+    return urls;
   }
 
   private static Asked range(Fields fields) {

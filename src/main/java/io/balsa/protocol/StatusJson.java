@@ -11,6 +11,11 @@ public final class StatusJson {
   /** The document of {@code GET /v1/status}, of a member of this release. */
   public static JsonText of(MemberStatus status, String version) {
     JsonText json = new JsonText();
+    write(json, status, version);
+    return json;
+  }
+
+  static void write(JsonWriter json, MemberStatus status, String version) {
     json.object();
     json.id("clusterId", status.clusterId());
     json.id("peerClusterId", status.peerClusterId());
@@ -69,10 +74,9 @@ public final class StatusJson {
     json.endArray();
     json.text("version", version);
     json.endObject();
-    return json;
   }
 
-  private static void member(JsonText json, String name, Reply.Member member) {
+  private static void member(JsonWriter json, String name, Reply.Member member) {
     if (member == null) {
       json.absent(name);
       return;
@@ -83,7 +87,7 @@ public final class StatusJson {
     json.endObject();
   }
 
-  private static void agreement(JsonText json, Reply.Agreement agreement) {
+  private static void agreement(JsonWriter json, Reply.Agreement agreement) {
     json.number("clusterVersion", agreement.clusterVersion());
     json.object("hashes");
     json.number("agreedIndex", agreement.agreedIndex());
@@ -99,7 +103,7 @@ public final class StatusJson {
     json.endObject();
   }
 
-  private static void budget(JsonText json, Reply.Memory memory) {
+  private static void budget(JsonWriter json, Reply.Memory memory) {
     json.number("budgetBytes", memory.budgetBytes());
     json.number("indexLimitBytes", memory.indexBytesMax());
     json.object("shares");
@@ -112,7 +116,7 @@ public final class StatusJson {
     json.endObject();
   }
 
-  private static void surroundings(JsonText json, Reply.Surroundings surroundings) {
+  private static void surroundings(JsonWriter json, Reply.Surroundings surroundings) {
     json.number("clockMillis", surroundings.clockMillis());
     json.number("startedMillis", surroundings.startedMillis());
     json.text("dataDir", surroundings.dataDir());
@@ -139,7 +143,7 @@ public final class StatusJson {
     json.endArray();
   }
 
-  private static void wal(JsonText json, Reply.Wal wal) {
+  private static void wal(JsonWriter json, Reply.Wal wal) {
     json.object("wal");
     json.number("fsyncs", wal.fsyncs());
     json.number("entries", wal.entries());
