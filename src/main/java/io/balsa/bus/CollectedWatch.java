@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
  * consumer has taken all before, so a slow consumer holds one such revision at most. It ends when
  * the member is cut off from its cluster.
  */
-public final class CollectedWatch {
+public final class CollectedWatch implements WatchHandle {
   private static final long WINDOW_BYTES = 256 << 10;
 
   private final Collector collector;
@@ -76,14 +76,14 @@ public final class CollectedWatch {
             : Collector.itemBytes(withoutValues.previous(), previousLength));
   }
 
-  /** The consumer has taken events of so many {@link WatchEvent.Changed#bytes}. */
+  @Override
   public void credit(long taken) {
     owedBytes -= taken;
     source.credit(taken);
     proceed();
   }
 
-  /** No more events are wanted. */
+  @Override
   public void close() {
     isClosed = true;
     waiting.clear();

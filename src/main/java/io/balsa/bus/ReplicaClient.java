@@ -257,17 +257,14 @@ public final class ReplicaClient {
   }
 
   /** An open watch. */
-  public final class Watch {
+  public final class Watch implements WatchHandle {
     private final long number;
 
     private Watch(long number) {
       this.number = number;
     }
 
-    /**
-     * The client took {@code bytes}: as many may be sent anew. Until then they take memory that all
-     * watches share.
-     */
+    @Override
     public void credit(long bytes) {
       if (watches.containsKey(number)) {
         enqueue(new Call(++nextNumber, 0, new Request.WatchCredit(number, bytes)));
@@ -281,7 +278,7 @@ public final class ReplicaClient {
       }
     }
 
-    /** No more events are wanted. */
+    @Override
     public void close() {
       if (watches.remove(number) != null) {
         enqueue(new Call(++nextNumber, 0, new Request.WatchClose(number)));

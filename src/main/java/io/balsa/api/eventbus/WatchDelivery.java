@@ -1,12 +1,16 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.bus.CollectedWatch;
+import io.balsa.bus.WatchHandle;
 import io.balsa.engine.request.WatchEvent;
+import io.balsa.port.PumpedWatch;
+import io.balsa.port.WatchPump;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.ItemJson;
 import io.balsa.protocol.JsonTree;
 import io.balsa.protocol.Problem;
-import io.balsa.protocol.RefusalCodes;
+import io.balsa.protocol.ProblemException;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.ReplyException;
@@ -14,296 +18,221 @@ import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.Supplier;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /**
- * Delivers the events of one watch to its consumer, in order, each as a request that the consumer
- * answers when it has taken the event. Events wait here as the store's own values, no more of them
- * than the watch has credit for, and become JSON when they are sent.
+ * Delivers the events of one watch to its consumer, each as a request. The consumer's reply
+ * acknowledges the event.
  */
-final class WatchDelivery {
-  private static final long NANOS_PER_MILLI = 1_000_000;
-
-  /**
-   * An event that waits to be sent.
-   *
-   * @param next where a watch would begin that has taken all up to this event; 0 for as before
-   */
-  private record Waiting(
-      String kind, Supplier<JsonObject> body, long next, long bytes, boolean isLast) {}
-
+final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
   /** An event that was sent; its content is not held any more. */
   private static final class Sent {
-    final long next;
+    final long next; // The first revision that it does not cover; 0 if it covers none.
     final long bytes;
     boolean isAnswered;
 
-    Sent(Waiting event) {
-      this.next = event.next();
-      this.bytes = event.bytes();
+    Sent(long next, long bytes) {
+      this.next = next;
+      this.bytes = bytes;
     }
   }
 
+  final String id = UUID.randomUUID().toString();
+
+  /** Completes when the watch is in place, or fails with a {@link ProblemException}. */
+  final Promise<Void> opened = Promise.promise();
+
+  /** Completes when the watch is over. */
+  final Promise<Void> ended = Promise.promise();
+
+  /** Completes when it is over and none of its events is in flight. */
+  final Promise<Void> freed = Promise.promise();
+
+  private final WatchPump pump = new WatchPump(this, WatchPump.OnSlow.END);
   private final Vertx vertx;
   private final EventBusOptions options;
-  private final String id;
   private final String address;
-  private final Runnable onEnd;
-  private final Runnable onFree;
-  private final long from;
-  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private final BiFunction<Long, Handler<WatchEvent>, WatchHandle> source;
   private final Deque<Sent> unanswered = new ArrayDeque<>(); // The first is not answered.
-  private CollectedWatch watch; // Null until the watch is asked for.
-  private long next; // Where a watch would begin that has taken all that is answered.
-  private int requests; // Whose end is not known yet; they outlive the watch.
+  private long next; // First revision not yet acknowledged.
+  private int requests; // In flight; they outlive the watch.
   private long heardNanos; // When the consumer answered last, or had nothing to answer.
-  private long sentNanos;
-  private boolean ended;
-  private boolean freed;
+  private long sentNanos = System.nanoTime();
 
   /**
-   * A delivery that begins once {@link #open} is called.
+   * A delivery that has yet to {@link #begin}.
    *
-   * @param from the first revision wanted, 0 for whatever comes
-   * @param onEnd is called when the watch is over
-   * @param onFree is called when nothing of it is left, which may be later
+   * @param source opens the watch at a revision; it delivers no parts
    */
   WatchDelivery(
       Vertx vertx,
       EventBusOptions options,
-      String id,
       String address,
       long from,
-      Runnable onEnd,
-      Runnable onFree) {
+      BiFunction<Long, Handler<WatchEvent>, WatchHandle> source) {
+    super(from);
     this.vertx = vertx;
     this.options = options;
-    this.id = id;
     this.address = address;
-    this.from = from;
+    this.source = source;
     this.next = from;
-    this.onEnd = onEnd;
-    this.onFree = onFree;
   }
 
-  /** Delivers the events of {@code opened}. */
-  void open(CollectedWatch opened, long nowNanos) {
-    watch = opened;
-    heardNanos = nowNanos;
-    sentNanos = nowNanos;
+  void begin() {
+    pump.open(this);
   }
 
-  /** Takes the next event of the watch. */
-  void take(WatchEvent event) {
-    if (event instanceof WatchEvent.Changed changed) {
-      beginAt(changed.revision());
-      add(
-          new Waiting(
-              "change",
-              () ->
-                  JsonTree.encoded(
-                      json -> ItemJson.write(json, changed.revision(), changed.changes())),
-              changed.revision() + 1,
-              changed.bytes(),
-              false));
-    } else if (event instanceof WatchEvent.Progress progress) {
-      progress(progress);
-    } else if (event instanceof WatchEvent.Compacted compacted) {
-      add(
-          new Waiting(
-              "compacted",
-              () -> number("compactRevision", compacted.compactRevision()),
-              0,
-              0,
-              true));
-    } else if (event instanceof WatchEvent.Slow slow) {
-      beginAt(slow.resumeFrom());
-      cutOff();
-    } else {
-      ended((WatchEvent.Ended) event);
-    }
+  @Override
+  protected WatchHandle open(long revision, Handler<WatchEvent> handler) {
+    return source.apply(revision, handler);
   }
 
-  private void progress(WatchEvent.Progress progress) {
-    long revision = progress.revision();
-    if (!progress.complete() || revision < from - 1) {
-      return; // Who resumes behind it would see what was never asked for.
-    }
-    beginAt(revision + 1);
-    if (!waiting.isEmpty() && waiting.peekLast().kind().equals("progress")) {
-      waiting.removeLast(); // The later one says it all.
-    }
-    add(new Waiting("progress", () -> number("revision", revision), revision + 1, 0, false));
+  @Override
+  public boolean hasRoomFor(long bytes, boolean isLast) {
+    return isLast || unanswered.size() < options.windowMessages();
   }
 
-  private void ended(WatchEvent.Ended event) {
-    JsonObject body = new JsonObject().put("reason", event.reason());
-    if (event.refusal() != null) {
-      RefusalCodes codes = RefusalCodes.of(event.refusal());
-      body.put("status", codes.http()).put("kind", codes.kind());
-    }
-    endWith("ended", body);
+  /** At once: a collected revision is encoded before the next one is collected. */
+  @Override
+  public void wake() {
+    pump.write();
   }
 
-  /** Ends the watch because the member stops. */
-  void stop() {
-    endWith("ended", new JsonObject().put("reason", "the member is stopping"));
-  }
-
-  /** Ends the watch because its consumer wants no more. */
-  void close() {
-    end();
-  }
-
-  /** Time has passed. */
-  void tick(long nowNanos) {
-    if (ended || watch == null) {
+  @Override
+  protected void write(WatchEvent event) {
+    if (event instanceof WatchEvent.Ended end) {
+      ended(end);
       return;
     }
-    long stallNanos = options.stallMillis() * NANOS_PER_MILLI;
-    if (!unanswered.isEmpty() && nowNanos - heardNanos >= stallNanos) {
+    opened.tryComplete();
+    if (event instanceof WatchEvent.Changed changed) {
+      send("change", encodeOrEnd(changed), new Sent(changed.revision() + 1, changed.bytes()));
+    } else if (event instanceof WatchEvent.Compacted compacted) {
+      endWith("compacted", JsonObject.of("compactRevision", compacted.compactRevision()));
+    } else if (event instanceof WatchEvent.Slow) {
       cutOff();
-    } else if (unanswered.isEmpty() && nowNanos - sentNanos >= stallNanos) {
-      add(new Waiting("alive", JsonObject::new, 0, 0, false));
+    } else if (event instanceof WatchEvent.Progress progress && progress.complete()) {
+      next = next == 0 ? progress.revision() + 1 : next; // The first event resolves "from now".
+      JsonObject body = JsonObject.of("revision", progress.revision());
+      send("progress", body, new Sent(progress.revision() + 1, 0));
     }
   }
 
-  /** A watch of whatever comes begins with what comes first. */
-  private void beginAt(long revision) {
-    if (next == 0) {
-      next = revision;
-    }
-  }
-
-  private static JsonObject number(String name, long value) {
-    return new JsonObject().put(name, value);
-  }
-
-  private void add(Waiting event) {
-    if (!ended) {
-      waiting.addLast(event);
-      send();
-    }
-  }
-
-  private void send() {
-    while (!ended && watch != null && !waiting.isEmpty()) {
-      if (waiting.peekFirst().isLast()) {
-        Waiting last = waiting.removeFirst();
-        endWith(last.kind(), last.body().get());
-      } else if (unanswered.size() < options.windowMessages()) {
-        sendOrEnd(waiting.removeFirst());
-      } else {
-        return;
-      }
+  private void ended(WatchEvent.Ended end) {
+    Problem problem =
+        end.isRetriable()
+            ? Problem.unavailable(end.reason())
+            : Problem.of(end.refusal(), end.reason());
+    if (opened.tryFail(new ProblemException(problem))) {
+      close();
+    } else if (end.isRetriable()) {
+      stop(end.reason());
+    } else {
+      fail(end.reason(), problem);
     }
   }
 
   /** An event that cannot be made, as for lack of memory, must not be skipped. */
-  private void sendOrEnd(Waiting event) {
-    JsonObject body;
+  private JsonObject encodeOrEnd(WatchEvent.Changed changed) {
     try {
-      body = event.body().get();
+      return JsonTree.encoded(json -> ItemJson.write(json, changed.revision(), changed.changes()));
     } catch (RuntimeException | Error e) {
-      Problem problem = Problem.internal();
-      endWith(
-          "ended",
-          new JsonObject()
-              .put("reason", "the member failed to deliver an event: " + e.getClass().getName())
-              .put("status", problem.status())
-              .put("kind", problem.kind()));
+      fail("the member failed to deliver an event: " + e.getClass().getName(), Problem.internal());
       throw e;
     }
-    send(event, body);
   }
 
-  private void send(Waiting event, JsonObject body) {
+  /** Cuts off a consumer that does not reply, or sends a heartbeat if the watch is idle. */
+  void tick(long nowNanos) {
+    long stallNanos = TimeUnit.MILLISECONDS.toNanos(options.stallMillis());
+    if (!unanswered.isEmpty() && nowNanos - heardNanos >= stallNanos) {
+      cutOff();
+    } else if (unanswered.isEmpty() && nowNanos - sentNanos >= stallNanos) {
+      send("alive", new JsonObject(), new Sent(0, 0));
+    }
+  }
+
+  private void send(String kind, JsonObject body, Sent sent) {
     sentNanos = System.nanoTime();
     if (unanswered.isEmpty()) {
       heardNanos = sentNanos;
     }
-    Sent sent = new Sent(event);
     unanswered.addLast(sent);
     requests++;
     vertx
         .eventBus()
-        .request(address, body, delivery(event.kind()).setSendTimeout(options.eventTimeoutMillis()))
+        .request(address, body, delivery(kind).setSendTimeout(options.eventTimeoutMillis()))
         .onComplete(
             done -> {
               requests--;
               if (done.succeeded()) {
                 answered(sent);
+              } else if (done.cause() instanceof ReplyException reply
+                  && reply.failureType() == ReplyFailure.NO_HANDLERS) {
+                close(); // Nobody is there who could be told.
               } else {
-                notTaken(done.cause());
+                cutOff();
               }
               freeIfOver();
             });
   }
 
-  private DeliveryOptions delivery(String event) {
+  private DeliveryOptions delivery(String kind) {
     return new DeliveryOptions()
         .setLocalOnly(!options.clustered())
         .addHeader(EventBusNames.WATCH_ID, id)
-        .addHeader(EventBusNames.EVENT, event);
+        .addHeader(EventBusNames.EVENT, kind);
   }
 
   private void answered(Sent sent) {
     sent.isAnswered = true;
     heardNanos = System.nanoTime();
-    long bytes = 0;
     while (!unanswered.isEmpty() && unanswered.peekFirst().isAnswered) {
       Sent taken = unanswered.removeFirst();
-      bytes += taken.bytes;
+      pump.acknowledge(this, taken.bytes);
       next = Math.max(next, taken.next);
     }
-    if (!ended) {
-      if (bytes > 0) {
-        watch.credit(bytes);
-      }
-      send();
-    }
-  }
-
-  private void notTaken(Throwable failure) {
-    if (ended) {
-      return;
-    }
-    if (failure instanceof ReplyException reply
-        && reply.failureType() == ReplyFailure.NO_HANDLERS) {
-      end(); // Nobody is there who could be told.
-    } else {
-      cutOff();
-    }
+    pump.write();
   }
 
   /** Tells the consumer that it is too slow: what it has not answered comes again from there. */
   private void cutOff() {
-    endWith("slow", number("resumeFrom", next));
+    endWith("slow", JsonObject.of("resumeFrom", next));
   }
 
-  private void endWith(String kind, JsonObject lastWord) {
-    if (!ended) {
-      vertx.eventBus().send(address, lastWord, delivery(kind));
-      end();
+  /** Ends the watch so that the consumer resumes it at another member. */
+  void stop(String reason) {
+    endWith("ended", JsonObject.of("reason", reason));
+  }
+
+  /** Ends the watch for good. */
+  private void fail(String reason, Problem problem) {
+    endWith(
+        "ended",
+        JsonObject.of("reason", reason, "status", problem.status(), "kind", problem.kind()));
+  }
+
+  private void endWith(String kind, JsonObject lastEvent) {
+    if (!ended.future().isComplete()) {
+      vertx.eventBus().send(address, lastEvent, delivery(kind));
+      close();
     }
   }
 
-  private void end() {
-    if (!ended) {
-      ended = true;
-      waiting.clear();
-      if (watch != null) {
-        watch.close();
-      }
-      onEnd.run();
+  /** Ends the watch without a last event. */
+  void close() {
+    if (ended.tryComplete()) {
+      pump.close(this);
+      opened.tryFail(new ProblemException(Problem.stopping(false)));
       freeIfOver();
     }
   }
 
   private void freeIfOver() {
-    if (ended && requests == 0 && !freed) {
-      freed = true;
-      onFree.run();
+    if (ended.future().isComplete() && requests == 0) {
+      freed.tryComplete();
     }
   }
 }

@@ -1,9 +1,7 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.bus.CollectedWatch;
 import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
-import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.port.InFlightLimits;
@@ -12,14 +10,12 @@ import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.Requests;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 
 /** Opens and closes watches, and looks after those that are open. */
 final class WatchRequests {
@@ -76,50 +72,24 @@ final class WatchRequests {
       throw new ProblemException(Problem.stopping(false));
     }
     admission.enterWatch();
-    String id = UUID.randomUUID().toString();
-    Promise<Void> inPlace = Promise.promise();
-    inPlace
-        .future()
-        .onSuccess(
-            none ->
-                request
-                    .message()
-                    .reply(
-                        new JsonObject().put(EventBusNames.WATCH_ID, id).put("control", control)))
-        .onFailure(refusal -> request.fail(((ProblemException) refusal).problem()));
-    Runnable onEnd =
-        () -> {
-          open.remove(id);
-          if (!inPlace.future().isComplete()) {
-            inPlace.fail(new ProblemException(Problem.stopping(false)));
-          }
-        };
     WatchDelivery delivery =
-        new WatchDelivery(vertx, options, id, address, from, onEnd, admission::leaveWatch);
-    open.put(id, delivery);
-    CollectedWatch watch =
-        collector.watch(
-            keys,
+        new WatchDelivery(
+            vertx,
+            options,
+            address,
             from,
-            previous,
-            by,
-            Runnable::run,
-            event -> { // The first says that the watch is in place, or why not.
-              if (event instanceof WatchEvent.Ended ended && inPlace.tryFail(refusal(ended))) {
-                delivery.close();
-              } else {
-                inPlace.tryComplete();
-                delivery.take(event);
-              }
-            });
-    delivery.open(watch, System.nanoTime());
-  }
-
-  private static ProblemException refusal(WatchEvent.Ended ended) {
-    return new ProblemException(
-        ended.refusal() == null
-            ? Problem.unavailable(ended.reason())
-            : Problem.of(ended.refusal(), ended.reason()));
+            (revision, handler) ->
+                collector.watch(keys, revision, previous, by, Runnable::run, handler));
+    JsonObject names = JsonObject.of(EventBusNames.WATCH_ID, delivery.id, "control", control);
+    delivery
+        .opened
+        .future()
+        .onSuccess(none -> request.message().reply(names))
+        .onFailure(refusal -> request.fail(((ProblemException) refusal).problem()));
+    delivery.ended.future().onSuccess(none -> open.remove(delivery.id));
+    delivery.freed.future().onSuccess(none -> admission.leaveWatch());
+    open.put(delivery.id, delivery);
+    delivery.begin();
   }
 
   /** The address to which the events of a watch go. */
@@ -154,6 +124,6 @@ final class WatchRequests {
   /** Takes no more watches, and ends those that are open. */
   void stop() {
     stopping = true;
-    List.copyOf(open.values()).forEach(WatchDelivery::stop);
+    List.copyOf(open.values()).forEach(delivery -> delivery.stop("the member is stopping"));
   }
 }

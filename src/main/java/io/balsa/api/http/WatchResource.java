@@ -45,9 +45,9 @@ final class WatchResource {
       throw new ProblemException(Problem.stopping(false));
     }
     loop.limits().enterWatch();
-    SseWatch stream = new SseWatch(loop, exchange, from, this::ended);
+    SseWatch stream = new SseWatch(loop, exchange, keys, from, previous, aliveMillis);
     open.add(stream);
-    stream.open(keys, previous, aliveMillis);
+    stream.begin(() -> ended(stream));
   }
 
   /** Ends all streams, so that their clients go on elsewhere. */
@@ -57,8 +57,7 @@ final class WatchResource {
   }
 
   private void ended(SseWatch stream) {
-    if (open.remove(stream)) {
-      loop.limits().leaveWatch();
-    }
+    open.remove(stream);
+    loop.limits().leaveWatch();
   }
 }

@@ -14,6 +14,11 @@ public sealed interface WatchEvent {
     return this instanceof Compacted || this instanceof Slow || this instanceof Ended;
   }
 
+  /** Whether it ends the watch for a reason that another member may not have. */
+  default boolean isRetriable() {
+    return this instanceof Ended ended && ended.refusal() == null;
+  }
+
   /** An event that costs credit. */
   sealed interface Changes extends WatchEvent {
     long revision();
@@ -60,7 +65,18 @@ public sealed interface WatchEvent {
 
     /** Whether the revision is complete with this part. */
     public boolean completes() {
-      return offset + changes.size() == total;
+      return end() == total;
+    }
+
+    /** How many of the revision's changes have come with this part. */
+    public int end() {
+      return offset + changes.size();
+    }
+
+    /** The same without the changes before an offset within it, at the same cost. */
+    public Part from(int first) {
+      List<Change> rest = changes.subList(first - offset, changes.size());
+      return new Part(watch, revision, rest, bytes, first, total, messageBytes);
     }
   }
 

@@ -2,50 +2,52 @@ package io.balsa.api.etcd.service;
 
 import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest.FilterType;
+import io.balsa.api.etcd.transport.StreamCall;
 import io.balsa.bus.ReplicaClient;
+import io.balsa.bus.WatchHandle;
 import io.balsa.data.ProtoWriter;
+import io.balsa.data.Text;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.port.ApiOptions;
+import io.balsa.port.PumpedWatch;
+import io.vertx.core.Handler;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * One watch of a client, and what waits to be sent for it.
- *
- * <pre>
- *   state     the client                 leaves by
- *   CREATING  waits for "created"        first progress -> OPEN,  cancel or error -> CLOSED
- *   OPEN      gets events                cancel, compaction or error -> CLOSED
- *   CLOSED    has or gets "canceled"
- * </pre>
- */
-final class EtcdWatch {
-  enum State {
-    CREATING,
-    OPEN,
-    CLOSED
-  }
-
+/** One watch of a {@link WatchSession}: encodes its events and its progress notifications. */
+final class EtcdWatch extends PumpedWatch {
   private static final long HEAP_BYTES = 256; // With its source, without its keys.
   private static final long NO_TIMER = -1; // Vert.x counts from 0.
+  private static final int PAST_REVISIONS_MAX = 1_000; // In one response. As etcd.
+  private static final int FRAGMENT_OVERHEAD_BYTES = 512 << 10; // Beside a request. As etcd.
+  // The longest list of events in one message; protobuf allows 2 GiB.
+  private static final long EVENT_BYTES_MAX = Integer.MAX_VALUE - WatchSession.HEAD_BYTES;
 
   final long id;
   final KeyRange keys;
-  final boolean previous;
-  final boolean fragment;
-  final int unwanted;
-  final long startRevision;
-  // The place of "created" among the answers, which have the order of the requests.
-  final Item place = new Item(this, null, null);
-  State state = State.CREATING;
   ReplicaClient.Watch source;
+  boolean isCreated; // The client was told so.
+  boolean isCanceled; // By the client, within a message that must be finished first.
+  long noticeTimer = NO_TIMER;
 
-  Item progress = place; // The newest waiting item, if that is progress.
-  long noticeTimer = NO_TIMER; // Asks for progress where the client wants notices.
-  boolean isNoticeDue; // The next progress is for the client.
-  boolean isBusy; // There were events since the timer's last turn.
-  long pastRevision; // Events up to it happened before the watch had caught up.
-  long writtenBytes; // Written, but the replica did not get their credit yet.
+  private final WatchSession session;
+  private final StreamCall call;
+  private final boolean previous;
+  private final boolean fragment;
+  private final int unwanted;
+  private boolean isNoticeDue; // The next progress is for the client.
+  private boolean isBusy; // There were events since the timer's last turn.
+  private long pastRevision; // Events up to it happened before the watch had caught up.
+  private long partBytes; // Sent of the large revision under way.
 
-  EtcdWatch(long id, KeyRange keys, WatchCreateRequest request) {
+  EtcdWatch(
+      WatchSession session, StreamCall call, long id, KeyRange keys, WatchCreateRequest request) {
+    super(request.getStartRevision());
+    this.session = session;
+    this.call = call;
     this.id = id;
     this.keys = keys;
     this.previous = request.getPrevKv();
@@ -53,7 +55,6 @@ final class EtcdWatch {
     this.unwanted =
         (request.getFiltersList().contains(FilterType.NOPUT) ? WatchService.NO_PUT : 0)
             | (request.getFiltersList().contains(FilterType.NODELETE) ? WatchService.NO_DELETE : 0);
-    this.startRevision = request.getStartRevision();
   }
 
   /** What a watch of these keys holds while it is idle. */
@@ -61,38 +62,154 @@ final class EtcdWatch {
     return HEAP_BYTES + keys.key().length() + keys.end().length();
   }
 
-  /** Whether the client has all events up to the revision of the progress. */
-  boolean isUpToDate(WatchEvent.Progress progress) {
-    return progress.complete() || startRevision > progress.revision();
-  }
-
   /** Whether the client has asked for later revisions only, and knows more than this one. */
   boolean isTooEarly(long revision) {
     return revision < startRevision - 1;
   }
 
-  /** Something to send: an event of a watch, or an answer that is encoded already. */
-  static final class Item {
-    final EtcdWatch watch;
-    WatchEvent event;
-    ProtoWriter answer;
+  @Override
+  protected WatchHandle open(long revision, Handler<WatchEvent> handler) {
+    source =
+        call.loop()
+            .replica()
+            .watch(
+                keys,
+                revision,
+                previous,
+                session.windowBytes(),
+                WatchService.measure(unwanted),
+                false, // As in etcd, the client decides that for the whole call.
+                call.credentials(),
+                handler);
+    session.progress.reopened(this);
+    return source;
+  }
 
-    Item(EtcdWatch watch, WatchEvent event, ProtoWriter answer) {
-      this.watch = watch;
-      this.event = event;
-      this.answer = answer;
+  @Override
+  protected void write(WatchEvent event) {
+    if (event instanceof WatchEvent.Changed changed) {
+      changed(changed);
+    } else if (event instanceof WatchEvent.Part part) {
+      part(part);
+    } else if (event instanceof WatchEvent.Progress report) {
+      progress(report);
+    } else {
+      session.ended(this, event);
     }
+  }
 
-    /** Whether this is the place of "created", which the replica has yet to confirm. */
-    boolean isAwaited() {
-      return answer == null && event == null && watch.state != State.CLOSED;
-    }
+  // ---- Changes
 
-    /** The approximate length of the message. */
-    long bytes() {
-      return event instanceof WatchEvent.Changes changed
-          ? changed.bytes()
-          : WatchSession.HEAD_BYTES;
+  /** As in etcd, past revisions come in one response as far as they fit, new ones each alone. */
+  private void changed(WatchEvent.Changed first) {
+    List<WatchEvent.Changed> together = new ArrayList<>();
+    long bytes = 0;
+    for (WatchEvent.Changed next = first; next != null; ) {
+      together.add(next);
+      bytes += next.bytes();
+      next = together.size() < PAST_REVISIONS_MAX ? pollPast(bytes) : null;
     }
+    byte[] events = session.service.events(together, unwanted);
+    long revision = together.get(together.size() - 1).revision();
+    int bytesMax =
+        fragment
+            ? call.loop().options().request().maxBytes()
+                + FRAGMENT_OVERHEAD_BYTES
+                - WatchSession.HEAD_BYTES
+            : Integer.MAX_VALUE;
+    for (int start = 0; start < events.length; ) {
+      int end = WatchService.endOfFragment(events, start, bytesMax);
+      byte[] some = end - start == events.length ? events : Arrays.copyOfRange(events, start, end);
+      call.send(response(revision, some, end < events.length));
+      start = end;
+    }
+    session.pump.acknowledge(this, bytes);
+  }
+
+  private WatchEvent.Changed pollPast(long bytes) {
+    return session.pump.pollIf(
+        this, next -> next.revision() <= pastRevision && call.hasRoomFor(bytes + next.bytes()));
+  }
+
+  /**
+   * A large revision is sent as fragments if the watch has asked for them, else as one message that
+   * is written in pieces. Fragments too need the call for themselves: etcd's client drops them when
+   * a response of another watch comes between.
+   */
+  private void part(WatchEvent.Part part) {
+    if (!fragment && part.messageBytes() > EVENT_BYTES_MAX) {
+      session.cancelNow(
+          this,
+          Text.format(
+              "etcdserver: revision %d is too large for one response: it takes %d bytes, the limit is %d; watch with fragment, or without prev_kv",
+              part.revision(), part.messageBytes(), EVENT_BYTES_MAX));
+      return;
+    }
+    byte[] events = WatchService.write(part, unwanted);
+    long before = part.offset() == 0 ? 0 : partBytes;
+    partBytes = before + events.length;
+    if (events.length > 0) {
+      boolean isLast =
+          partBytes == part.messageBytes(); // Filters may leave nothing of later parts.
+      if (fragment) {
+        call.send(response(part.revision(), events, !isLast));
+      } else if (before == 0) {
+        ProtoWriter out = response(part.revision(), events, false);
+        call.sendPiece(
+            out, Math.toIntExact(out.size() - events.length + part.messageBytes()), isLast);
+      } else {
+        call.sendPiece(new ProtoWriter(events.length).raw(events), 0, isLast);
+      }
+    }
+    session.pump.acknowledge(this, part.bytes());
+    if (isCanceled && part.completes()) {
+      session.cancelNow(this, "");
+    }
+  }
+
+  private ProtoWriter response(long revision, byte[] events, boolean isFragment) {
+    isBusy = true;
+    ProtoWriter out = new ProtoWriter(WatchSession.HEAD_BYTES + events.length);
+    return call.withHeader(out.raw(events).bool(7, isFragment).number(2, id), revision);
+  }
+
+  // ---- Progress
+
+  private void progress(WatchEvent.Progress report) {
+    pastRevision = report.revision();
+    if (!isCreated) {
+      isCreated = true;
+      call.send(session.created(report.revision(), id));
+    }
+    if (isNoticeDue && isUpToDate(report)) {
+      isNoticeDue = false;
+      if (!isBusy && (!isTooEarly(report.revision()) || !call.canPing())) {
+        call.send(session.progress(report.revision(), id));
+      }
+    }
+    session.progress.reported(this, report);
+  }
+
+  /**
+   * Sends the progress of the watch while it is quiet, if its client wants that. It also keeps
+   * connections open that cannot be pinged.
+   */
+  void sendNotices(boolean isWanted) {
+    ApiOptions.Timeouts timeouts = call.loop().options().timeouts();
+    long wanted = isWanted ? timeouts.watchProgressMillis() : Long.MAX_VALUE;
+    long millis = call.canPing() ? wanted : Math.min(wanted, timeouts.idleMillis() / 2);
+    if (millis < Long.MAX_VALUE) {
+      // As in etcd, clients that come back together after a failure need not be notified together.
+      long delay = millis + ThreadLocalRandom.current().nextLong(millis / 10 + 1);
+      noticeTimer = call.loop().vertx().setPeriodic(delay, millis, none -> askForNotice());
+    }
+  }
+
+  private void askForNotice() {
+    if (!isBusy) {
+      isNoticeDue = true;
+      source.progress();
+    }
+    isBusy = false;
   }
 }

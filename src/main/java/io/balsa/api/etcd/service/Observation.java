@@ -5,7 +5,7 @@ import io.balsa.api.etcd.proto.v3electionpb.LeaderRequest;
 import io.balsa.api.etcd.transport.Errors;
 import io.balsa.api.etcd.transport.StreamCall;
 import io.balsa.api.etcd.transport.StreamMethod;
-import io.balsa.bus.ReplicaClient;
+import io.balsa.bus.WatchHandle;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -14,9 +14,10 @@ import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.KeyValue;
+import io.balsa.port.PumpedWatch;
+import io.balsa.port.WatchPump;
 import io.balsa.protocol.GrpcCode;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.vertx.core.Handler;
 import java.util.List;
 
 /**
@@ -24,19 +25,15 @@ import java.util.List;
  * proclaims, then its successor. The memory for a slow client is bounded: it may miss
  * proclamations, but never the last one.
  */
-public final class Observation implements StreamMethod.Session {
+public final class Observation implements StreamMethod.Session, WatchPump.Outlet {
   public static final String METHOD = "/v3electionpb.Election/Observe";
 
   private static final long WINDOW_BYTES = 64 << 10;
 
-  /** A proclamation that waits to be sent, with the credit of the watch that it uses. */
-  private record Proclamation(KeyValue leader, long revision, long bytes) {}
-
   private final StreamCall call;
-  private final Deque<Proclamation> waiting = new ArrayDeque<>();
+  private final WatchPump pump = new WatchPump(this, WatchPump.OnSlow.END);
   private Bytes prefix; // Null until the client has named the election.
-  private ReplicaClient.Watch watch;
-  private boolean mustLook;
+  private LeaderWatch watch; // Null while the leader is read.
 
   public Observation(StreamCall call) {
     this.call = call;
@@ -52,6 +49,7 @@ public final class Observation implements StreamMethod.Session {
   }
 
   private void look() {
+    closeWatch();
     call.ask(
         new Request.Read(LockWaiter.front(prefix), false),
         reply -> {
@@ -61,50 +59,58 @@ public final class Observation implements StreamMethod.Session {
           }
           Reply.Done read = (Reply.Done) reply;
           List<KeyValue> front = LockWaiter.items(read.result());
-          if (front.isEmpty()) {
-            watch(KeyRange.prefix(prefix), read.revision());
-          } else {
-            send(new Proclamation(front.get(0), read.revision(), 0));
-            watch(KeyRange.of(front.get(0).key()), read.revision());
+          KeyRange keys = KeyRange.prefix(prefix);
+          if (!front.isEmpty()) {
+            keys = KeyRange.of(front.get(0).key());
+            pump.reply(() -> send(front.get(0), read.revision()));
           }
+          watch = new LeaderWatch(keys, read.revision() + 1);
+          pump.open(watch);
         });
   }
 
-  private void watch(KeyRange keys, long seen) {
-    watch =
-        call.loop()
-            .replica()
-            .watch(
-                keys,
-                seen + 1,
-                false,
-                WINDOW_BYTES,
-                keys.isSingle() ? null : ChangeBytes.NONE,
-                false,
-                call.credentials(),
-                event -> call.run(() -> changed(keys.isSingle(), event)));
-  }
+  /** Watches the leader's key, or all keys of an election that has no leader. */
+  private final class LeaderWatch extends PumpedWatch {
+    private final KeyRange keys;
 
-  private void changed(boolean isLed, WatchEvent event) {
-    if (event instanceof WatchEvent.Changes changed) {
-      Change last = changed.changes().get(changed.changes().size() - 1);
-      boolean hasPut = changed.changes().stream().anyMatch(change -> !change.deletion());
-      if (isLed ? last.deletion() : hasPut) { // The leader has gone, or a first one has come.
-        lookAgain();
-      } else if (isLed) {
-        send(new Proclamation(last.item(), changed.revision(), changed.bytes()));
-      } else {
-        watch.credit(changed.bytes());
+    LeaderWatch(KeyRange keys, long from) {
+      super(from);
+      this.keys = keys;
+    }
+
+    @Override
+    protected WatchHandle open(long revision, Handler<WatchEvent> handler) {
+      return call.loop()
+          .replica()
+          .watch(
+              keys,
+              revision,
+              false,
+              WINDOW_BYTES,
+              ChangeBytes.NONE,
+              false,
+              call.credentials(),
+              handler);
+    }
+
+    @Override
+    protected void write(WatchEvent event) {
+      if (event instanceof WatchEvent.Changes changed) {
+        pump.acknowledge(this, changed.bytes());
+        Change last = changed.changes().get(changed.changes().size() - 1);
+        boolean hasPut = changed.changes().stream().anyMatch(change -> !change.deletion());
+        if (keys.isSingle() ? last.deletion() : hasPut) { // The leader has gone, or one has come.
+          look();
+        } else if (keys.isSingle()) {
+          send(last.item(), changed.revision());
+        }
+      } else if (event instanceof WatchEvent.Ended ended && ended.refusal() != null) {
+        end(new Reply.Refused(ended.refusal(), false, ended.reason()));
+      } else if (event instanceof WatchEvent.Ended ended) {
+        throw Errors.error(GrpcCode.UNAVAILABLE, ended.reason());
+      } else if (event.isLast()) {
+        look();
       }
-    } else if (event instanceof WatchEvent.Ended ended && ended.refusal() != null) {
-      end(new Reply.Refused(ended.refusal(), false, ended.reason()));
-    } else if (event instanceof WatchEvent.Ended ended) {
-      throw Errors.error(GrpcCode.UNAVAILABLE, ended.reason());
-    } else if (event.isLast()) {
-      while (waiting.size() > 1) {
-        waiting.remove(); // The replica no longer counts them.
-      }
-      lookAgain();
     }
   }
 
@@ -116,33 +122,23 @@ public final class Observation implements StreamMethod.Session {
     }
   }
 
-  /**
-   * Looks for the leader once all waiting proclamations are sent: for slow clients too, few wait.
-   */
-  private void lookAgain() {
-    watch.close();
-    mustLook = true;
-    call.wake();
+  private void send(KeyValue leader, long revision) {
+    call.send(ElectionService.leaderResponse(call, leader, revision));
   }
 
-  private void send(Proclamation next) {
-    waiting.add(next);
+  @Override
+  public boolean hasRoomFor(long bytes, boolean isLast) {
+    return call.hasRoom();
+  }
+
+  @Override
+  public void wake() {
     call.wake();
   }
 
   @Override
   public void write() {
-    while (!waiting.isEmpty() && call.hasRoom()) {
-      Proclamation next = waiting.remove();
-      call.send(ElectionService.leaderResponse(call, next.leader(), next.revision()));
-      if (next.bytes() > 0) {
-        watch.credit(next.bytes());
-      }
-    }
-    if (mustLook && waiting.isEmpty()) {
-      mustLook = false;
-      look();
-    }
+    pump.write();
   }
 
   @Override
@@ -154,9 +150,13 @@ public final class Observation implements StreamMethod.Session {
 
   @Override
   public void closed() {
-    waiting.clear();
+    closeWatch();
+  }
+
+  private void closeWatch() {
     if (watch != null) {
-      watch.close();
+      pump.close(watch);
+      watch = null;
     }
   }
 }

@@ -77,7 +77,7 @@ final class ProgressRequests {
   }
 
   /** A watch has a new source, which knows nothing of earlier questions. */
-  void resumed(EtcdWatch watch) {
+  void reopened(EtcdWatch watch) {
     if (unreported.contains(watch)) {
       watch.source.progress();
     }
