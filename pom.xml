@@ -34,7 +34,7 @@
     <!-- Heap of the unit tests; the state explorer needs more. -->
     <test.heap>1g</test.heap>
     <!-- Further JVM options of the tests, and the number of JVMs: see profile all-tests. -->
-    <test.jvm/>
+    <test.jvm>-Djunit.jupiter.execution.timeout.default=7d</test.jvm>
     <unit.forks>1</unit.forks>
     <cluster.forks>1</cluster.forks>
     <!-- Options of JMH: see package io.balsa.raft.bench. -->
@@ -930,6 +930,9 @@
         <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
         <unit.forks>3</unit.forks>
         <cluster.forks>2</cluster.forks>
+        <!-- Seconds until a JVM is killed whose test ignores the interrupt of JUnit's timeout. -->
+        <surefire.timeout>3600</surefire.timeout>
+        <failsafe.timeout>3600</failsafe.timeout>
       </properties>
     </profile>
     <profile>

@@ -1,5 +1,7 @@
 package io.balsa;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,8 +13,9 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.LockOptions;
 import io.balsa.client.RefusedException;
-import io.balsa.cluster.Await;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -25,10 +28,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,34 +38,20 @@ class BalsaTest {
   private static final String LOOPBACK = "127.0.0.1";
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   @TempDir private Path directory;
 
-  @AfterEach
-  void close() throws Exception {
-    await(vertx.close());
-  }
-
   @Test
   void severalMembersLiveInOneVertx() throws Exception {
-    List<String> peerUrls = List.of(url(), url(), url());
-    String cluster =
-        "n1=%s,n2=%s,n3=%s".formatted(peerUrls.get(0), peerUrls.get(1), peerUrls.get(2));
-    List<Future<Balsa>> starting = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      starting.add(
-          Balsa.start(
-              vertx,
-              options("n" + (i + 1)).setListenPeerUrl(peerUrls.get(i)).setInitialCluster(cluster)));
-    }
-    List<Balsa> members = await(Future.all(starting)).list();
+    List<TestMember> members =
+        TestMember.start(vertx, TestMember.cluster(3, directory, TestMember::options));
 
     await(members.get(0).client().put("k", VALUE));
     assertThat(await(members.get(2).client().get("k")).value()).isEqualTo(VALUE);
 
-    await(members.get(1).stop());
+    members.get(1).stop();
     await(members.get(0).client().put("k", Buffer.buffer("w")));
     assertThat(await(members.get(2).client().get("k")).text()).isEqualTo("w");
     BalsaClient stopped = members.get(1).client();
@@ -117,7 +103,7 @@ class BalsaTest {
       await(member.client().put("k", VALUE));
       assertThat(request(member, "GET", "/v1/status").body()).contains("no-discovery", reason);
     }
-    Await.until(
+    until(
         "the warning is gone",
         LIMIT,
         () -> !request(member, "GET", "/v1/status").body().contains("no-discovery"));
@@ -134,10 +120,10 @@ class BalsaTest {
     try {
       Balsa n1 = await(Balsa.start(vertx, discovered("n1", port)));
       Balsa n2 = await(Balsa.start(vertx, discovered("n2", port)));
-      Await.until("n2 is a voter", LIMIT, () -> request(n2, "GET", "/readyz").statusCode() == 200);
+      until("n2 is a voter", LIMIT, () -> request(n2, "GET", "/readyz").statusCode() == 200);
       BalsaLock lock = await(n2.client().lock("job", new LockOptions().setTtlSeconds(600)));
 
-      Await.until(
+      until(
           "n2 is removed",
           LIMIT,
           () -> request(n1, "DELETE", "/v1/members/n2").statusCode() == 200);
@@ -199,18 +185,10 @@ class BalsaTest {
   }
 
   private BalsaOptions options(String name) {
-    return new BalsaOptions()
-        .setName(name)
-        .setDataDir(directory.resolve(name).toString())
-        .setListenClientUrls(List.of(url()))
-        .setListenPeerUrl(url());
+    return TestMember.options(directory.resolve(name)).setName(name);
   }
 
   private static String url() {
-    return "http://127.0.0.1:" + Ports.free();
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    return Ports.freeUrl();
   }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;

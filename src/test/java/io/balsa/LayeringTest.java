@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.vertx.core.Vertx;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -219,6 +220,26 @@ class LayeringTest {
           "java.util.random",
           "java.util.stream");
 
+  /** The tests that may make a Vert.x of their own, and why. So may programs, which have a main. */
+  private static final Map<String, String> OWN_VERTX =
+      Map.ofEntries(
+          entry("ApiServer", "shared by all classes that use it"),
+          entry("BalsaTest", "closes it"),
+          entry("BuilderPart", "jetcd closes it"),
+          entry("ClusteredEventBusTest", "clustered"),
+          entry("DiscoveredJoiningTest", "closes it to end a member"),
+          entry("DiscoveryBackendTest", "one for each application, which it closes"),
+          entry("EventBusKvTest", "a second event bus"),
+          entry("EventBusLinkTest", "a second event bus"),
+          entry("FailingCluster", "intercepts the event bus of each of five clusters"),
+          entry("MemberTest", "closes it"),
+          entry("OwnershipTest", "closes it"),
+          entry("PeerPortTest", "one thread of each kind"),
+          entry("PeerVerticleTest", "one event loop"),
+          entry("SharedAddressTest", "closes it"),
+          entry("TraceExportTest", "traced"),
+          entry("Twins", "closes it to end members that are still starting"));
+
   private static final String[] PURE = {"io.balsa.data", "io.balsa.raft..", "io.balsa.mvcc.."};
 
   @Test
@@ -367,6 +388,19 @@ class LayeringTest {
             .allowEmptyShould(true);
     rule.check(BALSA);
     rule.check(TESTS.that(isNot(LayeringTest.class)));
+  }
+
+  @Test
+  void testsGetTheirVertxFromTheKit() {
+    assertThat(
+            TESTS.stream()
+                .filter(type -> type.tryGetMethod("main", String[].class).isEmpty())
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> call.getTargetOwner().isEquivalentTo(Vertx.class))
+                .filter(call -> List.of("vertx", "builder").contains(call.getName()))
+                .map(call -> call.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", "")))
+        .as("classes that make a Vert.x and do not use @TempVertx")
+        .isSubsetOf(OWN_VERTX.keySet());
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.balsa.bench;
 
-import static io.balsa.Held.held;
+import static io.balsa.kit.Held.held;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

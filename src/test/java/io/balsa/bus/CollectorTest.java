@@ -1,43 +1,39 @@
 package io.balsa.bus;
 
-import static io.balsa.api.http.ApiServer.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.MemberConfig;
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WatchEvent;
-import io.balsa.member.Member;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.protocol.JsonText;
-import io.balsa.verticle.TestConfigs;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Revision 32 of a real member deletes 3 MB of zeros, and 33 puts one of the keys again. */
 @Timeout(60)
 class CollectorTest {
-  private static final Vertx VERTX = Vertx.vertx();
-  private static final Context HOME = VERTX.getOrCreateContext();
+  @TempVertx private static Vertx vertx;
   private static final int KEYS = 30;
   private static final long DELETE = 32;
   private static final KeyRange ALL = KeyRange.prefix(Bytes.utf8("a"));
@@ -49,11 +45,14 @@ class CollectorTest {
           new Collector.Limit(2_000_000, Bytes::length),
           new Collector.Limit(4_000_000, JsonText::length));
 
-  private static Member member;
+  @TempMember(small = true)
+  private static TestMember member;
+
+  private static Context home;
 
   @BeforeAll
-  static void start(@TempDir Path directory) {
-    member = await(Member.start(VERTX, TestConfigs.solo(directory, MemberConfig.EventBus.OFF)));
+  static void start() {
+    home = vertx.getOrCreateContext();
     Collector writer = collector(ENOUGH);
     for (int i = 0; i < KEYS; i++) {
       call(writer, new Request.Write(put("a" + i, 100_000)));
@@ -62,28 +61,22 @@ class CollectorTest {
     call(writer, new Request.Write(put("a0", 1)));
   }
 
-  @AfterAll
-  static void stop() {
-    await(member.stop());
-    await(VERTX.close());
-  }
-
   private static Op put(String key, int bytes) {
     return Op.Put.of(Bytes.utf8(key), Bytes.wrap(new byte[bytes]), 0);
   }
 
   private static <T> T atHome(Supplier<T> step) {
-    return await(Future.future(done -> HOME.runOnContext(none -> done.complete(step.get()))));
+    return await(Future.future(done -> home.runOnContext(none -> done.complete(step.get()))));
   }
 
   private static Collector collector(Collector.Limit limit) {
     return atHome(
-        () -> new Collector(HOME, ReplicaClient.trusted(VERTX, member.addresses()), limit));
+        () -> new Collector(home, ReplicaClient.trusted(vertx, member.addresses()), limit));
   }
 
   private static Future<Reply> ask(Collector collector, Request request, long millis, Executor on) {
     Promise<Reply> reply = Promise.promise();
-    HOME.runOnContext(none -> collector.call(request, millis, on, reply::complete));
+    home.runOnContext(none -> collector.call(request, millis, on, reply::complete));
     return reply.future();
   }
 
@@ -111,7 +104,7 @@ class CollectorTest {
                     Runnable::run,
                     event -> {
                       if (event instanceof WatchEvent.Changed changed) {
-                        HOME.runOnContext(none -> watch[0].credit(changed.bytes()));
+                        home.runOnContext(none -> watch[0].credit(changed.bytes()));
                       }
                       if (!(event instanceof WatchEvent.Progress)) {
                         events.add(event);
@@ -144,7 +137,7 @@ class CollectorTest {
     ask(closed, READ, 20_000, neverRun::add);
     neverRun.take();
 
-    HOME.runOnContext(none -> closed.close());
+    home.runOnContext(none -> closed.close());
 
     assertThat(call(collector(ENOUGH), READ)).isInstanceOf(Reply.Done.class);
   }

@@ -3,12 +3,12 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
-import io.balsa.client.BalsaClient;
 import io.balsa.client.RangeOptions;
-import io.balsa.cluster.Ports;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.load.Load;
 import io.balsa.load.LoadPlan;
 import io.balsa.load.Workload;
@@ -16,45 +16,26 @@ import io.balsa.net.Http2Client;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BenchCommandTest {
-  private static final Vertx VERTX = Vertx.vertx();
-  private static final String URL = "http://127.0.0.1:" + Ports.free();
-
-  @TempDir static Path dir;
-  private static BalsaClient client;
-
-  @BeforeAll
-  static void start() {
-    client =
-        Balsa.start(
-                VERTX,
-                new BalsaOptions()
-                    .setDataDir(dir.resolve("data").toString())
-                    .setListenClientUrls(List.of(URL))
-                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free()))
-            .await()
-            .client();
-  }
-
-  @AfterAll
-  static void stop() {
-    VERTX.close().await();
-  }
+  @TempVertx private static Vertx vertx;
+  @TempMember private static TestMember member;
 
   private static Console bench(String... arguments) {
     return Console.run(
         Stream.concat(
-                Stream.of("bench", "--endpoints", URL, "--seconds=1", "--warm-up=0", "--keys=20"),
+                Stream.of(
+                    "bench",
+                    "--endpoints",
+                    member.url(),
+                    "--seconds=1",
+                    "--warm-up=0",
+                    "--keys=20"),
                 Stream.of(arguments))
             .toArray(String[]::new));
   }
@@ -85,12 +66,12 @@ class BenchCommandTest {
 
   @Test
   void deletesItsKeysAndNoOthers() {
-    client.put("balsa-bench/notes", Buffer.buffer("mine")).await();
+    member.client().put("balsa-bench/notes", Buffer.buffer("mine")).await();
 
     bench("mixed", "--value-size=0", "--keys=10001");
 
     RangeOptions all = new RangeOptions().setKeysOnly(true);
-    assertThat(client.range(all).await().items())
+    assertThat(member.client().range(all).await().items())
         .extracting(item -> item.key().toString())
         .containsExactly("balsa-bench/notes");
   }
@@ -98,10 +79,10 @@ class BenchCommandTest {
   /** No key can be chosen among none. */
   @Test
   void anExceptionOnAnEventLoopEndsTheMeasurement() {
-    List<Endpoint> member = List.of(Endpoint.parse(URL).orElseThrow());
-    LoadPlan plan = new LoadPlan(Workload.PUT, member, 1, 1, 0, 0, 8, 0, 0, false, 0, 20);
+    List<Endpoint> endpoints = List.of(Endpoint.parse(member.url()).orElseThrow());
+    LoadPlan plan = new LoadPlan(Workload.PUT, endpoints, 1, 1, 0, 0, 8, 0, 0, false, 0, 20);
 
-    try (Load load = new Load(VERTX, Http2Client.options(null, null), plan, null)) {
+    try (Load load = new Load(vertx, Http2Client.options(null, null), plan, null)) {
       assertThatThrownBy(() -> load.run(progress -> {}))
           .hasCauseInstanceOf(IllegalArgumentException.class);
     }
@@ -125,7 +106,7 @@ class BenchCommandTest {
                 2, "", "balsa: WORKLOAD \"pull\": must be put, get, mixed, watch or lock\n"));
     assertThat(bench("put", "--in-flight=0").err())
         .isEqualTo("balsa: --in-flight \"0\": must be from 1 to 100000\n");
-    String closed = "http://127.0.0.1:" + Ports.free();
+    String closed = Ports.freeUrl();
     assertThat(Console.run("bench", "put", "--endpoints", closed))
         .isEqualTo(new Console(1, "", "balsa: " + closed + " does not answer: cannot connect\n"));
   }

@@ -1,16 +1,18 @@
 package io.balsa.cli;
 
-import io.balsa.Balsa;
+import static io.balsa.kit.Await.await;
+
 import io.balsa.BalsaOptions;
 import io.balsa.api.eventbus.EventBusApi;
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
 import io.balsa.client.BalsaClient;
-import io.balsa.cluster.Await;
-import io.balsa.cluster.Ports;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
+import io.balsa.kit.Await;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TestMember;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.verticle.FaultyProxy;
 import io.vertx.core.Context;
@@ -26,11 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Three members in one Vert.x, of which one is made to fail. Until then clients reach only this
@@ -59,7 +57,7 @@ final class FailingCluster implements AutoCloseable {
 
   final Vertx vertx = Vertx.vertx();
   private final HttpClientAgent http = vertx.createHttpClient();
-  private final List<Balsa> members;
+  private final List<TestMember> members;
   private final List<Addresses> addresses = new ArrayList<>();
   private final Supplier<Future<Void>> victimLeavesBus;
   private final FaultyProxy toVictim;
@@ -68,35 +66,16 @@ final class FailingCluster implements AutoCloseable {
   private volatile Failure failure; // Null while there is none.
 
   FailingCluster(Path directory, boolean victimLeads) {
-    List<String> peers =
-        IntStream.range(0, 3).mapToObj(i -> "http://127.0.0.1:" + Ports.free()).toList();
-    String founders =
-        IntStream.range(0, 3)
-            .mapToObj(i -> name(i) + "=" + peers.get(i))
-            .collect(Collectors.joining(","));
-    List<Future<Balsa>> starting =
-        IntStream.range(0, 3)
-            .mapToObj(
-                i ->
-                    Balsa.start(
-                        vertx,
-                        options(directory, name(i))
-                            .setListenPeerUrl(peers.get(i))
-                            .setInitialCluster(founders)))
-            .toList();
-    members = starting.stream().map(FailingCluster::await).toList();
-    for (int i = 0; i < 3; i++) {
-      String id = ask(i, HttpMethod.GET, "/v1/status", "").getJsonObject("self").getString("id");
-      addresses.add(Addresses.of(Long.parseUnsignedLong(id, 16)));
-    }
+    members = TestMember.start(vertx, TestMember.cluster(3, directory, FailingCluster::options));
+    members.forEach(member -> addresses.add(member.addresses()));
     ask(
         0,
         HttpMethod.POST,
         "/v1/leader",
         new JsonObject().put("member", name(victimLeads ? VICTIM : 0)).encode());
     victimLeavesBus = serveEventBus(VICTIM);
-    members.get(VICTIM).ended().onComplete(ended -> victimLeavesBus.get());
-    toVictim = FaultyProxy.start(vertx, members.get(VICTIM).clientPorts().get(0));
+    members.get(VICTIM).balsa().ended().onComplete(ended -> victimLeavesBus.get());
+    toVictim = FaultyProxy.start(vertx, members.get(VICTIM).port());
     vertx.eventBus().addOutboundInterceptor(this::sent).addInboundInterceptor(this::received);
   }
 
@@ -105,14 +84,8 @@ final class FailingCluster implements AutoCloseable {
   }
 
   /** Of a small member. */
-  static BalsaOptions options(Path directory, String name) {
-    return new BalsaOptions()
-        .setName(name)
-        .setDataDir(directory.resolve(name).toString())
-        .setListenClientUrls(List.of("http://127.0.0.1:" + Ports.free()))
-        .setListenPeerUrl("http://127.0.0.1:" + Ports.free())
-        .setEventBus("off")
-        .setQuotaBackendBytes(64 << 20);
+  static BalsaOptions options(Path directory) {
+    return TestMember.options(directory).setEventBus("off").setQuotaBackendBytes(64 << 20);
   }
 
   /** The victim first. */
@@ -130,14 +103,14 @@ final class FailingCluster implements AutoCloseable {
 
   /** Opens the ways to the other members, and lets the victim fail. */
   void fail(Failure how) {
-    FaultyProxy.start(vertx, survivorPort, members.get(1).clientPorts().get(0));
+    FaultyProxy.start(vertx, survivorPort, members.get(1).port());
     serveEventBus(0);
     serveEventBus(1);
     failure = how;
     if (how == Failure.KILLED) {
       victimLeavesBus.get();
       toVictim.stop();
-      members.get(VICTIM).stop();
+      members.get(VICTIM).balsa().stop();
     } else if (how == Failure.FROZEN) {
       toVictim.freeze();
       vertx.setTimer(SILENT_NODE_MILLIS, none -> victimLeavesBus.get());
@@ -207,7 +180,7 @@ final class FailingCluster implements AutoCloseable {
         START,
         () ->
             await(
-                http.request(method, members.get(index).clientPorts().get(0), "127.0.0.1", path)
+                http.request(method, members.get(index).port(), "127.0.0.1", path)
                     .compose(request -> request.send(body))
                     .compose(
                         answer ->
@@ -217,14 +190,6 @@ final class FailingCluster implements AutoCloseable {
                                     json ->
                                         Optional.of(json.toJsonObject())
                                             .filter(any -> answer.statusCode() == 200)))));
-  }
-
-  static <T> T await(Future<T> future) {
-    try {
-      return future.await(START.toSeconds(), TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
-      throw new AssertionError(e);
-    }
   }
 
   @Override

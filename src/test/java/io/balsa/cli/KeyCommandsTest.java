@@ -2,7 +2,8 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempMember;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -12,8 +13,6 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,17 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code get}, {@code put} and {@code del}, with one member. */
 class KeyCommandsTest {
   @TempDir static Path dir;
-  private static TestMember member;
-
-  @BeforeAll
-  static void start() {
-    member = new TestMember(dir);
-  }
-
-  @AfterAll
-  static void stop() {
-    member.close();
-  }
+  @TempMember private static MemberCommands member;
 
   private static void assertEnds(Console console, int exitCode, String lastLine) {
     assertThat(console).isEqualTo(new Console(exitCode, "", "balsa: " + lastLine + "\n"));
@@ -181,7 +170,7 @@ class KeyCommandsTest {
     assertThat(member.run("put", "a", "b", "--lease", "77").err())
         .startsWith("balsa: refused: ")
         .contains("lease");
-    String closed = "http://127.0.0.1:" + Ports.free();
+    String closed = Ports.freeUrl();
     assertEnds(
         Console.run("put", "a", "b", "--endpoints", closed),
         1,

@@ -1,6 +1,7 @@
 package io.balsa.cli;
 
-import static io.balsa.cli.FailingCluster.await;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaLock;
@@ -13,7 +14,6 @@ import io.balsa.client.Registration;
 import io.balsa.client.ServiceInstance;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
-import io.balsa.cluster.Await;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -187,7 +187,7 @@ final class LongLived implements AutoCloseable {
     RangeOptions queue =
         new RangeOptions()
             .setPrefix(Buffer.buffer(holder.substring(0, holder.lastIndexOf('/') + 1)));
-    Await.until("a waiter behind " + holder, OPENING, () -> await(other.range(queue)).count() == 2);
+    until("a waiter behind " + holder, OPENING, () -> await(other.range(queue)).count() == 2);
   }
 
   private static boolean has(WatchEvent event, String value) {
@@ -263,8 +263,7 @@ final class LongLived implements AutoCloseable {
             "--to=" + copyUrl);
     add("import --follow", false, firstOf(copied, follow));
     await(firstOf(watched.shows(OLD), watch));
-    Await.until(
-        "the first copy", OPENING, () -> follow.isComplete() || await(copy.get(name)) != null);
+    until("the first copy", OPENING, () -> follow.isComplete() || await(copy.get(name)) != null);
 
     String lease =
         new JsonObject(

@@ -2,28 +2,14 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempMember;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code member} and {@code lease}, with one member. */
 class MemberAndLeaseCommandsTest {
-  @TempDir static Path dir;
-  private static TestMember cluster;
-
-  @BeforeAll
-  static void start() {
-    cluster = new TestMember(dir);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  @TempMember private static MemberCommands cluster;
 
   private static void assertRefused(Console console, String reason) {
     assertThat(console.err()).startsWith("balsa: refused: ").contains(reason).hasLineCount(1);
@@ -33,8 +19,8 @@ class MemberAndLeaseCommandsTest {
   /** The member is never started: a learner may be down. */
   @Test
   void aMemberIsAddedMovedAndRemoved() {
-    String peer = "http://127.0.0.1:" + Ports.free();
-    String moved = "http://127.0.0.1:" + Ports.free();
+    String peer = Ports.freeUrl();
+    String moved = Ports.freeUrl();
 
     Console added = cluster.run("member", "add", "n2", peer);
     assertThat(added.err()).isEmpty();

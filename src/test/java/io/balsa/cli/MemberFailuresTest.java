@@ -2,7 +2,7 @@ package io.balsa.cli;
 
 import static io.balsa.cli.FailingCluster.ELECTION_MILLIS;
 import static io.balsa.cli.FailingCluster.REQUEST_MILLIS;
-import static io.balsa.cli.FailingCluster.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -12,6 +12,7 @@ import io.balsa.cli.LongLived.Thing;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
+import io.balsa.kit.Await;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.file.Path;
@@ -161,7 +162,11 @@ class MemberFailuresTest {
       this.leaseMillis = LongLived.TTL_SECONDS * 1_000 + (victimLeads ? 6 : 1) * ELECTION_MILLIS;
       this.cluster = new FailingCluster(directory, victimLeads);
       this.rows = TABLE.stream().filter(row -> row.failure() == failure).toList();
-      this.copy = await(Balsa.start(cluster.vertx, FailingCluster.options(directory, "copy")));
+      this.copy =
+          await(
+              Balsa.start(
+                  cluster.vertx,
+                  FailingCluster.options(directory.resolve("copy")).setName("copy")));
     }
 
     void open() {
@@ -213,7 +218,7 @@ class MemberFailuresTest {
       for (Row row : some) {
         open.get(row.way()).things().forEach(thing -> seen.add(see(row, thing)));
       }
-      return seen.stream().map(FailingCluster::await).toList();
+      return seen.stream().map(Await::await).toList();
     }
 
     private Future<Seen> see(Row row, Thing thing) {

@@ -1,30 +1,24 @@
 package io.balsa.cli;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
-import io.balsa.cluster.Await;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Of {@code member update} and a change of the settings, the later one counts. */
 class MemberUpdateTest {
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   @TempDir private Path directory;
   private String url;
-
-  @AfterEach
-  void close() {
-    vertx.close().await();
-  }
 
   @Test
   void anUpdateSurvivesRestartsUntilTheSettingsChange() {
@@ -42,17 +36,15 @@ class MemberUpdateTest {
 
   /** With a new client URL each time, which shows when the member has published its URLs. */
   private Balsa start(String peerUrl) {
-    url = "http://127.0.0.1:" + Ports.free();
+    url = Ports.freeUrl();
     Balsa member =
         Balsa.start(
                 vertx,
-                new BalsaOptions()
-                    .setDataDir(directory.toString())
+                TestMember.options(directory)
                     .setListenClientUrls(List.of(url))
-                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free())
                     .setInitialAdvertisePeerUrls(List.of(peerUrl)))
             .await();
-    Await.until("its URLs are published", Duration.ofSeconds(30), () -> run("list").contains(url));
+    until("its URLs are published", () -> run("list").contains(url));
     return member;
   }
 

@@ -1,15 +1,16 @@
 package io.balsa.cli;
 
+import static io.balsa.kit.Await.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.cluster.Ports;
 import io.balsa.config.Flag;
 import io.balsa.config.RestoreConfig;
 import io.balsa.config.Settings;
 import io.balsa.engine.MemberInfo;
-import io.vertx.core.Vertx;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TestMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands find the server's data directory where the server does, and touch no foreign one. */
 class SettingSourcesTest {
+  @TempMember private static MemberCommands member;
   private static String backup;
 
   @TempDir private Path directory;
@@ -31,11 +33,9 @@ class SettingSourcesTest {
   @BeforeAll
   static void save(@TempDir Path shared) {
     backup = shared.resolve("backup.db").toString();
-    try (TestMember member = new TestMember(shared)) {
-      member.put("k", "v");
-      assertThat(Console.run("snapshot", "save", backup, "--endpoints", member.url).err())
-          .isEmpty();
-    }
+
+    member.put("k", "v");
+    assertThat(Console.run("snapshot", "save", backup, "--endpoints", member.url).err()).isEmpty();
   }
 
   @ParameterizedTest
@@ -84,15 +84,8 @@ class SettingSourcesTest {
   void aForeignDirectoryIsNamedAndLeftAlone(String file, String reason) throws IOException {
     create(file);
     String data = directory.toString();
-    BalsaOptions options =
-        new BalsaOptions()
-            .setDataDir(data)
-            .setListenClientUrls(List.of("http://127.0.0.1:" + Ports.free()))
-            .setListenPeerUrl("http://127.0.0.1:" + Ports.free());
-    Vertx vertx = Vertx.vertx();
-    String atStart =
-        Balsa.start(vertx, options).map("started").otherwise(Throwable::getMessage).await();
-    vertx.close().await();
+    BalsaOptions options = TestMember.options(directory);
+    String atStart = failure(Balsa.start(member.vertx, options)).getMessage();
 
     assertThat(
             List.of(

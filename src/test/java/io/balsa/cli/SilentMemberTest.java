@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.cli.ClusterOptions.Connection;
 import io.balsa.config.ClientTls;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,12 +26,7 @@ class SilentMemberTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final int LONG_BYTES = 1 << 20;
 
-  private final Vertx vertx = Vertx.vertx();
-
-  @AfterEach
-  void close() {
-    vertx.close().await();
-  }
+  @TempVertx private Vertx vertx;
 
   private String serve(Handler<HttpServerRequest> handler) {
     return "http://127.0.0.1:"

@@ -1,11 +1,12 @@
 package io.balsa.cli;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.cluster.Await;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -13,26 +14,18 @@ import io.vertx.core.http.HttpServerRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code snapshot save} when something is wrong. */
 class SnapshotCommandTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String LEADER = "{\"leader\":{},\"appliedIndex\":1}";
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final List<String> asked = new CopyOnWriteArrayList<>();
   @TempDir private Path directory;
-
-  @AfterEach
-  void close() {
-    vertx.close().await();
-  }
 
   @Test
   void theSurvivorOfALostMajorityIsSaved() {
@@ -41,8 +34,7 @@ class SnapshotCommandTest {
     Future<Balsa> first = start(1, url, peers);
     Balsa second = start(2, url(), peers).await();
     first.await();
-    Await.until(
-        "a write", LIMIT, () -> Console.run("put", "k", "v", "--endpoints", url).exitCode() == 0);
+    until("a write", () -> Console.run("put", "k", "v", "--endpoints", url).exitCode() == 0);
     second.stop().await();
 
     Console saved = save(url);
@@ -158,6 +150,6 @@ class SnapshotCommandTest {
   }
 
   private static String url() {
-    return "http://127.0.0.1:" + Ports.free();
+    return Ports.freeUrl();
   }
 }

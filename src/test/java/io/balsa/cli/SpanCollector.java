@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import static io.balsa.kit.Await.await;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
@@ -12,10 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 
 /** A collector on loopback that takes OTLP over HTTP. It reads the fields that tests need. */
-public final class SpanCollector implements AutoCloseable {
+public final class SpanCollector {
   /** A span; the ids are hexadecimal. */
   public record Span(
       String traceId,
@@ -25,29 +26,26 @@ public final class SpanCollector implements AutoCloseable {
       Map<String, String> attributes,
       String instance) {}
 
-  private final Vertx vertx = Vertx.vertx();
   private final List<Span> spans = new CopyOnWriteArrayList<>();
   private final HttpServer server;
 
-  public SpanCollector() throws Exception {
+  public SpanCollector(Vertx vertx) {
     server =
-        vertx
-            .createHttpServer()
-            .requestHandler(
-                request ->
-                    request
-                        .body()
-                        .onSuccess(
-                            body -> {
-                              if (request.path().equals("/v1/traces")) {
-                                take(body);
-                              }
-                              request.response().end();
-                            }))
-            .listen(0, "127.0.0.1")
-            .toCompletionStage()
-            .toCompletableFuture()
-            .get(20, TimeUnit.SECONDS);
+        await(
+            vertx
+                .createHttpServer()
+                .requestHandler(
+                    request ->
+                        request
+                            .body()
+                            .onSuccess(
+                                body -> {
+                                  if (request.path().equals("/v1/traces")) {
+                                    take(body);
+                                  }
+                                  request.response().end();
+                                }))
+                .listen(0, "127.0.0.1"));
   }
 
   public Endpoint endpoint() {
@@ -118,10 +116,5 @@ public final class SpanCollector implements AutoCloseable {
 
   private static String hex(UnknownFieldSet owner, int field) {
     return HexFormat.of().formatHex(bytes(owner, field).toByteArray());
-  }
-
-  @Override
-  public void close() {
-    vertx.close().toCompletionStage().toCompletableFuture().join();
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonArray;
@@ -11,12 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final Map<String, String> answers = new HashMap<>();
   private volatile Runnable onRequest = () -> {};
   private HttpServer server;
@@ -42,11 +42,6 @@ class StatusCommandTest {
     url = "http://127.0.0.1:" + server.actualPort();
     answers.put("/v1/members", members(member("a1", "n1", url), member("b2", "n2")).encode());
     answers.put("/v1/status", status("a1").encode());
-  }
-
-  @AfterEach
-  void close() {
-    vertx.close().await();
   }
 
   @Test

@@ -3,16 +3,16 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
-import io.balsa.TestKeys;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestKeys;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,10 +22,10 @@ class TlsCommandsTest {
   private static final String UNTRUSTED =
       "does not answer: its certificate is not signed by an authority that is trusted here";
 
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final int PORT = Ports.free();
   private static final String URL = "https://127.0.0.1:" + PORT;
-  private static final String PLAIN_URL = "http://127.0.0.1:" + Ports.free();
+  private static final String PLAIN_URL = Ports.freeUrl();
 
   @TempDir static Path dir;
 
@@ -35,20 +35,13 @@ class TlsCommandsTest {
       TestKeys.makePem(dir, name);
     }
     Balsa.start(
-            VERTX,
-            new BalsaOptions()
-                .setDataDir(dir.resolve("data").toString())
+            vertx,
+            TestMember.options(dir.resolve("data"))
                 .setListenClientUrls(List.of(URL, PLAIN_URL))
-                .setListenPeerUrl("http://127.0.0.1:" + Ports.free())
                 .setCertFile(file("member.pem"))
                 .setKeyFile(file("member.key"))
                 .setTrustedCaFile(file("me.pem")))
         .await();
-  }
-
-  @AfterAll
-  static void stop() {
-    VERTX.close().await();
   }
 
   private static String file(String name) {

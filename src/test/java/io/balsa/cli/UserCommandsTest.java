@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
-import io.balsa.TestUsers;
-import io.balsa.cluster.Ports;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.ClientTls;
 import io.balsa.data.Endpoint;
 import io.balsa.doctor.Commands;
-import io.vertx.core.Vertx;
-import java.net.URL;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TestMember;
+import io.balsa.kit.TestUsers;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,9 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that talk to a cluster which enforces users. */
 class UserCommandsTest {
-  private static final Vertx VERTX = Vertx.vertx();
-  private static final int PORT = Ports.free();
-  private static final String URL = "http://127.0.0.1:" + PORT;
+  @TempMember private static TestMember member;
+  private static String url;
   private static final String FAILED =
       "etcdserver: authentication failed, invalid user ID or password\n";
 
@@ -41,19 +37,8 @@ class UserCommandsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    Balsa.start(
-            VERTX,
-            new BalsaOptions()
-                .setDataDir(dir.resolve("data").toString())
-                .setListenClientUrls(List.of(URL))
-                .setListenPeerUrl("http://127.0.0.1:" + Ports.free()))
-        .await();
-    new TestUsers(URL).enable();
-  }
-
-  @AfterAll
-  static void stop() {
-    VERTX.close().await();
+    url = member.url();
+    new TestUsers(url).enable();
   }
 
   private static Console save(String file, String... more) {
@@ -65,7 +50,7 @@ class UserCommandsTest {
     arguments[0] = "snapshot";
     arguments[1] = "save";
     arguments[2] = dir.resolve(file).toString();
-    arguments[3] = "--endpoints=" + URL;
+    arguments[3] = "--endpoints=" + url;
     System.arraycopy(more, 0, arguments, 4, more.length);
     return Console.run(environment, arguments);
   }
@@ -77,7 +62,7 @@ class UserCommandsTest {
   @Test
   void aMeasurementLogsIn() {
     String[] bench = {
-      "bench", "put", "--endpoints", URL, "--seconds=1", "--warm-up=0", "--rate=5", "--user"
+      "bench", "put", "--endpoints", url, "--seconds=1", "--warm-up=0", "--rate=5", "--user"
     };
     String[] root = Arrays.copyOf(bench, bench.length + 1);
     root[bench.length] = "root:rootpw";
@@ -96,7 +81,7 @@ class UserCommandsTest {
     ClusterClient client =
         new ClusterClient(
             new ClusterOptions.Connection(
-                List.of(Endpoint.parse(URL).orElseThrow()), plain, new User("u", "upw")));
+                List.of(Endpoint.parse(url).orElseThrow()), plain, new User("u", "upw")));
     String id =
         client
             .write(
@@ -105,7 +90,7 @@ class UserCommandsTest {
                 BodyPublishers.ofString("{\"ttlSeconds\":600}"),
                 Outcomes.JSON_BODY)
             .getString("id");
-    TestUsers users = new TestUsers(URL);
+    TestUsers users = new TestUsers(url);
 
     // That ends the tokens of the user.
     users.post(users.token("root"), "auth/user/changepw", "{'name':'u','password':'upw'}");
@@ -132,7 +117,7 @@ class UserCommandsTest {
             "-qec",
             java
                 + " -XX:TieredStopAtLevel=1 io.balsa.Main get knone --count --user u --endpoints "
-                + URL
+                + url
                 + " >"
                 + Commands.word(out.toString()),
             "/dev/null");
@@ -158,9 +143,9 @@ class UserCommandsTest {
 
   @Test
   void aSnapshotIsSavedByRootOnly() {
-    assertFails(save("a"), 1, URL + ": etcdserver: user name is empty: log in with --user\n");
-    assertFails(save("a", "--user=u:upw"), 1, URL + ": etcdserver: permission denied\n");
-    assertFails(save("a", "--user", "u:no"), 1, URL + ": user u: " + FAILED);
+    assertFails(save("a"), 1, url + ": etcdserver: user name is empty: log in with --user\n");
+    assertFails(save("a", "--user=u:upw"), 1, url + ": etcdserver: permission denied\n");
+    assertFails(save("a", "--user", "u:no"), 1, url + ": user u: " + FAILED);
     assertThat(dir.resolve("a")).doesNotExist();
     assertThat(save("b", "--user", "root:rootpw").exitCode()).isZero();
     assertThat(run(Map.of("BALSA_USER", "\"root:rootpw\"\n"), "c").exitCode()).isZero();
@@ -168,7 +153,7 @@ class UserCommandsTest {
     assertFails(
         run(Map.of("BALSA_USER", "root:rootpw"), "d", "--user", "u:upw"),
         1,
-        URL + ": etcdserver: permission denied\n");
+        url + ": etcdserver: permission denied\n");
     assertThat(Files.exists(dir.resolve("d"))).isFalse();
   }
 
@@ -191,7 +176,7 @@ class UserCommandsTest {
 
   @Test
   void aSnapshotIsAskedOfTheFirstMemberThatAnswers() {
-    String both = "http://127.0.0.1:" + Ports.free() + "," + URL;
+    String both = Ports.freeUrl() + "," + url;
 
     assertThat(
             Console.run(
@@ -214,34 +199,34 @@ class UserCommandsTest {
 
   @Test
   void statusIsAskedOnBehalfOfAUser() {
-    assertThat(Console.run("status", "--endpoints", URL, "--user", "u:upw").exitCode()).isZero();
+    assertThat(Console.run("status", "--endpoints", url, "--user", "u:upw").exitCode()).isZero();
     assertFails(
-        Console.run("status", "--endpoints", URL),
+        Console.run("status", "--endpoints", url),
         1,
-        URL + "/v1/members answers 401: log in with --user\n");
+        url + "/v1/members answers 401: log in with --user\n");
     assertFails(
-        Console.run("status", "--endpoints", URL, "--user", "u:no"),
+        Console.run("status", "--endpoints", url, "--user", "u:no"),
         1,
-        URL + ": user u: " + FAILED);
+        url + ": user u: " + FAILED);
   }
 
   @Test
   void storesAreComparedOnBehalfOfTheirUsers() {
-    String[] both = {"compare", "--from", URL, "--to", URL};
+    String[] both = {"compare", "--from", url, "--to", url};
     assertThat(compare(both, "--from-user=root:rootpw", "--to-user=root:rootpw").out())
         .contains("equal: ");
     assertFails(
         compare(both, "--from-user=u:upw", "--to-user=root:rootpw"),
         1,
-        "from: " + URL + ": etcdserver: permission denied\n");
+        "from: " + url + ": etcdserver: permission denied\n");
     assertFails(
         compare(both, "--from-user=root:rootpw"),
         1,
-        "to: " + URL + ": etcdserver: user name is empty\n");
+        "to: " + url + ": etcdserver: user name is empty\n");
     assertFails(
         compare(both, "--from-user=root:rootpw", "--to-user=root:no"),
         1,
-        "to: " + URL + ": " + FAILED);
+        "to: " + url + ": " + FAILED);
   }
 
   private static Console compare(String[] both, String... more) {

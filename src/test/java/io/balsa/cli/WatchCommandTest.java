@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.TempMember;
 import io.balsa.verticle.FaultyProxy;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -12,30 +13,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code watch}, with one member. */
 class WatchCommandTest {
-  @TempDir static Path dir;
-  private static TestMember member;
-
-  @BeforeAll
-  static void start() {
-    member = new TestMember(dir);
-  }
-
-  @AfterAll
-  static void stop() {
-    member.close();
-  }
+  @TempMember private static MemberCommands member;
 
   @Test
   void printsARowForEachChange() {

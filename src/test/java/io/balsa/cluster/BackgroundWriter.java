@@ -1,5 +1,7 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
+
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -69,9 +71,8 @@ final class BackgroundWriter implements AutoCloseable {
   /** Waits until {@code count} puts more are acknowledged than were at the call. */
   void awaitProgress(int count) {
     int goal = acknowledged.get() + count;
-    Await.until(
+    until(
         "writes go on",
-        LIMIT,
         () -> {
           if (failure != null) {
             throw new AssertionError("the writer failed", failure);

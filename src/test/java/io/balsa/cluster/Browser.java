@@ -1,9 +1,11 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.deque.html.axecore.results.Rule;
 import com.deque.html.axecore.selenium.AxeBuilder;
+import io.balsa.kit.Await;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,7 +81,7 @@ final class Browser implements AutoCloseable {
   /** Waits until the page shows a text. */
   void await(String text) {
     try {
-      Await.until("the page shows " + text, LIMIT, () -> text().contains(text));
+      until("the page shows " + text, LIMIT, () -> text().contains(text));
     } catch (AssertionError late) {
       throw new AssertionError(late.getMessage() + "; it shows:\n" + text(), late);
     }

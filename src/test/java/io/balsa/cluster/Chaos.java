@@ -1,9 +1,11 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.history.Action.Put;
+import io.balsa.kit.Await;
 import io.vertx.core.json.JsonObject;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -170,7 +172,7 @@ final class Chaos {
     harmed.clear();
     isCut = false;
     long undone = System.nanoTime();
-    Await.until(
+    until(
         "writes are acknowledged after " + first,
         RECOVERY_LIMIT,
         () -> clients.lastWriteNanos() > undone);
@@ -253,7 +255,7 @@ final class Chaos {
       thread.setDaemon(true);
       thread.start();
     }
-    Await.until("a write after the leader's end", LEADER_LIMIT, () -> !written.isEmpty());
+    until("a write after the leader's end", LEADER_LIMIT, () -> !written.isEmpty());
     double seconds = (written.peek() - killed) / 1e9;
     failovers.add(seconds);
     say("%s [%s], next write after %.2f s", Fault.KILL_LEADER, leader, seconds);
@@ -275,7 +277,7 @@ final class Chaos {
     ServerProcess leader = leader();
     long begun = System.nanoTime();
     Runnable undo = harm.apply(leader);
-    Await.until(
+    until(
         "another leader than " + leader + " after " + fault,
         LEADER_LIMIT,
         () -> leaderNow().filter(other -> other != leader).isPresent());

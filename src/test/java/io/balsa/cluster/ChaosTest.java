@@ -12,6 +12,7 @@ import io.balsa.history.Linearizability;
 import io.balsa.history.Operation;
 import io.balsa.history.RevisionOrder;
 import io.balsa.history.Violation;
+import io.balsa.kit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,9 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Seed;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +53,7 @@ class ConditionalWriteTest {
                 }
               }));
     }
-    Await.until(
+    until(
         "half of the increments are done",
         Duration.ofSeconds(60),
         () -> done.get() >= INCREMENTS / 2);

@@ -1,5 +1,8 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -20,22 +23,26 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /** Sends requests whose answers may be longer than any heap: it counts their bytes. */
-final class CountingClient implements AutoCloseable {
+final class CountingClient {
   private static final Duration LIMIT = Duration.ofMinutes(10);
   private static final int TAIL_BYTES = 600;
   private static final int WINDOW_BYTES = 4 << 20;
 
-  private final Vertx vertx = Vertx.vertx();
-  private final Context context = vertx.getOrCreateContext();
-  private final HttpClient http1 =
-      vertx.createHttpClient(new HttpClientOptions().setMaxChunkSize(WINDOW_BYTES));
-  private final HttpClient http2 =
-      vertx.createHttpClient(
-          new HttpClientOptions()
-              .setProtocolVersion(HttpVersion.HTTP_2)
-              .setHttp2ClearTextUpgrade(false)
-              .setHttp2ConnectionWindowSize(WINDOW_BYTES)
-              .setInitialSettings(new Http2Settings().setInitialWindowSize(WINDOW_BYTES)));
+  private final Context context;
+  private final HttpClient http1;
+  private final HttpClient http2;
+
+  CountingClient(Vertx vertx) {
+    context = vertx.getOrCreateContext();
+    http1 = vertx.createHttpClient(new HttpClientOptions().setMaxChunkSize(WINDOW_BYTES));
+    http2 =
+        vertx.createHttpClient(
+            new HttpClientOptions()
+                .setProtocolVersion(HttpVersion.HTTP_2)
+                .setHttp2ClearTextUpgrade(false)
+                .setHttp2ConnectionWindowSize(WINDOW_BYTES)
+                .setInitialSettings(new Http2Settings().setInitialWindowSize(WINDOW_BYTES)));
+  }
 
   /** An answer, while it comes and afterwards. */
   static final class Received {
@@ -80,13 +87,13 @@ final class CountingClient implements AutoCloseable {
 
     /** Waits for its end; fails if it breaks off. */
     Received whole() {
-      UnreadWatches.await(ended.future(), LIMIT);
+      await(ended.future(), LIMIT);
       return this;
     }
 
     /** Waits for so many bytes of an endless answer, or for its end, and gives up the rest. */
     Received first(long wanted) {
-      Await.until(wanted + " bytes", LIMIT, () -> bytes >= wanted || ended.future().isComplete());
+      until(wanted + " bytes", LIMIT, () -> bytes >= wanted || ended.future().isComplete());
       request.reset();
       return this;
     }
@@ -152,10 +159,5 @@ final class CountingClient implements AutoCloseable {
       return request.response();
     }
     return request.send(body);
-  }
-
-  @Override
-  public void close() {
-    UnreadWatches.await(vertx.close(), LIMIT);
   }
 }

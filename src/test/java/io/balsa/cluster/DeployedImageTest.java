@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.deploy.Command;
@@ -7,6 +8,8 @@ import io.balsa.deploy.DeployFiles;
 import io.balsa.deploy.Dockerfile;
 import io.balsa.deploy.ExposedMetrics;
 import io.balsa.deploy.Monitoring;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -38,6 +41,7 @@ class DeployedImageTest {
   private static final String DATA = "/var/lib/balsa";
 
   @RegisterExtension static final Servers servers = new Servers();
+  @TempVertx private static Vertx vertx;
 
   private static final Dockerfile IMAGE = Dockerfile.parse(DeployFiles.text("docker/Dockerfile"));
   private static final int PORT = Ports.free();
@@ -65,7 +69,7 @@ class DeployedImageTest {
     }
     IMAGE.command().forEach(word -> command.add(word.startsWith("/") ? root + word : word));
     process = start(command);
-    Await.until("the member is ready", READY_LIMIT, () -> MEMBER.get("/readyz").status() == 200);
+    until("the member is ready", READY_LIMIT, () -> MEMBER.get("/readyz").status() == 200);
   }
 
   private static Process start(List<String> command) throws IOException {
@@ -80,7 +84,7 @@ class DeployedImageTest {
     environment.put(
         "JDK_JAVA_OPTIONS",
         "-XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=40 -XX:+PrintCommandLineFlags");
-    environment.put("BALSA_LISTEN_PEER_URLS", "http://127.0.0.1:" + Ports.free());
+    environment.put("BALSA_LISTEN_PEER_URLS", Ports.freeUrl());
     return builder.start();
   }
 
@@ -153,25 +157,21 @@ class DeployedImageTest {
   }
 
   private static void putOverGrpc() {
-    Vertx vertx = Vertx.vertx();
-    try {
-      HttpClient client =
-          vertx.createHttpClient(
-              new HttpClientOptions()
-                  .setProtocolVersion(HttpVersion.HTTP_2)
-                  .setHttp2ClearTextUpgrade(false));
-      Buffer keyA = Buffer.buffer(new byte[] {0, 0, 0, 0, 3, 0x0a, 1, 'a'});
-      client
-          .request(HttpMethod.POST, PORT, "127.0.0.1", "/etcdserverpb.KV/Put")
-          .onSuccess(request -> request.putHeader("content-type", "application/grpc").end(keyA));
-      Await.until(
-          "the call is counted",
-          READY_LIMIT,
-          () -> MEMBER.get("/metrics").text().contains("grpc_server_handled_total{"));
-      client.close();
-    } finally {
-      vertx.close();
-    }
+
+    HttpClient client =
+        vertx.createHttpClient(
+            new HttpClientOptions()
+                .setProtocolVersion(HttpVersion.HTTP_2)
+                .setHttp2ClearTextUpgrade(false));
+    Buffer keyA = Buffer.buffer(new byte[] {0, 0, 0, 0, 3, 0x0a, 1, 'a'});
+    client
+        .request(HttpMethod.POST, PORT, "127.0.0.1", "/etcdserverpb.KV/Put")
+        .onSuccess(request -> request.putHeader("content-type", "application/grpc").end(keyA));
+    until(
+        "the call is counted",
+        READY_LIMIT,
+        () -> MEMBER.get("/metrics").text().contains("grpc_server_handled_total{"));
+    client.close();
   }
 
   private static boolean isRoot() {

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -85,7 +86,7 @@ class DiskFillsTest {
 
     writeUntil(() -> refusal(full) != null);
     long since = System.nanoTime();
-    Await.until(
+    until(
         "another leads",
         LIMIT,
         () -> cluster.leaderNow().filter(leader -> leader != full).isPresent());
@@ -103,8 +104,7 @@ class DiskFillsTest {
   /** No restart, nothing lost, and the member that was full takes writes. */
   private void awaitAllIsWell(ServerProcess full) {
     long since = System.nanoTime();
-    Await.until(
-        full + " takes writes again", LIMIT, () -> full.endpoint().put("after", "1").isApplied());
+    until(full + " takes writes again", LIMIT, () -> full.endpoint().put("after", "1").isApplied());
     cluster.awaitAgreement();
     System.out.printf("caught up after ms=%d%n", (System.nanoTime() - since) / 1_000_000);
     assertThat(pids()).isEqualTo(pids);

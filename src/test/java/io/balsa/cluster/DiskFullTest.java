@@ -1,9 +1,9 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("slow")
 class DiskFullTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** Room for a few segments of the log, and the reserve. */
   private static final int DISK_MEGABYTES = 400;
@@ -72,7 +71,7 @@ class DiskFullTest {
     assertThat(leader.get(ClientPort.kv("0")).status()).as("reads go on").isEqualTo(200);
     disk.free();
 
-    Await.until("writes are taken again", LIMIT, () -> put(leader, PUTS_MAX + 1).isApplied());
+    until("writes are taken again", () -> put(leader, PUTS_MAX + 1).isApplied());
     assertAllIsThere(cluster);
     assertThat(full.pid()).isEqualTo(pid);
   }
@@ -96,7 +95,7 @@ class DiskFullTest {
   private static ClientPort lead(TestCluster cluster, ServerProcess member) {
     cluster.awaitQuiet();
     cluster.leader().endpoint().post("/v1/leader", "{\"member\":\"" + member.name() + "\"}");
-    Await.until(member + " leads", LIMIT, () -> cluster.leader() == member);
+    until(member + " leads", () -> cluster.leader() == member);
     return member.endpoint();
   }
 

@@ -3,7 +3,9 @@ package io.balsa.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.TestAuthority;
+import io.balsa.kit.Ports;
+import io.balsa.kit.Seed;
+import io.balsa.kit.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,7 +155,7 @@ class DoctorTest {
 
   @Test
   void aMemberThatNeverStarted() {
-    String peerUrl = "http://127.0.0.1:" + Ports.free();
+    String peerUrl = Ports.freeUrl();
     n1.endpoint().post("/v1/members", "{\"name\":\"n4\",\"peerUrls\":[\"" + peerUrl + "\"]}");
     patient.does("Start n4 .* Or, if it is not needed:", none -> {});
 
@@ -197,7 +199,7 @@ class DoctorTest {
   @Test
   void aWrongPeerUrl() {
     String right = n3.peerUrl();
-    String wrong = "http://127.0.0.1:" + Ports.free();
+    String wrong = Ports.freeUrl();
     n3.kill();
     n3.start(List.of(), elsewhere(right, wrong));
     patient.does(
@@ -295,7 +297,7 @@ class DoctorTest {
                 "--listen-client-urls",
                 url,
                 "--listen-peer-urls",
-                "http://127.0.0.1:" + Ports.free(),
+                Ports.freeUrl(),
                 "--cert-file",
                 "server.pem",
                 "--key-file",

@@ -1,7 +1,9 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Await;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -14,7 +16,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * held for ever, and what needs them must not happen, though it takes milliseconds otherwise.
  */
 class DurabilityOrderTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** Several election timeouts. */
   private static final Duration SPAN = Duration.ofSeconds(3);
@@ -39,9 +40,8 @@ class DurabilityOrderTest {
       strace.close();
     }
     cluster.start();
-    Await.until(
+    until(
         "writes are acknowledged again",
-        LIMIT,
         () -> cluster.leader().endpoint().put("after", "1").isApplied());
     cluster.awaitAgreement();
     for (ServerProcess member : cluster.members()) {

@@ -1,7 +1,9 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Ports;
 import io.balsa.manual.Block;
 import io.balsa.manual.Page;
 import io.balsa.manual.Step;
@@ -68,7 +70,7 @@ class EmbeddedApplicationTest {
     JsonObject options =
         new JsonObject()
             .put("listenClientUrls", port.base().toString())
-            .put("listenPeerUrls", "http://127.0.0.1:" + Ports.free());
+            .put("listenPeerUrls", Ports.freeUrl());
     Files.writeString(project.resolve("options.json"), options.encode());
     List<String> words = new ArrayList<>(List.of(steps.get(0).command().split(" ")));
     words.add("-Dmaven.repo.local=" + repository);
@@ -81,7 +83,7 @@ class EmbeddedApplicationTest {
             .redirectOutput(log.toFile())
             .start();
     servers.closeLater(application::destroyForcibly);
-    Await.until(
+    until(
         "the application prints what the page shows, in " + log,
         LIMIT,
         () -> steps.get(0).beginsWith(text(log)));

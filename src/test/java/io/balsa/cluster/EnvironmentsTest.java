@@ -1,8 +1,11 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.kit.Await;
+import io.balsa.kit.Ports;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.Socket;
@@ -242,7 +245,7 @@ class EnvironmentsTest {
   }
 
   private static void await(Job job, BooleanSupplier isReady) {
-    Await.until(
+    until(
         job.line() + " is ready",
         LIMIT,
         () -> {

@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.kit.Ports;
 import io.balsa.parity.EtcdProcess;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -1,7 +1,9 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Ports;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -60,17 +62,16 @@ class EtcdctlMembersTest {
             "Error: etcdserver: can only promote a learner member which is in sync with leader");
 
     fresh.start();
-    Await.until(
+    until(
         "n4 tells its name and is a learner",
         LIMIT,
         () ->
             ctl(cluster, "member", "list").text().lines().anyMatch(line(fresh, id, true)::equals));
-    Await.until(
-        "n4 is promoted", LIMIT, () -> ctl(cluster, "member", "promote", id).exitCode() == 0);
+    until("n4 is promoted", LIMIT, () -> ctl(cluster, "member", "promote", id).exitCode() == 0);
     fresh.awaitReady();
     assertThat(ctl(cluster, "member", "list").ok().lines()).contains(line(fresh, id, false));
 
-    String elsewhere = "http://127.0.0.1:" + Ports.free();
+    String elsewhere = Ports.freeUrl();
     assertThat(ctl(cluster, "member", "update", id, "--peer-urls=" + elsewhere).ok())
         .startsWith("Member %16s updated in cluster ".formatted(id));
     assertThat(ctl(cluster, "member", "list").ok()).contains(", n4, " + elsewhere + ", ");
@@ -99,7 +100,7 @@ class EtcdctlMembersTest {
     fresh.awaitReady();
     assertThat(EtcdctlCommand.run(List.of(fresh.endpoint()), "get", "before").ok())
         .isEqualTo("before\n1\n");
-    Await.until(
+    until(
         "n4 has told its name",
         LIMIT,
         () ->
@@ -131,7 +132,7 @@ class EtcdctlMembersTest {
     String gone = id(down);
     down.kill();
     ServerProcess leader = cluster.leader();
-    Await.until("the leader misses " + down.name(), LIMIT, () -> !hears(leader, gone));
+    until("the leader misses " + down.name(), LIMIT, () -> !hears(leader, gone));
     assertThat(
             ctl(cluster, "member", "add", "n4", "--peer-urls=http://127.0.0.1:" + Ports.free())
                 .refusal())

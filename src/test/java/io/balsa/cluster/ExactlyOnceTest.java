@@ -1,7 +1,9 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Seed;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -48,8 +50,7 @@ class ExactlyOnceTest {
       Client client = new Client(cluster, "client" + i, i, new Random(random.nextLong()));
       clients.add(threads.submit(client::run));
     }
-    Await.until(
-        "half of the writes are done", Duration.ofSeconds(60), () -> done.get() >= WRITES / 2);
+    until("half of the writes are done", Duration.ofSeconds(60), () -> done.get() >= WRITES / 2);
     ServerProcess leader = cluster.leader();
     leader.kill();
     for (Future<?> client : clients) {

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -58,7 +59,7 @@ class ExhaustionTest {
     assertThat(server.logText()).containsIgnoringCase("too many open files");
 
     limitOpenFiles(server, 1024);
-    Await.until(
+    until(
         "writes are taken again",
         Duration.ofSeconds(10),
         () -> client.put("k", "after").status() == 200);

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -33,7 +34,7 @@ class GivenBackHeapTest {
       assertThat(server.endpoint().put("k", VALUE).status()).isEqualTo(200);
     }
 
-    Await.until(
+    until(
         "memory to be given back",
         LIMIT,
         () -> server.residentMib("VmRSS") < server.residentMib("VmHWM") - GIVEN_BACK_MIB);

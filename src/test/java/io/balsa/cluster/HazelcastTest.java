@@ -1,8 +1,12 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.kit.Await;
+import io.balsa.kit.Ports;
+import io.balsa.kit.Seed;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +98,7 @@ class HazelcastTest {
     fourth.awaitReady(LIMIT);
     members.add(fourth);
     for (ServerProcess member : members) {
-      Await.until(
+      until(
           "all are voters for " + member,
           LIMIT,
           () -> members(member).contains("n4 voter " + fourth.peerUrl()));
@@ -130,12 +134,11 @@ class HazelcastTest {
 
     assertThat(fourth.endpoint().get("/v1/kv/greeting").text()).isEqualTo("hello");
     for (ServerProcess member : members) {
-      Await.until(
+      until(
           "n4 is a voter for " + member,
           LIMIT,
           () -> members(member).contains("n4 voter " + fourth.peerUrl()));
-      Await.until(
-          member + " has discovery", LIMIT, () -> !warnings(member).contains("no-discovery"));
+      until(member + " has discovery", LIMIT, () -> !warnings(member).contains("no-discovery"));
       assertThat(member.logText()).doesNotContain("Failed to handle member");
     }
   }
@@ -152,7 +155,7 @@ class HazelcastTest {
     moved.move();
     moved.start();
     moved.awaitReady(LIMIT);
-    Await.until(
+    until(
         "the log tells where n3 is now",
         LIMIT,
         () -> members(members.get(0)).contains("n3 voter " + moved.peerUrl()));
@@ -175,7 +178,7 @@ class HazelcastTest {
     order.get(0).start();
     order.get(1).start();
     for (ServerProcess early : order.subList(0, 2)) {
-      Await.until(early + " waits", LIMIT, () -> early.logText().contains("waiting to join"));
+      until(early + " waits", LIMIT, () -> early.logText().contains("waiting to join"));
     }
     Await.never(
         "a member serves without " + order.get(2),
@@ -189,7 +192,7 @@ class HazelcastTest {
       order.get(1).start();
     }
     members.forEach(member -> member.awaitReady(LIMIT));
-    Await.until(
+    until(
         "all list the same",
         LIMIT,
         () ->
@@ -219,7 +222,7 @@ class HazelcastTest {
     all.forEach(ServerProcess::start);
 
     // Until those that lose have ended, and for a while after.
-    Await.until(
+    until(
         "of two under one name at least one ends",
         LIMIT,
         () ->
@@ -281,7 +284,7 @@ class HazelcastTest {
     }
     members.forEach(ServerProcess::start);
     members.forEach(member -> member.awaitReady(LIMIT));
-    Await.until(
+    until(
         "all are known",
         LIMIT,
         () ->
@@ -308,7 +311,7 @@ class HazelcastTest {
     assertThat(members.get(1).endpoint().get("/v1/kv/key").text()).isEqualTo("value");
 
     proxies.forEach(PortProxy::heal);
-    Await.until(
+    until(
         "Hazelcast connects again",
         LIMIT,
         () -> proxies.stream().mapToInt(PortProxy::connections).sum() > 0);

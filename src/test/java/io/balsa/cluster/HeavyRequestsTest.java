@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static io.vertx.core.http.HttpMethod.DELETE;
 import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
@@ -20,6 +21,9 @@ import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.cluster.CountingClient.Received;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -83,6 +87,7 @@ class HeavyRequestsTest {
   }
 
   @RegisterExtension final Servers servers = new Servers();
+  @TempVertx private Vertx vertx;
 
   private final List<String> faults = new ArrayList<>();
   private TestCluster cluster;
@@ -93,7 +98,7 @@ class HeavyRequestsTest {
   void noRequestAndNoGrowthEndsOrStallsAMember() {
     // Some reads compare every value before they answer.
     cluster = servers.cluster(3, JVM_OPTIONS, "--request-timeout=60s");
-    client = servers.closeLater(new CountingClient());
+    client = new CountingClient(vertx);
     cluster.awaitQuiet();
     long term = status().term();
 
@@ -191,7 +196,7 @@ class HeavyRequestsTest {
             .setStartRevision(status().revision() + 1);
     Received watch =
         call(way, "Watch/Watch", WatchRequest.newBuilder().setCreateRequest(create).build());
-    Await.until("the watch is created", LIMIT, () -> watch.bytes() > 0);
+    until("the watch is created", LIMIT, () -> watch.bytes() > 0);
     Message delete =
         DeleteRangeRequest.newBuilder().setKey(FROM).setRangeEnd(TO).setPrevKv(true).build();
     answered(way, "delete with previous values", "KV/DeleteRange", delete, BYTES);
@@ -202,7 +207,7 @@ class HeavyRequestsTest {
   private void deleteWatchedByRest() {
     String path = "/v1/watch?previous=true&prefix=" + PREFIX + "&from=" + (status().revision() + 1);
     Received watch = client.http(nextMember(), GET, path, "");
-    Await.until("the watch is created", LIMIT, () -> watch.bytes() > 0);
+    until("the watch is created", LIMIT, () -> watch.bytes() > 0);
     rest("delete", DELETE, "/v1/kv?prefix=" + PREFIX, "", null);
     expect("REST watch of it", () -> watch.first(BYTES), BYTES, null);
     assertThat(count(PREFIX)).isZero();
@@ -227,10 +232,7 @@ class HeavyRequestsTest {
       String key = "after/" + text(calls++, keyBytes);
       String put =
           JsonObject.of("then", JsonArray.of(JsonObject.of("put", item(key, "")))).encode();
-      Await.until(
-          member + " takes new keys",
-          Duration.ofSeconds(30),
-          () -> member.endpoint().post("/v1/txn", put).isApplied());
+      until(member + " takes new keys", () -> member.endpoint().post("/v1/txn", put).isApplied());
     }
   }
 

@@ -1,7 +1,9 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Seed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -117,7 +119,7 @@ class HostileClientsTest {
       try (Crowd crowd = Crowd.open(port, 200)) {
         crowd.send(i -> hello);
         crowd.send("\r\n\r\n");
-        Await.until("all are told", LIMIT, () -> crowd.closed() == 200);
+        until("all are told", () -> crowd.closed() == 200);
       }
     }
   }
@@ -139,7 +141,7 @@ class HostileClientsTest {
         crowd.send(i -> broken.get(i % broken.size()));
         awaitServed(100);
         crowd.send("\r\n\r\n".repeat(10));
-        Await.until("all are closed", LIMIT, () -> crowd.closed() == 60);
+        until("all are closed", () -> crowd.closed() == 60);
       }
     }
   }
@@ -192,7 +194,7 @@ class HostileClientsTest {
         }
         try (Crowd crowd = Crowd.open(server.peerUrl(), 5)) {
           crowd.send(i -> call.toArray());
-          Await.until("all are told", LIMIT, () -> crowd.answers().size() == 5);
+          until("all are told", () -> crowd.answers().size() == 5);
           assertThat(crowd.answers()).noneMatch(answer -> answer.contains("Exception"));
         }
       }
@@ -212,7 +214,7 @@ class HostileClientsTest {
   void tenThousandIdleConnections() throws IOException {
     idle(10_000);
     try (Crowd crowd = Crowd.open(client.base().toString(), 1_000)) {
-      Await.until("all are closed", Duration.ofSeconds(90), () -> crowd.closed() == 1_000);
+      until("all are closed", Duration.ofSeconds(90), () -> crowd.closed() == 1_000);
     }
   }
 
@@ -405,7 +407,7 @@ class HostileClientsTest {
           assertThat(granted.status()).isIn(200, 429);
         });
     assertThat(client.get("/v1/leases").status()).isEqualTo(200);
-    Await.until(
+    until(
         "all have expired",
         Duration.ofSeconds(60),
         () -> client.get("/v1/leases").json().getJsonArray("leases").isEmpty());
@@ -427,7 +429,7 @@ class HostileClientsTest {
 
   private void awaitServed(int more) {
     long before = good.requests();
-    Await.until("a good client is served", LIMIT, () -> good.requests() >= before + more);
+    until("a good client is served", () -> good.requests() >= before + more);
   }
 
   private void drip(Crowd crowd) {

@@ -1,8 +1,10 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.deploy.Command;
+import io.balsa.kit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -45,9 +47,9 @@ class LaunchedMemberTest {
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("JAVA_OPTS", String.join(" ", BalsaJar.JVM_OPTIONS) + " " + javaOptions);
     environment.put("BALSA_LISTEN_CLIENT_URLS", port.base().toString());
-    environment.put("BALSA_LISTEN_PEER_URLS", "http://127.0.0.1:" + Ports.free());
+    environment.put("BALSA_LISTEN_PEER_URLS", Ports.freeUrl());
     member = builder.start();
-    Await.until("the member serves", LIMIT, () -> port.get("/readyz").status() == 200);
+    until("the member serves", LIMIT, () -> port.get("/readyz").status() == 200);
   }
 
   private void stop() {

@@ -1,7 +1,9 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Await;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -296,9 +298,8 @@ class LivePageTest {
 
     member.pause();
     browser.await("Interrupted: the member does not answer");
-    Await.until(
+    until(
         "a write without it",
-        Duration.ofSeconds(30),
         () -> others.get(0).endpoint().put("resumed/a", "meanwhile").isApplied());
     member.resume();
     browser.await("meanwhile");

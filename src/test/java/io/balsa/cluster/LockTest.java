@@ -1,11 +1,15 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
+import io.balsa.kit.Await;
+import io.balsa.kit.Seed;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +34,7 @@ class LockTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   @RegisterExtension final Servers servers = new Servers();
+  @TempVertx private Vertx vertx;
 
   /** One accepted write under the lock. */
   private record Record(long revision, long nanos, String holder, long token) {}
@@ -41,9 +46,7 @@ class LockTest {
     TestCluster cluster = servers.cluster(3);
     List<String> endpoints =
         cluster.endpoints().stream().map(port -> port.base().toString()).toList();
-    Vertx vertx = Vertx.vertx();
-    servers.closeLater(
-        () -> vertx.close().toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS));
+
     List<Record> records = new CopyOnWriteArrayList<>();
     BalsaClient.create(vertx, new BalsaClientOptions().setEndpoints(endpoints))
         .watch(WatchOptions.ofKey(LockContender.RECORD))
@@ -60,7 +63,7 @@ class LockTest {
 
     for (int round = 0; round < ROUNDS; round++) {
       int seen = records.size();
-      Await.until("all three hold the lock in turn", LIMIT, () -> holders(records, seen) == 3);
+      until("all three hold the lock in turn", () -> holders(records, seen) == 3);
       Record last = records.get(records.size() - 1);
       String victim = last.holder().substring(0, 1);
       Process process = processes.get(victim);

@@ -1,10 +1,12 @@
 package io.balsa.cluster;
 
-import static io.balsa.Held.held;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -13,9 +15,9 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,6 +29,7 @@ class LongAnswersTest {
   private static final int READERS = 2;
 
   @RegisterExtension static final Servers servers = new Servers();
+  @TempVertx private Vertx vertx;
 
   /** The first bytes of a gRPC message, and how many followed. */
   private static final class Received {
@@ -55,7 +58,6 @@ class LongAnswersTest {
       String value = Character.toString('a' + i % 26).repeat(VALUE_BYTES);
       assertThat(server.endpoint().put("long/" + i, value).status()).isEqualTo(200);
     }
-    Vertx vertx = Vertx.vertx();
     HttpClient client =
         held(
             vertx.createHttpClient(
@@ -69,8 +71,7 @@ class LongAnswersTest {
     }
 
     for (Future<Received> answer : answers) {
-      Received received =
-          answer.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      Received received = await(answer, Duration.ofSeconds(60));
       assertThat(received.bytes).isGreaterThan((long) VALUES * VALUE_BYTES);
       assertThat(received.prefix.getUnsignedInt(1)).isEqualTo(received.bytes - 5);
     }
@@ -79,7 +80,6 @@ class LongAnswersTest {
         READERS, VALUES, (System.nanoTime() - begun) / 1_000_000, server.liveMib());
     assertThat(server.isRunning()).isTrue();
     assertThat(server.alarms()).isEmpty();
-    vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
   }
 
   private static Future<Received> list(HttpClient client, int port) {

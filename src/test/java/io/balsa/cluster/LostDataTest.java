@@ -1,12 +1,13 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.kit.Seed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.MatchResult;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LostDataTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int KEYS = 100;
   private static final Pattern CURL = Pattern.compile("curl .*?(?= \\d\\. |; without)");
 
@@ -121,8 +121,7 @@ class LostDataTest {
     shell(commands.get(1));
     lost.setMembership(cluster.members(), "existing");
     lost.start();
-    Await.until(
-        "the member is promoted", LIMIT, () -> tryShell(commands.get(2)).contains("\"members\""));
+    until("the member is promoted", () -> tryShell(commands.get(2)).contains("\"members\""));
     lost.awaitReady();
     cluster.awaitAgreement();
     for (int n = 0; n < KEYS; n++) {

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonArray;
@@ -79,7 +80,7 @@ class LostMajorityTest {
     for (int i = 0; i < WRITERS; i++) {
       writers.add(writer(client, "writer" + i));
     }
-    Await.until("writes go on", LIMIT, () -> acknowledged.size() > 500);
+    until("writes go on", LIMIT, () -> acknowledged.size() > 500);
 
     Instant killed = Instant.now();
     lost.forEach(ServerProcess::kill);
@@ -140,8 +141,7 @@ class LostMajorityTest {
     emptied.setMembership(cluster.members(), "existing");
     emptied.start();
     String promote = "/v1/members/" + emptied.name() + "/promote";
-    Await.until(
-        "it is promoted", LIMIT, () -> survivor.endpoint().post(promote, "").status() == 200);
+    until("it is promoted", LIMIT, () -> survivor.endpoint().post(promote, "").status() == 200);
     emptied.awaitReady();
     cluster.awaitAgreement();
   }

@@ -1,5 +1,7 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -11,6 +13,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.SocketAddress;
@@ -32,6 +35,7 @@ class ManyWatchesTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   @RegisterExtension final Servers servers = new Servers();
+  @TempVertx private Vertx vertx;
 
   private final AtomicInteger created = new AtomicInteger();
   private final Set<ByteString> heard = ConcurrentHashMap.newKeySet();
@@ -51,8 +55,6 @@ class ManyWatchesTest {
   private void deliverToEach(String heap, int streams) throws Exception {
     ServerProcess server =
         servers.cluster(1, List.of(heap, "-XX:+ExitOnOutOfMemoryError")).members().get(0);
-    Vertx vertx = Vertx.vertx();
-    servers.closeLater(() -> UnreadWatches.await(vertx.close(), LIMIT));
     GrpcClient client = GrpcClient.client(vertx);
     SocketAddress address =
         SocketAddress.inetSocketAddress(server.endpoint().base().getPort(), "127.0.0.1");
@@ -64,9 +66,9 @@ class ManyWatchesTest {
       for (int i = stream; i < stream + BATCH; i++) {
         opened.add(open(client, address, i * PER_STREAM));
       }
-      UnreadWatches.await(Future.all(opened), LIMIT);
+      await(Future.all(opened), LIMIT);
     }
-    Await.until("all are created", LIMIT, () -> created.get() == watches || !wrong.isEmpty());
+    until("all are created", LIMIT, () -> created.get() == watches || !wrong.isEmpty());
     assertThat(wrong).isEmpty();
     long bytes = server.liveBytes() - bytesBefore;
     KVGrpcClient kv = KVGrpcClient.create(client, address);
@@ -77,9 +79,9 @@ class ManyWatchesTest {
             RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(key(i)).setValue(key(i))));
       }
-      UnreadWatches.await(kv.txn(puts.build()), LIMIT);
+      await(kv.txn(puts.build()), LIMIT);
     }
-    Await.until("each has its event", LIMIT, () -> heard.size() == watches || !wrong.isEmpty());
+    until("each has its event", LIMIT, () -> heard.size() == watches || !wrong.isEmpty());
 
     System.out.printf(
         "ManyWatchesTest: %d streams, %d watches, %d bytes%n", streams, watches, bytes);

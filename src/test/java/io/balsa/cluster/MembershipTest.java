@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonArray;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Members fall behind, come, lead and go while a client writes all the time. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
   // With fewer, as in all other tests on a small machine, verticles share a loop.
   // How much log a leader keeps for who lags behind follows its heap.
   private static final List<String> SMALL_OF_FOUR =
@@ -66,7 +66,7 @@ class MembershipTest {
     assertThat(bulk(behind)).as("a ready member lacks 5,000 entries at most").isGreaterThan(1_000);
     writer.awaitProgress(50);
 
-    Await.until(
+    until(
         "the snapshot to be installed",
         Duration.ofSeconds(60),
         () -> SNAPSHOT_INSTALLED.matcher(behind.endpoint().get("/metrics").text()).find());
@@ -106,7 +106,7 @@ class MembershipTest {
     awaitMembers(cluster, Set.of("n1", "n2", "n3"), Set.of("n4"));
     writer.awaitProgress(50);
 
-    Await.until("n4 is promoted", LIMIT, () -> isPromoted(cluster, "n4"));
+    until("n4 is promoted", () -> isPromoted(cluster, "n4"));
     fresh.awaitReady();
     awaitMembers(cluster, Set.of("n1", "n2", "n3", "n4"), Set.of());
     writer.awaitProgress(50);
@@ -148,9 +148,8 @@ class MembershipTest {
 
   /** Waits until every running member lists exactly these, and all lists are the same. */
   private static void awaitMembers(TestCluster cluster, Set<String> voters, Set<String> learners) {
-    Await.until(
+    until(
         "all members list the voters " + voters + " and the learners " + learners,
-        LIMIT,
         () -> {
           List<Answer> answers =
               cluster.running().stream()

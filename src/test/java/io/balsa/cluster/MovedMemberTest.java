@@ -1,5 +1,8 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
+
+import io.balsa.kit.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -79,7 +82,7 @@ class MovedMemberTest {
 
   private void awaitReady(String name, Process process, String address) {
     ClientPort port = new ClientPort(URI.create("http://" + address + ":" + clientPort));
-    Await.until(
+    until(
         name + " is ready", LIMIT, () -> process.isAlive() && port.get("/readyz").status() == 200);
   }
 }

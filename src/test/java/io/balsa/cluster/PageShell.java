@@ -1,8 +1,10 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.deploy.Command;
+import io.balsa.kit.Ports;
 import io.balsa.manual.Block;
 import io.balsa.manual.Page;
 import io.balsa.manual.Step;
@@ -107,7 +109,7 @@ final class PageShell implements AutoCloseable {
   private void startMembers(Step start) {
     String clientPorts = "%s,%s,%s".formatted(here("2379"), here("22379"), here("32379"));
     write(start.command() + " --ports " + clientPorts + " > dev.log 2>&1 &\n");
-    Await.until(
+    until(
         start.place() + ": the members are ready",
         LIMIT,
         () -> read(directory.resolve("dev.log")).contains("Ctrl-C stops them"));
@@ -145,7 +147,7 @@ final class PageShell implements AutoCloseable {
           "failed=0; trap 'failed=$?' ERR\n{ %s\n} > %s.out 2>&1; echo $failed > %s.tmp\n"
                   .formatted(step.command(), name, name)
               + "mv %s.tmp %s.code\n".formatted(name, name));
-      Await.until(
+      until(
           step.place() + ": the command ends: " + step.command(), LIMIT, () -> Files.exists(code));
       String output = there(read(directory.resolve(name + ".out")));
       assertThat(read(code).strip())
@@ -172,7 +174,7 @@ final class PageShell implements AutoCloseable {
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start();
-      Await.until(
+      until(
           step.place() + ": " + step.command() + " prints " + step.output(),
           LIMIT,
           () -> step.beginsWith(there(read(output))));

@@ -1,9 +1,11 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.BalsaCommand;
 import io.balsa.cli.Streams;
+import io.balsa.kit.Await;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -123,7 +125,7 @@ final class Patient {
   }
 
   void awaitHealth() {
-    Await.until("the doctor finds nothing", LIMIT, () -> examine().isEmpty());
+    until("the doctor finds nothing", LIMIT, () -> examine().isEmpty());
   }
 
   /** Runs the doctor in this process, which saves the time to start one. */

@@ -1,5 +1,7 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
+
 import io.balsa.data.Bytes;
 import io.balsa.history.Action;
 import io.balsa.history.Action.Delete;
@@ -94,7 +96,7 @@ final class RecordingClients implements AutoCloseable {
   List<Operation> finish() {
     enough = true;
     for (Thread thread : threads) {
-      Await.until(thread.getName() + " ends", END_LIMIT, () -> !thread.isAlive());
+      until(thread.getName() + " ends", END_LIMIT, () -> !thread.isAlive());
     }
     check();
     return List.copyOf(history);

@@ -3,23 +3,19 @@ package io.balsa.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.Flag;
-import io.balsa.config.MemberConfig;
 import io.balsa.config.RestoreConfig;
 import io.balsa.config.Settings;
-import io.balsa.member.Member;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.restore.Restoration;
-import io.balsa.verticle.TestConfigs;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,9 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * makes one of a release, and shows what is in it; its name is then added here.
  */
 class ReleasedFormatsTest {
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   @TempDir private Path directory;
-  private Member member;
   private String[] root;
 
   /** Unpacks {@code data}, of a member that was killed, and {@code backup.snap}. */
@@ -48,14 +43,6 @@ class ReleasedFormatsTest {
         }
       }
     }
-  }
-
-  @AfterEach
-  void close() throws Exception {
-    if (member != null) {
-      await(member.stop());
-    }
-    await(vertx.close());
   }
 
   @ParameterizedTest
@@ -95,8 +82,8 @@ class ReleasedFormatsTest {
   }
 
   private ClientPort serve(Path data) throws Exception {
-    member = await(Member.start(vertx, TestConfigs.solo(data, MemberConfig.EventBus.OFF)));
-    ClientPort client = ClientPort.ofPort(member.clientPorts().get(0));
+    TestMember member = TestMember.start(vertx, TestMember.small(data).setName("n1"));
+    ClientPort client = ClientPort.ofPort(member.port());
     root = new String[] {"Authorization", token(client, "root", "rootpw")};
     return client;
   }
@@ -124,9 +111,5 @@ class ReleasedFormatsTest {
     assertThat(client.get("/v1/kv/key/1", ann).status()).isEqualTo(200);
     assertThat(client.get("/v1/kv/once", ann).status()).isEqualTo(403);
     assertThat(client.get("/v1/kv/key/1").status()).isEqualTo(401);
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -32,7 +33,7 @@ class RestartedLeaseTest {
     }
 
     // Less than it would have if its time had started anew.
-    Await.until(
+    until(
         "the end of the short lease",
         Duration.ofSeconds(SHORT_SECONDS - 1),
         () -> server.endpoint().get("/v1/leases/" + shortLease).status() == 404);

@@ -1,5 +1,7 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
+
 import io.balsa.cluster.ServerSentEvents.Event;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -58,7 +60,7 @@ final class ResumingWatch implements AutoCloseable {
 
   /** Waits until it has seen {@code revision}. */
   void awaitRevision(long revision, Duration limit) {
-    Await.until(
+    until(
         "the watch reaches revision " + revision,
         limit,
         () -> {

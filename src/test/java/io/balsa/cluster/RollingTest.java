@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonArray;
@@ -116,7 +117,7 @@ class RollingTest {
     assertThat(added.status()).as(added.toString()).isEqualTo(200);
     member.start();
     String promote = "/v1/members/" + name + "/promote";
-    Await.until(
+    until(
         name + " is promoted",
         LIMIT,
         () -> cluster.members().get(0).endpoint().post(promote, "").status() == 200);

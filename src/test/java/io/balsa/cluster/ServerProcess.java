@@ -1,5 +1,8 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
+
+import io.balsa.kit.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -155,7 +158,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Waits until it takes requests, for one that has more to do before. */
   void awaitReady(Duration limit) {
-    Await.until(
+    until(
         name + " is ready",
         limit,
         () -> {

@@ -1,5 +1,7 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
@@ -7,6 +9,8 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Counter;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.kit.Seed;
+import io.balsa.kit.TempVertx;
 import io.balsa.verticle.FaultyProxy;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -16,7 +20,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,18 +37,13 @@ class SessionCounterTest {
 
   @RegisterExtension final Servers servers = new Servers();
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final Random random = Seed.random(SessionCounterTest.class);
   private final List<FaultyProxy> proxies = new ArrayList<>();
   private final AtomicInteger unknown = new AtomicInteger();
   private final AtomicInteger cuts = new AtomicInteger();
   private TestCluster cluster;
   private int kills;
-
-  @AfterEach
-  void close() throws Exception {
-    await(vertx.close());
-  }
 
   /** First without a session: otherwise what follows would prove nothing. */
   @Test
@@ -82,8 +80,7 @@ class SessionCounterTest {
     long next = System.nanoTime();
     while (!all.isComplete()) {
       long due = next;
-      Await.until(
-          "time for the next kill", LIMIT, () -> all.isComplete() || System.nanoTime() > due);
+      until("time for the next kill", LIMIT, () -> all.isComplete() || System.nanoTime() > due);
       if (!all.isComplete()) {
         ServerProcess leader = cluster.leader();
         leader.kill();
@@ -93,7 +90,7 @@ class SessionCounterTest {
         next += TimeUnit.MILLISECONDS.toNanos(KILL_MILLIS);
       }
     }
-    await(all);
+    await(all, LIMIT);
     vertx.cancelTimer(cutter);
     long value = await(client().counter(name).get());
     System.out.printf(
@@ -129,12 +126,5 @@ class SessionCounterTest {
               }
               return insist(counter);
             });
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future
-        .toCompletionStage()
-        .toCompletableFuture()
-        .get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -13,7 +14,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A leader whose every sync takes five seconds does not stay leader. */
 @Tag("slow")
 class SlowDiskTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long ELECTION_MILLIS = 1_000;
   private static final int ROUNDS = 3;
 
@@ -35,13 +35,10 @@ class SlowDiskTest {
 
       // The others make a quorum: the write that meets the slow sync is not lost.
       assertThat(others.get(0).endpoint().put("round" + round, "1").isApplied()).isTrue();
-      Await.until(
-          "another leads",
-          LIMIT,
-          () -> cluster.leaderNow().filter(leader -> leader != slow).isPresent());
+      until(
+          "another leads", () -> cluster.leaderNow().filter(leader -> leader != slow).isPresent());
       moved.add((System.nanoTime() - start) / 1_000_000);
-      Await.until(
-          "writes go on", LIMIT, () -> others.get(0).endpoint().put("after", "1").isApplied());
+      until("writes go on", () -> others.get(0).endpoint().put("after", "1").isApplied());
       writable.add((System.nanoTime() - start) / 1_000_000);
       held.close();
     }

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cluster.ServerSentEvents.Event;
@@ -53,7 +54,7 @@ class SlowWatcherTest {
     Future<Long> read = threads.submit(() -> readAll(reading, start, start + PUTS));
 
     put(server, 0, PUTS_FIRST);
-    Await.until("both are cut off", CUT_OFF_LIMIT, () -> server.watchesCutOff() == 2);
+    until("both are cut off", CUT_OFF_LIMIT, () -> server.watchesCutOff() == 2);
     long resumeFrom = cutOffAt(resuming, start);
     // What it missed is still there: it can go on as told.
     try (WatchStream resumed = WatchStream.open(server.endpoint(), "?from=" + resumeFrom, null)) {

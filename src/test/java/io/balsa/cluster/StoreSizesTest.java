@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonObject;
@@ -44,7 +45,7 @@ class StoreSizesTest {
             .json();
     assertThat(etcd.getString("dbSize")).isEqualTo(store.getLong("bytes").toString());
     assertThat(etcd.getString("dbSizeInUse")).isEqualTo(store.getLong("inUseBytes").toString());
-    Await.until(
+    until(
         "the size of the log, which is looked at each second",
         LIMIT,
         () -> status(server).getJsonObject("disk").getLong("logBytes") == filesIn(server, "wal"));

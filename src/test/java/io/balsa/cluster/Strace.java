@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class Strace implements AutoCloseable {
               .redirectOutput(log.toFile())
               .start();
       Strace strace = new Strace(process);
-      Await.until(
+      until(
           "strace is attached",
           Duration.ofSeconds(10),
           () -> !process.isAlive() || text(log).contains(" attached"));

@@ -1,5 +1,8 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
+
+import io.balsa.kit.Await;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,7 +164,7 @@ public final class TestCluster implements AutoCloseable {
                   .filter(after -> isApplied && after == before + 1);
             });
     // The check is an entry behind the write, and each report one behind the check.
-    Await.until(
+    until(
         "all members have applied the reports of a later check",
         LIMIT,
         () -> {
@@ -177,7 +180,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Waits until every member of this fresh cluster has published its addresses, and all agree. */
   void awaitQuiet() {
-    Await.until(
+    until(
         "every member has told where its clients find it",
         LIMIT,
         () ->

@@ -1,8 +1,10 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.deploy.DeployFiles;
+import io.balsa.kit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +41,7 @@ class ThreeMembersScriptTest {
 
   private void runsThreeMembers(String... options) throws IOException {
     Process script = start(options);
-    Await.until(
+    until(
         "the script says that all are ready",
         READY_LIMIT,
         () -> {
@@ -55,7 +57,7 @@ class ThreeMembersScriptTest {
     Matcher first = Pattern.compile("n1 \\(process (\\d+)\\)").matcher(output());
     assertThat(first.find()).as(output()).isTrue();
     ProcessHandle.of(Long.parseLong(first.group(1))).orElseThrow().destroyForcibly();
-    Await.until("the loss is reported", STOP_LIMIT, () -> output().contains("n1 ended: see "));
+    until("the loss is reported", STOP_LIMIT, () -> output().contains("n1 ended: see "));
     assertThat(members(script)).hasSize(2);
 
     Signals.send(script, "TERM");

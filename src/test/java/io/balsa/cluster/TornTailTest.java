@@ -2,6 +2,7 @@ package io.balsa.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
@@ -24,7 +27,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -91,7 +93,7 @@ final class UnreadWatches implements AutoCloseable {
     for (int first = 0; first < watches; first += perCall) {
       calls.add(new Call(first, perCall));
     }
-    Await.until("all are created", LIMIT, () -> created.get() == watches || wrong.get() != null);
+    until("all are created", LIMIT, () -> created.get() == watches || wrong.get() != null);
     check();
     calls.forEach(call -> call.read(false));
   }
@@ -106,7 +108,7 @@ final class UnreadWatches implements AutoCloseable {
     complete.set(0);
     int watches = calls.stream().mapToInt(call -> call.heard.size()).sum();
     calls.forEach(call -> call.read(true));
-    Await.until(
+    until(
         "all events up to round " + rounds,
         limit,
         () -> complete.get() == watches || wrong.get() != null);
@@ -122,17 +124,6 @@ final class UnreadWatches implements AutoCloseable {
   private void check() {
     if (wrong.get() != null) {
       throw new AssertionError(wrong.get());
-    }
-  }
-
-  static <T> T await(Future<T> future, Duration limit) {
-    try {
-      return future
-          .toCompletionStage()
-          .toCompletableFuture()
-          .get(limit.toSeconds(), TimeUnit.SECONDS);
-    } catch (Exception e) {
-      throw new AssertionError(e);
     }
   }
 

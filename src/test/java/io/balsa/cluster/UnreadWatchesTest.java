@@ -1,11 +1,14 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.cluster.UnreadWatches.Way;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.SocketAddress;
@@ -15,7 +18,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +55,7 @@ class UnreadWatchesTest {
 
   @RegisterExtension static final Servers servers = new Servers();
 
-  private static Vertx vertx;
+  @TempVertx private static Vertx vertx;
   private static ServerProcess server;
   private static KVGrpcClient kv;
 
@@ -68,17 +70,11 @@ class UnreadWatchesTest {
                 Integer.toString(HISTORY_BYTES))
             .members()
             .get(0);
-    vertx = Vertx.vertx();
     kv =
         KVGrpcClient.create(
             GrpcClient.client(vertx),
             SocketAddress.inetSocketAddress(server.endpoint().base().getPort(), "127.0.0.1"));
     put(0, 5); // Nothing is timed cold.
-  }
-
-  @AfterAll
-  static void stop() {
-    UnreadWatches.await(vertx.close(), LIMIT);
   }
 
   @Test
@@ -105,8 +101,7 @@ class UnreadWatchesTest {
       servers.closeLater(good);
 
       put(0, ROUNDS_IN_HISTORY);
-      Await.until(
-          "most are cut off", LIMIT, () -> server.watchesCutOff() - cutOffBefore >= CUT_OFF_MIN);
+      until("most are cut off", LIMIT, () -> server.watchesCutOff() - cutOffBefore >= CUT_OFF_MIN);
       watches.readAll(ROUNDS_IN_HISTORY, READ_LIMIT);
       assertThat(watches.compacted()).isZero();
 
@@ -143,7 +138,7 @@ class UnreadWatchesTest {
     AtomicInteger next = new AtomicInteger(from * WATCHES);
     String rest = " " + "v".repeat(VALUE_BYTES);
     long startNanos = System.nanoTime();
-    UnreadWatches.await(
+    await(
         Future.all(
             IntStream.range(0, IN_FLIGHT).mapToObj(i -> lane(next, to * WATCHES, rest)).toList()),
         PUTS_LIMIT);

@@ -1,8 +1,10 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.kit.Seed;
 import io.balsa.parity.JsonProgram;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +68,7 @@ class UpgradeTest {
             .containsOnly(2);
       }
     }
-    Await.until(
+    until(
         "the cluster version is 3",
         LIMIT,
         () ->
@@ -100,7 +102,7 @@ class UpgradeTest {
 
   private void lead(ServerProcess member) {
     String body = JsonObject.of("member", member.name()).encode();
-    Await.until(
+    until(
         member + " leads",
         LIMIT,
         () -> cluster.leader() == member || member.endpoint().post("/v1/leader", body).isApplied());

@@ -1,7 +1,10 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Await;
+import io.balsa.kit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +73,7 @@ class WholeLifeTest {
   }
 
   private static void awaitReady(ClientPort member) {
-    Await.until(member + " is ready", READY_LIMIT, () -> member.get("/readyz").status() == 200);
+    until(member + " is ready", READY_LIMIT, () -> member.get("/readyz").status() == 200);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,7 +112,7 @@ final class ZoneLoad implements AutoCloseable {
 
   /** Waits until as many puts are acknowledged in all. */
   void awaitAcknowledged(long count) {
-    Await.until(
+    until(
         count + " puts are acknowledged",
         LIMIT,
         () -> {

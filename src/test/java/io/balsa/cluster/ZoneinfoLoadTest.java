@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cluster.ResumingWatch.Change;
+import io.balsa.kit.Seed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

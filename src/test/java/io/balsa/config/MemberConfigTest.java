@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.balsa.TestKeys;
 import io.balsa.config.MemberConfig.Limits;
 import io.balsa.config.MemberConfig.PeerTls;
 import io.balsa.config.MemberConfig.Timing;
@@ -14,6 +13,7 @@ import io.balsa.data.Endpoint;
 import io.balsa.discovery.HazelcastOptions;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaOptions.AutoCompaction;
+import io.balsa.kit.TestKeys;
 import io.balsa.net.PemFiles;
 import io.balsa.port.SignedTokens;
 import io.vertx.core.buffer.Buffer;

@@ -1,11 +1,12 @@
 package io.balsa.discovery;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Await;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,10 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** A stand-in for Hazelcast fails and recovers. */
 class HazelcastDiscoveryTest {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Sighting N2 = new Sighting("n2", List.of("http://n2:2380"), List.of());
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final AtomicInteger open = new AtomicInteger();
   private volatile Error trouble; // Null while Hazelcast works.
   private HazelcastDiscovery discovery;
@@ -46,7 +46,7 @@ class HazelcastDiscoveryTest {
   @AfterEach
   void close() {
     discovery.close().await();
-    vertx.close().await();
+    await(vertx.close()); // Before the check.
     assertThat(open).hasValue(0);
   }
 
@@ -60,7 +60,7 @@ class HazelcastDiscoveryTest {
 
     trouble = null;
 
-    Await.until("it works", LIMIT, () -> discovery.failure().isEmpty());
+    until("it works", () -> discovery.failure().isEmpty());
     assertThat(discovery.sightings()).containsExactly(N2);
   }
 
@@ -71,11 +71,11 @@ class HazelcastDiscoveryTest {
     assertThat(discovery.sightings()).containsExactly(N2);
 
     trouble = new OutOfMemoryError();
-    Await.until("it is released", LIMIT, () -> open.get() == 0);
+    until("it is released", () -> open.get() == 0);
     assertThat(discovery.failure()).isPresent();
     assertThat(discovery.sightings()).isEmpty();
 
     trouble = null;
-    Await.until("it works again", LIMIT, () -> discovery.sightings().contains(N2));
+    until("it works again", () -> discovery.sightings().contains(N2));
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.discovery;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,10 +22,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -78,8 +79,8 @@ class HazelcastNodeTest {
   @Test
   void eachSeesTheOtherAndIsReachedOverTheEventBus() throws Exception {
     assertThat(first.look()).extracting(Sighting::name).containsExactlyInAnyOrder("n1", "n2");
-    Vertx here = await(first.clusteredVertx(new VertxOptions()));
-    Vertx there = await(second.clusteredVertx(new VertxOptions()));
+    Vertx here = await(first.clusteredVertx(new VertxOptions()), Duration.ofSeconds(90));
+    Vertx there = await(second.clusteredVertx(new VertxOptions()), Duration.ofSeconds(90));
     try {
       await(
           here.eventBus()
@@ -178,9 +179,5 @@ class HazelcastNodeTest {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {
       return socket.getLocalPort();
     }
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(90, TimeUnit.SECONDS);
   }
 }

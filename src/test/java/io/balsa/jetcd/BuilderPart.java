@@ -4,9 +4,9 @@ import static io.balsa.jetcd.Answers.answer;
 import static io.balsa.jetcd.Answers.bytes;
 import static io.balsa.jetcd.Answers.refusal;
 import static io.balsa.jetcd.Answers.text;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Await;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
@@ -189,6 +189,6 @@ final class BuilderPart {
     closed.getMaintenanceClient().close();
     closed.getAuthClient().close();
     closed.close();
-    Await.until("told of its end", Answers.LIMIT, () -> log.completed || !log.errors.isEmpty());
+    until("told of its end", Answers.LIMIT, () -> log.completed || !log.errors.isEmpty());
   }
 }

@@ -4,10 +4,11 @@ import static io.balsa.jetcd.Answers.LIMIT;
 import static io.balsa.jetcd.Answers.answer;
 import static io.balsa.jetcd.Answers.failure;
 import static io.balsa.jetcd.Answers.refusal;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Await;
 import io.balsa.jetcd.Deployment.Node;
+import io.balsa.kit.Await;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Cluster;
 import io.etcd.jetcd.cluster.Member;
@@ -64,7 +65,7 @@ final class ClusterPart {
 
   void run() {
     for (Node node : deployment.members()) {
-      Await.until(
+      until(
           node.name() + " is listed",
           LIMIT,
           () ->

@@ -5,9 +5,9 @@ import static io.balsa.jetcd.Answers.answer;
 import static io.balsa.jetcd.Answers.bytes;
 import static io.balsa.jetcd.Answers.refusal;
 import static io.balsa.jetcd.Answers.text;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Await;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Election;
@@ -34,7 +34,7 @@ final class ElectionPart {
   }
 
   private void awaitObserved(String... values) {
-    Await.until("observed: " + List.of(values), LIMIT, () -> observed.size() >= values.length);
+    until("observed: " + List.of(values), LIMIT, () -> observed.size() >= values.length);
     assertThat(observed).containsExactly(values);
   }
 

@@ -5,10 +5,11 @@ import static io.balsa.jetcd.Answers.answer;
 import static io.balsa.jetcd.Answers.bytes;
 import static io.balsa.jetcd.Answers.describe;
 import static io.balsa.jetcd.Answers.text;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Await;
 import io.balsa.jetcd.Deployment.Node;
+import io.balsa.kit.Await;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -126,7 +127,7 @@ final class LeaderKill {
   /** The lease is kept alive from now on too, and the lock is nobody else's. */
   private void assertHeld() {
     int before = kept.size();
-    Await.until("the lease is kept alive", LIMIT, () -> kept.size() > before);
+    until("the lease is kept alive", LIMIT, () -> kept.size() > before);
     // jetcd also tells of a stream that was at the killed member, and opens another.
     assertThat(lost).noneMatch(failure -> describe(failure).startsWith("NOT_FOUND "));
     assertThat(kept).containsOnly(TTL_SECONDS);
@@ -141,9 +142,9 @@ final class LeaderKill {
     GetOption own =
         GetOption.builder().isPrefix(true).withSerializable(true).withCountOnly(true).build();
     // First: a client that comes too early waits longer before each time that it tries again.
-    Await.until(node.name() + " is back", LIMIT, () -> isListening(node.clientUrl()));
+    until(node.name() + " is back", LIMIT, () -> isListening(node.clientUrl()));
     try (Client alone = Client.builder().endpoints(node.clientUrl()).build()) {
-      Await.until(
+      until(
           node.name() + " has caught up",
           LIMIT,
           () -> answer(alone.getKVClient().get(KEYS, own)).getCount() >= keys);
@@ -165,14 +166,14 @@ final class LeaderKill {
         answer(kv.get(KEYS, all)).getKvs().stream().map(KeyValue::getModRevision).toList();
     assertThat(stored).containsAll(writer.acknowledged());
     assertThat(stored.size() - writer.acknowledged().size()).isBetween(0, writer.unknown());
-    Await.until("all is watched", LIMIT, () -> log.events().size() >= stored.size());
+    until("all is watched", LIMIT, () -> log.events().size() >= stored.size());
     assertThat(log.events().stream().map(event -> event.getKeyValue().getModRevision()))
         .containsExactlyElementsOf(stored);
   }
 
   /** Later: the lock is still held, and goes to the one who waits when it is given back. */
   void giveBack() {
-    Await.until(
+    until(
         "the lease is older than it lives by itself",
         LIMIT,
         () -> System.nanoTime() - granted > TimeUnit.SECONDS.toNanos(TTL_SECONDS));

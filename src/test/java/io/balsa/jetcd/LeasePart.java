@@ -6,9 +6,9 @@ import static io.balsa.jetcd.Answers.bytes;
 import static io.balsa.jetcd.Answers.describe;
 import static io.balsa.jetcd.Answers.refusal;
 import static io.balsa.jetcd.Answers.text;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Await;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.Lease;
@@ -39,7 +39,7 @@ final class LeasePart {
   void run() {
     long expiring = grantedAndRevoked();
     keptAlive();
-    Await.until(
+    until(
         "a lease that nobody keeps expires",
         LIMIT,
         () -> answer(kv.get(bytes("lease/expiring"))).getCount() == 0);
@@ -103,7 +103,7 @@ final class LeasePart {
                 .build());
     List<LeaseKeepAliveResponse> other = new CopyOnWriteArrayList<>();
     CloseableClient alsoKeeping = lease.keepAlive(id, Observers.observer(other::add));
-    Await.until(
+    until(
         "kept alive twice", LIMIT, () -> told.size() >= 2 && !other.isEmpty() || !errors.isEmpty());
     assertThat(errors).isEmpty();
     assertThat(told).containsOnly(6L);
@@ -112,7 +112,7 @@ final class LeasePart {
     alsoKeeping.close();
 
     answer(lease.revoke(id));
-    Await.until("told that it is gone", LIMIT, () -> !errors.isEmpty());
+    until("told that it is gone", LIMIT, () -> !errors.isEmpty());
     assertThat(describe(errors.get(0))).isEqualTo(NOT_FOUND);
     assertThat(ends).isEmpty();
     keeping.close();

@@ -4,9 +4,9 @@ import static io.balsa.jetcd.Answers.answer;
 import static io.balsa.jetcd.Answers.bytes;
 import static io.balsa.jetcd.Answers.refusal;
 import static io.balsa.jetcd.Answers.text;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Await;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -35,7 +35,7 @@ final class LockPart {
   }
 
   private void awaitContenders(int count) {
-    Await.until(
+    until(
         count + " stand in line",
         Answers.LIMIT,
         () ->

@@ -5,9 +5,10 @@ import static io.balsa.jetcd.Answers.answer;
 import static io.balsa.jetcd.Answers.bytes;
 import static io.balsa.jetcd.Answers.failure;
 import static io.balsa.jetcd.Answers.refusal;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Await;
+import io.balsa.kit.Await;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -144,7 +145,7 @@ final class MaintenancePart {
       answer(alone.getMaintenanceClient().moveLeader(target));
     }
     for (String endpoint : endpoints) {
-      Await.until("all follow the new leader", LIMIT, () -> status(endpoint).getLeader() == target);
+      until("all follow the new leader", LIMIT, () -> status(endpoint).getLeader() == target);
     }
   }
 
@@ -157,7 +158,7 @@ final class MaintenancePart {
     }
     assertThat(refused.map(Answers::describe))
         .contains("RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded");
-    Await.until("an alarm", LIMIT, () -> !answer(maintenance.listAlarms()).getAlarms().isEmpty());
+    until("an alarm", LIMIT, () -> !answer(maintenance.listAlarms()).getAlarms().isEmpty());
     List<AlarmMember> alarms = answer(maintenance.listAlarms()).getAlarms();
     assertThat(alarms).allMatch(alarm -> alarm.getAlarmType() == AlarmType.NOSPACE);
     assertThat(ids()).containsAll(alarms.stream().map(AlarmMember::getMemberId).toList());

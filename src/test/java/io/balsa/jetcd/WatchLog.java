@@ -1,8 +1,8 @@
 package io.balsa.jetcd;
 
 import static io.balsa.jetcd.Answers.text;
+import static io.balsa.kit.Await.until;
 
-import io.balsa.cluster.Await;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
@@ -49,7 +49,7 @@ final class WatchLog implements Watch.Listener {
 
   /** Waits for as many events as these, which must then be these. */
   void awaitEvents(String... lines) {
-    Await.until(
+    until(
         "events: " + List.of(lines),
         Answers.LIMIT,
         () -> {

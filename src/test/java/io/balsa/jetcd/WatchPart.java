@@ -4,9 +4,9 @@ import static io.balsa.jetcd.Answers.LIMIT;
 import static io.balsa.jetcd.Answers.answer;
 import static io.balsa.jetcd.Answers.bytes;
 import static io.balsa.jetcd.Answers.text;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.Await;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -80,7 +80,7 @@ final class WatchPart {
             Watch.listener(
                 logs.get(13)::onNext, logs.get(13)::onError, logs.get(13)::onCompleted)));
 
-    Await.until(
+    until(
         "all watchers are told of a put",
         LIMIT,
         () -> {
@@ -89,7 +89,7 @@ final class WatchPart {
         });
     long last = put("watch/k", "last");
     for (WatchLog log : logs) {
-      Await.until("the last put", LIMIT, () -> revisions(log).contains(last));
+      until("the last put", LIMIT, () -> revisions(log).contains(last));
       List<Long> revisions = revisions(log);
       long first = revisions.get(0);
       assertThat(revisions).hasSize((int) (last - first + 1)).isSorted().doesNotHaveDuplicates();
@@ -98,7 +98,7 @@ final class WatchPart {
     watchers.forEach(Watcher::close);
     watchers.forEach(watcher -> assertThat(watcher.isClosed()).isTrue());
     for (int withEnd : List.of(0, 3, 4, 5, 8, 9, 12, 13)) {
-      Await.until("told of its end", LIMIT, () -> logs.get(withEnd).completed);
+      until("told of its end", LIMIT, () -> logs.get(withEnd).completed);
     }
     WatchLog probe = new WatchLog();
     try (Watcher other = watch.watch(KEY, fromNow().build(), probe)) {
@@ -175,8 +175,7 @@ final class WatchPart {
     WatchOption option = WatchOption.builder().withCreateNotify(true).build();
     try (Watcher first = watch.watch(KEY, option, one);
         Watcher second = watch.watch(KEY, option, other)) {
-      Await.until(
-          "both are up", LIMIT, () -> !one.responses.isEmpty() && !other.responses.isEmpty());
+      until("both are up", LIMIT, () -> !one.responses.isEmpty() && !other.responses.isEmpty());
       long revision = put("watch/elsewhere", "1");
       awaitProgress(first::requestProgress, one, revision);
       assertThat(other.responses.stream().noneMatch(WatchResponse::isProgressNotify)).isTrue();
@@ -187,7 +186,7 @@ final class WatchPart {
 
   /** One that is still catching up is not told: it asks again, as etcd wants it. */
   private static void awaitProgress(Runnable request, WatchLog log, long revision) {
-    Await.until(
+    until(
         "told how far it is",
         LIMIT,
         () -> {
@@ -208,12 +207,12 @@ final class WatchPart {
     answer(kv.compact(now));
     WatchLog log = new WatchLog();
     Watcher watcher = watch.watch(KEY, WatchOption.builder().withRevision(old).build(), log);
-    Await.until("told that it is compacted", LIMIT, () -> !log.errors.isEmpty());
+    until("told that it is compacted", LIMIT, () -> !log.errors.isEmpty());
     assertThat(log.errors.get(0))
         .isInstanceOfSatisfying(
             CompactedException.class,
             compacted -> assertThat(compacted.getCompactedRevision()).isEqualTo(now));
     assertThat(log.events()).isEmpty();
-    Await.until("closed", LIMIT, watcher::isClosed);
+    until("closed", LIMIT, watcher::isClosed);
   }
 }

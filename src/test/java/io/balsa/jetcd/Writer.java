@@ -5,8 +5,8 @@ import static io.balsa.jetcd.Answers.answer;
 import static io.balsa.jetcd.Answers.bytes;
 import static io.balsa.jetcd.Answers.describe;
 import static io.balsa.jetcd.Answers.failure;
+import static io.balsa.kit.Await.until;
 
-import io.balsa.cluster.Await;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.kv.PutResponse;
@@ -71,7 +71,7 @@ final class Writer {
   /** Waits until {@code count} puts more are acknowledged than at the call. */
   void awaitProgress(int count) {
     int goal = acknowledged.size() + count;
-    Await.until(
+    until(
         "writes go on",
         LIMIT,
         () -> {
@@ -83,7 +83,7 @@ final class Writer {
   /** Ends it. */
   void finish() {
     closed = true;
-    Await.until("the writer ends", LIMIT, () -> !thread.isAlive());
+    until("the writer ends", LIMIT, () -> !thread.isAlive());
     assertWell();
   }
 

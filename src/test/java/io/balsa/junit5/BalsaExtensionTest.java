@@ -1,13 +1,14 @@
 package io.balsa.junit5;
 
-import static io.balsa.Held.held;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.client.BalsaClient;
-import io.vertx.core.Future;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -28,18 +28,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(BalsaExtension.class)
 class BalsaExtensionTest {
   private static final Set<Integer> SEEN = new HashSet<>();
-  private static Vertx vertx;
+  @TempVertx private static Vertx vertx;
   private BalsaEndpoint before;
-
-  @BeforeAll
-  static void start() {
-    vertx = Vertx.vertx();
-  }
-
-  @AfterAll
-  static void stop() {
-    BalsaEndpoint.await(vertx.close());
-  }
 
   @BeforeEach
   void ask(BalsaEndpoint balsa) {
@@ -110,9 +100,5 @@ class BalsaExtensionTest {
     void isTheSame(BalsaEndpoint balsa) {
       assertThat(balsa).isSameAs(shared);
     }
-  }
-
-  private static <T> T await(Future<T> future) {
-    return BalsaEndpoint.await(future);
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.junit5;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Vertx;
@@ -41,12 +42,12 @@ class StartCost {
     for (int start = 1; start <= STARTS; start++) {
       long beginNanos = System.nanoTime();
       BalsaEndpoint endpoint = BalsaEndpoint.start(vertx);
-      BalsaEndpoint.await(endpoint.client().put("k", Buffer.buffer("v")));
+      await(endpoint.client().put("k", Buffer.buffer("v")));
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
       endpoint.close();
       System.out.printf("start %d: %d ms%n", start, millis);
     }
-    BalsaEndpoint.await(vertx.close());
+    await(vertx.close());
     Duration cpu = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     System.out.printf("CPU of the JVM: %d ms%n", cpu.toMillis());
   }

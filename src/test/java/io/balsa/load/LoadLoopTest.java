@@ -2,6 +2,7 @@ package io.balsa.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -9,19 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LoadLoopTest {
   private static final long MILLI = 1_000_000;
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final List<Long> begun = new ArrayList<>();
-
-  @AfterEach
-  void close() {
-    vertx.close().await();
-  }
 
   /** Runs one request every 10 ms for half a second, through one place. */
   private LoadResult run(Operation operation) {

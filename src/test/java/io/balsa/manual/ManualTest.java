@@ -132,8 +132,8 @@ class ManualTest {
     known.addAll(
         List.of("help", "print", "cert", "key")); // The last two with a prefix in the code.
     for (String source : List.of("src/main/java/io/balsa/cli", "deploy/local")) {
-      try (Stream<Path> files = Files.list(Path.of(source))) {
-        for (Path file : files.toList()) {
+      try (Stream<Path> files = Files.walk(Path.of(source))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
           known.addAll(find(FLAG, Files.readString(file)));
         }
       }

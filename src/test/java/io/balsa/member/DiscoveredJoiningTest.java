@@ -1,6 +1,7 @@
 package io.balsa.member;
 
-import static io.balsa.verticle.TestPeer.eventually;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.BalsaCommand;
@@ -13,11 +14,12 @@ import io.balsa.config.Settings;
 import io.balsa.discovery.Discovery;
 import io.balsa.discovery.Sighting;
 import io.balsa.engine.backup.Progress;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.restore.LostMajority;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
-import io.balsa.verticle.TestConfigs;
 import io.balsa.verticle.TestPeer;
 import io.balsa.verticle.peer.ClusterDescription;
 import io.balsa.verticle.peer.PeerDirectory;
@@ -56,7 +58,7 @@ class DiscoveredJoiningTest {
 
   private final List<Process> processes = new ArrayList<>();
   private final List<Sighting> inSight = new CopyOnWriteArrayList<>();
-  private final Vertx asker = Vertx.vertx();
+  @TempVertx private Vertx asker;
   private String founders = "n1,n2,n3";
 
   /** What would be a process of its own: its Vert.x, its ports, its data directory. */
@@ -101,18 +103,18 @@ class DiscoveredJoiningTest {
     void end() {
       inSight.removeIf(sighting -> sighting.peerUrls().contains(peerUrl));
       if (started.succeeded()) {
-        TestPeer.await(started.result().stop());
+        await(started.result().stop());
       }
-      TestPeer.await(vertx.close());
+      await(vertx.close());
     }
 
     void awaitStarted() {
-      eventually(name + " has started", started::isComplete);
+      until(name + " has started", started::isComplete);
       assertThat(started.cause()).isNull();
     }
 
     String awaitFailure() {
-      eventually(name + " was refused", started::isComplete);
+      until(name + " was refused", started::isComplete);
       return started.cause().getMessage();
     }
   }
@@ -120,21 +122,20 @@ class DiscoveredJoiningTest {
   @AfterEach
   void end() {
     processes.forEach(Process::end);
-    TestPeer.await(asker.close());
   }
 
   @Test
   void foundersWaitForAllAndFoundOneCluster() {
     Process n1 = start("n1");
     Process n2 = start("n2");
-    TestPeer.await(asker.timer(1, TimeUnit.SECONDS));
+    await(asker.timer(1, TimeUnit.SECONDS));
     assertThat(n1.started.isComplete() || n2.started.isComplete()).isFalse();
 
     Process n3 = start("n3");
 
     for (Process process : List.of(n1, n2, n3)) {
       process.awaitStarted();
-      eventually("all addresses are in the log", () -> knowsAll(process, 3));
+      until("all addresses are in the log", () -> knowsAll(process, 3));
       assertThat(describe(process).clusterId()).isEqualTo(CLUSTER);
     }
   }
@@ -143,7 +144,7 @@ class DiscoveredJoiningTest {
   void aFounderThatCrashedWhileItWaitedGoesOn() throws IOException {
     Process n1 = start("n1");
     start("n2");
-    eventually("n1 was asked", () -> n1.data.resolve("entry").toFile().length() > 60);
+    until("n1 was asked", () -> n1.data.resolve("entry").toFile().length() > 60);
     n1.end();
     Path copy = Files.createDirectory(directory.resolve("copy")); // Its lock dies with a process.
     Files.copy(n1.data.resolve("entry"), copy.resolve("entry"));
@@ -161,7 +162,7 @@ class DiscoveredJoiningTest {
     start("n2");
     start("n3");
 
-    eventually("one is refused", () -> one.started.failed() || other.started.failed());
+    until("one is refused", () -> one.started.failed() || other.started.failed());
     Process loser = one.started.failed() ? one : other;
     assertThat(loser.awaitFailure())
         .startsWith("data directory " + loser.data + " is empty, and n1 must not join: another ")
@@ -169,10 +170,10 @@ class DiscoveredJoiningTest {
     loser.end();
     Process rival = loser == one ? other : one;
     // The two may split the others between them, and then both are refused.
-    eventually("the other is in or refused", rival.started::isComplete);
+    until("the other is in or refused", rival.started::isComplete);
     assertThat(loser.started.succeeded()).isFalse();
     if (rival.started.succeeded()) {
-      eventually(
+      until(
           "all founders are in",
           () -> processes.stream().filter(each -> each.started.succeeded()).count() == 3);
     }
@@ -191,7 +192,7 @@ class DiscoveredJoiningTest {
     request(n1, "DELETE", "/v1/members/n3");
     Process anew = start("n3", "emptied", seen());
     anew.awaitStarted();
-    eventually("n3 is a voter", () -> isVoter(n1, "n3"));
+    until("n3 is a voter", () -> isVoter(n1, "n3"));
     assertThat(describe(n1).members())
         .filteredOn(member -> member.name().equals("n3"))
         .noneMatch(member -> member.id() == id("n3"));
@@ -212,7 +213,7 @@ class DiscoveredJoiningTest {
 
     n2.awaitStarted();
     n3.awaitStarted();
-    eventually("both are voters", () -> isVoter(n1, "n2") && isVoter(n1, "n3"));
+    until("both are voters", () -> isVoter(n1, "n2") && isVoter(n1, "n3"));
     assertThat(describe(n2).clusterId()).isEqualTo(recovered).isNotEqualTo(CLUSTER);
   }
 
@@ -225,7 +226,7 @@ class DiscoveredJoiningTest {
 
     n2.awaitStarted();
     n4.awaitStarted();
-    eventually("both are voters", () -> isVoter(n1, "n2") && isVoter(n1, "n4"));
+    until("both are voters", () -> isVoter(n1, "n2") && isVoter(n1, "n4"));
     assertThat(describe(n4).clusterId()).isEqualTo(describe(n1).clusterId()).isNotEqualTo(CLUSTER);
 
     n2.end();
@@ -239,17 +240,9 @@ class DiscoveredJoiningTest {
   /** Saves another cluster, and restores it as a cluster of this one member. */
   private void restore(String name) {
     String backup = directory.resolve("backup").toString();
-    Member saved =
-        TestPeer.await(
-            Member.start(
-                asker, TestConfigs.solo(directory.resolve("saved"), MemberConfig.EventBus.OFF)));
-    run(
-        "snapshot",
-        "save",
-        backup,
-        "--endpoints",
-        "http://127.0.0.1:" + saved.clientPorts().get(0));
-    TestPeer.await(saved.stop());
+    TestMember saved = TestMember.start(asker, TestMember.small(directory.resolve("saved")));
+    run("snapshot", "save", backup, "--endpoints", saved.url());
+    saved.stop();
     run(
         "snapshot",
         "restore",
@@ -274,7 +267,7 @@ class DiscoveredJoiningTest {
     Process n1 = start("n1");
     Process n2 = start("n2");
     n2.awaitStarted();
-    eventually("both are known", () -> knowsAll(n2, 2));
+    until("both are known", () -> knowsAll(n2, 2));
     n1.end();
 
     assertThat(start("n1", "emptied", seen()).awaitFailure()).contains("has been running before");
@@ -306,7 +299,7 @@ class DiscoveredJoiningTest {
   @Test
   void aStartThatWaitsFailsWhenItsVertxIsClosed() throws StorageException {
     Process n1 = start("n1");
-    eventually("n1 waits", () -> Files.exists(n1.data.resolve("entry")));
+    until("n1 waits", () -> Files.exists(n1.data.resolve("entry")));
 
     n1.end();
 
@@ -326,7 +319,7 @@ class DiscoveredJoiningTest {
                         () -> putWhileTaken(formed.get(2), taken),
                         task -> new Thread(task).start()))
             .toList();
-    eventually("writes are under way", () -> taken.get() > 100);
+    until("writes are under way", () -> taken.get() > 100);
 
     request(formed.get(0), "DELETE", "/v1/members/n3");
 
@@ -371,7 +364,7 @@ class DiscoveredJoiningTest {
 
     n4.awaitStarted();
     n5.awaitStarted();
-    eventually("both are voters", () -> isVoter(n1, "n4") && isVoter(n1, "n5"));
+    until("both are voters", () -> isVoter(n1, "n4") && isVoter(n1, "n5"));
     assertThat(describe(n1).members()).hasSize(5);
   }
 
@@ -384,8 +377,7 @@ class DiscoveredJoiningTest {
 
     // It is elsewhere now, and dials those that it knew.
     n2.awaitStarted();
-    eventually(
-        "n2 is found where it is", () -> describe(n1).members().toString().contains(n2.peerUrl));
+    until("n2 is found where it is", () -> describe(n1).members().toString().contains(n2.peerUrl));
 
     Process empty = start("n4", "n4", down());
     assertThat(empty.awaitFailure())
@@ -396,7 +388,7 @@ class DiscoveredJoiningTest {
   }
 
   private Optional<String> enroll(Process asked, long cluster, String name) {
-    return TestPeer.await(
+    return await(
         new PeerDirectory(asker, Optional.empty(), 10_000)
             .enroll(asked.peerUrl, cluster, name, List.of("http://127.0.0.1:1")));
   }
@@ -408,7 +400,7 @@ class DiscoveredJoiningTest {
   private List<Process> formed() {
     FOUNDERS.members().forEach(founder -> start(founder.name()));
     processes.forEach(Process::awaitStarted);
-    processes.forEach(process -> eventually("all are known", () -> knowsAll(process, 3)));
+    processes.forEach(process -> until("all are known", () -> knowsAll(process, 3)));
     return List.copyOf(processes);
   }
 
@@ -446,8 +438,7 @@ class DiscoveredJoiningTest {
   }
 
   private ClusterDescription describe(Process process) {
-    return TestPeer.await(
-        new PeerDirectory(asker, Optional.empty(), 10_000).describe(process.peerUrl));
+    return await(new PeerDirectory(asker, Optional.empty(), 10_000).describe(process.peerUrl));
   }
 
   private static boolean isVoter(Process asked, String name) {

@@ -1,19 +1,20 @@
 package io.balsa.member;
 
-import static io.balsa.verticle.TestPeer.eventually;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
+import io.balsa.BalsaOptionsAccess;
 import io.balsa.client.GetOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LocalLink;
-import io.balsa.cluster.Ports;
-import io.balsa.config.MemberConfig;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.verticle.RawBus;
-import io.balsa.verticle.TestConfigs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -24,12 +25,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,19 +35,13 @@ import org.junit.jupiter.api.io.TempDir;
 class MemberTest {
   private static final String DISK_THREAD = "balsa\\..*\\.disk-.*";
 
-  private final Vertx vertx = Vertx.vertx();
-  private final List<Future<Member>> members = new ArrayList<>();
+  @TempVertx private Vertx vertx;
   @TempDir private Path directory;
-
-  @AfterEach
-  void close() throws Exception {
-    await(vertx.close());
-  }
 
   @Test
   void aClusteredEventBusNeedsAClusteredVertxAndLeavesTheDirectoryAlone() {
-    MemberConfig config = TestConfigs.solo(directory, MemberConfig.EventBus.CLUSTERED);
-    assertThatThrownBy(() -> await(Member.start(vertx, config)))
+    BalsaOptions options = TestMember.small(directory).setEventBus("clustered");
+    assertThatThrownBy(() -> await(Balsa.start(vertx, options)))
         .hasRootCauseMessage(
             "event bus: found clustered, but this Vert.x is not clustered: expected local or off"
                 + " (--event-bus), or a Vert.x that was built with a cluster manager");
@@ -58,15 +50,12 @@ class MemberTest {
 
   @Test
   void showsItsTrafficWithTheOthersUnderTheNamesOfEtcdToo() throws Exception {
-    for (MemberConfig config :
-        TestConfigs.cluster(2, directory.resolve("two"), MemberConfig.EventBus.OFF)) {
-      members.add(Member.start(vertx, config));
-    }
-    int port = await(members.get(0)).clientPorts().get(0);
-    await(members.get(1));
+    List<TestMember> members =
+        TestMember.start(vertx, TestMember.cluster(2, directory, TestMember::small));
+    int port = members.get(0).port();
 
-    String other = "=\"b2\"} ";
-    eventually(
+    String other = "=\"" + Long.toHexString(members.get(1).id()) + "\"} ";
+    until(
         "the traffic",
         () -> {
           String metrics = metrics(port);
@@ -95,7 +84,7 @@ class MemberTest {
   void givesItsDataDirectoryBackWhenItStops() throws Exception {
     for (int life = 0; life < 3; life++) {
       Member member =
-          await(Member.start(vertx, TestConfigs.solo(directory, MemberConfig.EventBus.OFF)));
+          await(Member.start(vertx, BalsaOptionsAccess.config(TestMember.small(directory))));
       Link link = await(LocalLink.open(vertx, member.addresses(), 7_000, 1_000));
       String expected = life == 0 ? null : "life " + (life - 1);
       Buffer key = Buffer.buffer("k");
@@ -122,15 +111,9 @@ class MemberTest {
     try {
       for (int life = 0; life < 3; life++) {
         Vertx own = Vertx.vertx();
-        await(
-            Balsa.start(
-                own,
-                new BalsaOptions()
-                    .setDataDir(directory.toString())
-                    .setListenClientUrls(List.of("http://127.0.0.1:" + Ports.free()))
-                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
+        TestMember.start(own, TestMember.options(directory));
         await(own.close());
-        eventually("the thread has ended", () -> !isAlive(DISK_THREAD));
+        until("the thread has ended", () -> !isAlive(DISK_THREAD));
       }
     } finally {
       Thread.setDefaultUncaughtExceptionHandler(before);
@@ -141,22 +124,16 @@ class MemberTest {
   @Test
   void aStartThatWaitsForALeaderEndsWithItsVertx() throws Exception {
     Vertx own = Vertx.vertx();
-    int port = Ports.free();
     BalsaOptions options =
-        new BalsaOptions()
-            .setName("n1")
-            .setDataDir(directory.toString())
-            .setListenClientUrls(List.of("http://127.0.0.1:" + Ports.free()))
-            .setListenPeerUrl("http://127.0.0.1:" + port)
-            .setElectionTimeoutMillis(10_000)
-            .setInitialCluster(
-                "n1=http://127.0.0.1:" + port + ",n2=http://127.0.0.1:" + Ports.free());
+        TestMember.cluster(2, directory, TestMember::options)
+            .get(0)
+            .setElectionTimeoutMillis(10_000);
     Future<Balsa> started = Balsa.start(own, options);
-    eventually("all but the client port is there", () -> answersOnEventBus(own));
+    until("all but the client port is there", () -> answersOnEventBus(own));
 
     await(own.close());
 
-    eventually("the start has ended", started::isComplete);
+    until("the start has ended", started::isComplete);
   }
 
   private static boolean answersOnEventBus(Vertx vertx) {
@@ -172,9 +149,5 @@ class MemberTest {
   private static boolean isAlive(String thread) {
     return Thread.getAllStackTraces().keySet().stream()
         .anyMatch(each -> each.getName().matches(thread));
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 }

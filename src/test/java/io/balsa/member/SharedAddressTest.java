@@ -1,20 +1,21 @@
 package io.balsa.member;
 
-import static io.balsa.verticle.TestPeer.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.cluster.Ports;
+import io.balsa.BalsaOptionsAccess;
 import io.balsa.config.MemberConfig;
-import io.balsa.verticle.TestConfigs;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,15 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Vert.x lets the servers of one application share an address; two stores must not. */
 class SharedAddressTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final String HOST = "127.0.0.1";
 
   @TempDir private Path dir;
-
-  @AfterAll
-  static void close() {
-    await(VERTX.close());
-  }
 
   @ParameterizedTest
   @CsvSource({"127.0.0.1, 127.0.0.1", "0.0.0.0, 127.0.0.1", "127.0.0.1, localhost"})
@@ -54,11 +50,11 @@ class SharedAddressTest {
   @Test
   void addressesAreFreeOnceTheVertxOfTheirMemberIsClosed() {
     Vertx another = Vertx.vertx();
-    MemberConfig config = TestConfigs.cluster(1, dir, MemberConfig.EventBus.OFF).get(0);
+    MemberConfig config = BalsaOptionsAccess.config(TestMember.small(dir));
     await(Member.start(another, config));
     await(another.close());
 
-    await(await(Member.start(VERTX, config)).stop());
+    await(await(Member.start(vertx, config)).stop());
   }
 
   @Test
@@ -99,7 +95,7 @@ class SharedAddressTest {
 
   private Future<Balsa> start(String name, String clientUrl, String peerUrl) {
     return Balsa.start(
-        VERTX,
+        vertx,
         new BalsaOptions()
             .setName(name)
             .setDataDir(dir.resolve(name).toString())
@@ -109,7 +105,7 @@ class SharedAddressTest {
   }
 
   private static HttpServer server() {
-    return VERTX.createHttpServer().requestHandler(request -> request.response().end());
+    return vertx.createHttpServer().requestHandler(request -> request.response().end());
   }
 
   private static String url(int port) {

@@ -1,16 +1,17 @@
 package io.balsa.member;
 
-import static io.balsa.verticle.TestPeer.await;
-import static io.balsa.verticle.TestPeer.eventually;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.TestAuthority;
 import io.balsa.bus.Addresses;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestAuthority;
 import io.balsa.net.Certificates;
 import io.balsa.port.ApiOptions;
 import io.balsa.verticle.ApiVerticle;
@@ -43,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is not let in is told so, and so is who refused it: on both ports, each in one line. */
 class TlsRefusalTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final String CLOSED = "closed right after the handshake";
   private static final String UNTRUSTED = "it shows no certificate of an authority that is trusted";
   private static final String REFUSED = "refused by the other end, whose log says why";
@@ -72,7 +73,6 @@ class TlsRefusalTest {
   static void stop() {
     log.close();
     peerLog.close();
-    await(VERTX.close());
   }
 
   @ParameterizedTest(name = "server {0}, client {1}")
@@ -94,7 +94,7 @@ class TlsRefusalTest {
       })
   void clients(String server, String client, String serverSays, String clientSays) {
     ApiVerticle api = api(server, "refusal." + server + "." + client);
-    String deployment = await(VERTX.deployVerticle(api));
+    String deployment = await(vertx.deployVerticle(api));
     Endpoint url = new Endpoint(!client.equals("cleartext"), "127.0.0.1", api.ports().get(0));
     BalsaClientOptions own = new BalsaClientOptions().setEndpoints(List.of(url.toString()));
     if (url.tls()) {
@@ -105,15 +105,15 @@ class TlsRefusalTest {
     }
     String refused = "connection refused port=client";
     long before = log.count("", refused, serverSays);
-    BalsaClient balsa = BalsaClient.create(VERTX, own);
+    BalsaClient balsa = BalsaClient.create(vertx, own);
 
     balsa.put("k", Buffer.buffer("v"));
 
-    eventually(clientSays, () -> log.count("", "cannot connect to=" + url, clientSays) > 0);
-    eventually(serverSays, () -> log.count("", refused, serverSays) > before);
+    until(clientSays, () -> log.count("", "cannot connect to=" + url, clientSays) > 0);
+    until(serverSays, () -> log.count("", refused, serverSays) > before);
     assertThat(log.count("WARN", url.toString())).isLessThan(2);
     balsa.close();
-    await(VERTX.undeploy(deployment));
+    await(vertx.undeploy(deployment));
   }
 
   @ParameterizedTest(name = "called {0}, caller {1}")
@@ -133,16 +133,16 @@ class TlsRefusalTest {
         "elsewhere | good      | " + REFUSED + " | No subject alternative names matching",
       })
   void members(String called, String caller, String calledSays, String callerSays) {
-    TestPeer two = TestPeer.start(VERTX, peer(2, called, AllowedNames.ANY));
-    TestPeer one = TestPeer.start(VERTX, peer(1, caller, AllowedNames.ANY));
+    TestPeer two = TestPeer.start(vertx, peer(2, called, AllowedNames.ANY));
+    TestPeer one = TestPeer.start(vertx, peer(1, caller, AllowedNames.ANY));
     String url = (caller.equals("cleartext") ? "http" : "https") + "://127.0.0.1:" + two.port();
     String refused = "connection refused port=peer reason=\"";
     long before = log.count("", refused, calledSays);
 
     one.knows(Map.of(2L, List.of(url)));
 
-    eventually(callerSays, () -> peerLog.count("WARN", url, callerSays) > 0);
-    eventually(calledSays, () -> log.count("", refused, calledSays) > before);
+    until(callerSays, () -> peerLog.count("WARN", url, callerSays) > 0);
+    until(calledSays, () -> log.count("", refused, calledSays) > before);
     one.stop();
     two.stop();
     // Who calls may hear why, or only that the connection is closed: each is told once.
@@ -152,20 +152,20 @@ class TlsRefusalTest {
   @Test
   void membersWhoseCertificatesHaveOtherNames() {
     AllowedNames members = new AllowedNames(List.of("member"), List.of());
-    TestPeer two = TestPeer.start(VERTX, peer(2, "good", members));
-    TestPeer one = TestPeer.start(VERTX, peer(1, "good", AllowedNames.ANY));
-    TestPeer three = TestPeer.start(VERTX, peer(3, "good", members));
+    TestPeer two = TestPeer.start(vertx, peer(2, "good", members));
+    TestPeer one = TestPeer.start(vertx, peer(1, "good", AllowedNames.ANY));
+    TestPeer three = TestPeer.start(vertx, peer(3, "good", members));
     String reason = "certificate of CN=good: its common name must be one of [member]";
     String url = "https://127.0.0.1:";
 
     one.knows(Map.of(2L, List.of(url + two.port())));
     three.knows(Map.of(1L, List.of(url + one.port())));
 
-    eventually("the called", () -> peerLog.count("WARN", "refused peer 127.0.0.1", reason) == 1);
-    eventually("the caller", () -> peerLog.count("WARN", url + two.port(), reason) == 1);
-    eventually("who calls a stranger", () -> peerLog.count("WARN", url + one.port(), reason) == 1);
+    until("the called", () -> peerLog.count("WARN", "refused peer 127.0.0.1", reason) == 1);
+    until("the caller", () -> peerLog.count("WARN", url + two.port(), reason) == 1);
+    until("who calls a stranger", () -> peerLog.count("WARN", url + one.port(), reason) == 1);
     PeerDirectory directory =
-        new PeerDirectory(VERTX, Optional.of(tls("good", AllowedNames.ANY)), 20_000);
+        new PeerDirectory(vertx, Optional.of(tls("good", AllowedNames.ANY)), 20_000);
     assertThatThrownBy(() -> await(directory.describe(url + two.port())))
         .hasStackTraceContaining(reason);
     one.stop();
@@ -182,9 +182,9 @@ class TlsRefusalTest {
             .parseHex(
                 "160301002d" + "01000029" + "0302" + "00".repeat(32) + "00" + "0002c013" + "0100");
     String port = isPeer ? "peer" : "client";
-    TestPeer peer = TestPeer.start(VERTX, peer(4, "good", AllowedNames.ANY));
+    TestPeer peer = TestPeer.start(vertx, peer(4, "good", AllowedNames.ANY));
     ApiVerticle api = api("good", "refusal.old");
-    String deployment = await(VERTX.deployVerticle(api));
+    String deployment = await(vertx.deployVerticle(api));
     int number = isPeer ? peer.port() : api.ports().get(0);
 
     try (Socket socket = new Socket("127.0.0.1", number)) {
@@ -194,26 +194,26 @@ class TlsRefusalTest {
       assertThat(HexFormat.of().formatHex(alert, 5, 7)).isEqualTo("0246");
     }
 
-    eventually("told", () -> log.count("", "connection refused port=" + port, "TLSv1.1") == 1);
+    until("told", () -> log.count("", "connection refused port=" + port, "TLSv1.1") == 1);
     peer.stop();
-    await(VERTX.undeploy(deployment));
+    await(vertx.undeploy(deployment));
   }
 
   @Test
   void aLoadBalancerThatOnlyConnectsIsNoNews() throws Exception {
     ApiVerticle api = api("good", "refusal.balancer");
-    String deployment = await(VERTX.deployVerticle(api));
+    String deployment = await(vertx.deployVerticle(api));
     String noTls = "the other end speaks plain text, not TLS";
     long before = log.count("", "port=client", noTls);
 
     new Socket("127.0.0.1", api.ports().get(0)).close();
     try (Socket later = new Socket("127.0.0.1", api.ports().get(0))) {
       later.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
-      eventually("what came later", () -> log.count("", "port=client", noTls) > before);
+      until("what came later", () -> log.count("", "port=client", noTls) > before);
     }
 
     assertThat(log.count("WARN", "handshake was in progress")).isZero();
-    await(VERTX.undeploy(deployment));
+    await(vertx.undeploy(deployment));
   }
 
   private static PeerOptions peer(long id, String name, AllowedNames names) {

@@ -1,15 +1,16 @@
 package io.balsa.migration;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.TestUsers;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
-import io.balsa.cluster.Await;
-import io.balsa.cluster.Ports;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestUsers;
 import io.balsa.migration.Reconciliation.Extra;
 import io.balsa.verticle.FaultyProxy;
 import io.vertx.core.Vertx;
@@ -30,7 +31,7 @@ class FollowerTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long LEASE = 0x77;
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final List<String> told = new CopyOnWriteArrayList<>();
   private final CountDownLatch stop = new CountDownLatch(1);
   private final CompletableFuture<Void> mayRetry = new CompletableFuture<>();
@@ -41,8 +42,8 @@ class FollowerTest {
   private FutureTask<Long> following;
 
   private final class Store {
-    private final String url = "http://127.0.0.1:" + Ports.free();
-    private final String peerUrl = "http://127.0.0.1:" + Ports.free();
+    private final String url = Ports.freeUrl();
+    private final String peerUrl = Ports.freeUrl();
     private final EtcdStore api = connect("test", url);
     private Balsa member;
 
@@ -82,7 +83,7 @@ class FollowerTest {
     }
 
     void awaitKeys(String... keys) {
-      Await.until("the keys " + List.of(keys), LIMIT, () -> keys().equals(List.of(keys)));
+      until("the keys " + List.of(keys), () -> keys().equals(List.of(keys)));
     }
   }
 
@@ -100,7 +101,6 @@ class FollowerTest {
     if (following != null) {
       following.cancel(true);
     }
-    vertx.close().await();
   }
 
   private EtcdStore connect(String name, String url) {
@@ -125,11 +125,11 @@ class FollowerTest {
     new Thread(following, "follower").start();
     awaitLine("all keys copied");
     source.put("watched", 0);
-    Await.until("the first change", LIMIT, () -> copy.keys().contains("watched"));
+    until("the first change", () -> copy.keys().contains("watched"));
   }
 
   private void awaitLine(String part) {
-    Await.until(part, LIMIT, () -> told.stream().anyMatch(line -> line.contains(part)));
+    until(part, () -> told.stream().anyMatch(line -> line.contains(part)));
   }
 
   @Test

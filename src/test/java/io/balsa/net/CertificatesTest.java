@@ -1,9 +1,11 @@
 package io.balsa.net;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.TestAuthority;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestAuthority;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
@@ -13,13 +15,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CertificatesTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
 
   @TempDir static Path issued;
   @TempDir private Path dir;
@@ -29,11 +30,6 @@ class CertificatesTest {
     TestAuthority authority = new TestAuthority(issued, "ca");
     authority.issue("old");
     authority.issue("new");
-  }
-
-  @AfterAll
-  static void close() throws Exception {
-    await(VERTX.close());
   }
 
   /** Kubernetes has files that are links into a link to a directory, which it swaps. */
@@ -48,7 +44,7 @@ class CertificatesTest {
     for (String name : List.of("tls.crt", "tls.key")) {
       Files.createSymbolicLink(dir.resolve(name), Path.of("..data", name));
     }
-    Certificates certificates = await(Certificates.open(VERTX, "test", files()));
+    Certificates certificates = await(Certificates.open(vertx, "test", files()));
     BlockingQueue<String> used = used(certificates);
     assertThat(used.take()).isEqualTo("CN=old");
 
@@ -70,7 +66,7 @@ class CertificatesTest {
   }
 
   private void assertRefused(String reason) {
-    assertThatThrownBy(() -> await(Certificates.open(VERTX, "test", files())))
+    assertThatThrownBy(() -> await(Certificates.open(vertx, "test", files())))
         .hasStackTraceContaining(dir + "/" + reason);
   }
 
@@ -94,9 +90,5 @@ class CertificatesTest {
 
   private PemFiles files() {
     return new PemFiles(dir.resolve("tls.crt"), dir.resolve("tls.key"), issued.resolve("ca.pem"));
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
   }
 }

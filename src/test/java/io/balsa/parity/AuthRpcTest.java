@@ -3,9 +3,9 @@ package io.balsa.parity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -21,31 +21,18 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may call what, of every method there is: the same on Balsa and on a real etcd. */
 class AuthRpcTest {
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final SoftAssertions softly = new SoftAssertions();
   @TempDir private Path directory;
 
-  @AfterEach
-  void stop() {
-    Twins.await(vertx.close());
-  }
-
   private AuthWire member() throws Exception {
-    int port = Ports.free();
-    Twins.await(
-        Balsa.start(
-            vertx,
-            new BalsaOptions()
-                .setDataDir(directory.resolve("balsa").toString())
-                .setListenClientUrls(List.of("http://127.0.0.1:" + port))
-                .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
+    int port = TestMember.start(vertx, TestMember.options(directory.resolve("balsa"))).port();
     AuthWire wire = new AuthWire(vertx, port);
     wire.prepare();
     return wire;

@@ -1,5 +1,6 @@
 package io.balsa.parity;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -8,7 +9,6 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.balsa.TestUsers;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrantRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.MemberListRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.MemberListResponse;
@@ -17,6 +17,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.v3electionpb.LeaderRequest;
 import io.balsa.api.etcd.proto.v3lockpb.LockRequest;
+import io.balsa.kit.TestUsers;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -33,7 +34,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -172,10 +172,6 @@ final class AuthWire {
       answers.add(await(askJson(row.json(), body, token)));
     }
     return answers;
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
   }
 
   private <T> Future<T> onLoop(Supplier<Future<T>> step) {

@@ -1,13 +1,12 @@
 package io.balsa.parity;
 
-import static io.balsa.Held.held;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
-import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.TestKeys;
 import io.balsa.api.etcd.proto.authpb.Permission;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthEnableRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthGrpcClient;
@@ -19,7 +18,10 @@ import io.balsa.api.etcd.proto.etcdserverpb.AuthUserListRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestKeys;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -33,7 +35,6 @@ import io.vertx.grpc.common.ServiceMethod;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class CertificateUserTest {
   private static final String INVALID = "16";
   private static final String DENIED = "7";
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final int port = Ports.free();
   private final String url = "https://127.0.0.1:" + port;
   @TempDir private Path directory;
@@ -59,27 +60,21 @@ class CertificateUserTest {
     Files.writeString(directory.resolve("trusted.pem"), trusted);
   }
 
-  @AfterEach
-  void stop() {
-    Twins.await(vertx.close());
-  }
-
   private String file(String name) {
     return directory.resolve(name).toString();
   }
 
   @Test
   void balsaKnowsThem() throws Exception {
-    Twins.await(
-        Balsa.start(
-            vertx,
-            new BalsaOptions()
-                .setDataDir(file("balsa"))
-                .setListenClientUrls(List.of(url))
-                .setListenPeerUrl("http://127.0.0.1:" + Ports.free())
-                .setCertFile(file("member.pem"))
-                .setKeyFile(file("member.key"))
-                .setTrustedCaFile(file("trusted.pem"))));
+    TestMember.start(
+        vertx,
+        new BalsaOptions()
+            .setDataDir(file("balsa"))
+            .setListenClientUrls(List.of(url))
+            .setListenPeerUrl(Ports.freeUrl())
+            .setCertFile(file("member.pem"))
+            .setKeyFile(file("member.key"))
+            .setTrustedCaFile(file("trusted.pem")));
     assertThatTheyAreKnown();
     // The gateway may be anybody's; etcd refuses there too, but in other words.
     assertThat(json("root")).contains("etcdserver: user name is empty");
@@ -189,7 +184,7 @@ class CertificateUserTest {
 
   private <Q, R> String ask(
       GrpcClient client, ServiceMethod<R, Q> method, Q message, String token) {
-    return Twins.await(
+    return await(
         client
             .request(SocketAddress.inetSocketAddress(port, "127.0.0.1"), method)
             .compose(
@@ -210,7 +205,7 @@ class CertificateUserTest {
   }
 
   private String json(String name) {
-    return Twins.await(
+    return await(
         held(vertx.createHttpClient(http(name)))
             .request(HttpMethod.POST, port, "127.0.0.1", "/v3/auth/user/list")
             .compose(request -> request.send("{}").compose(response -> response.body()))

@@ -1,5 +1,6 @@
 package io.balsa.parity;
 
+import io.balsa.kit.Await;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -76,10 +77,10 @@ final class Dialogue {
 
   private <T> T await(String who, Future<T> answer) {
     try {
-      return Twins.await(answer);
-    } catch (CompletionException e) {
+      return Await.await(answer);
+    } catch (CompletionException | AssertionError e) {
       AssertionError failure = failure(who + NO_ANSWER);
-      failure.initCause(e.getCause());
+      failure.initCause(e);
       throw failure;
     }
   }

@@ -1,6 +1,8 @@
 package io.balsa.parity;
 
-import io.balsa.cluster.Await;
+import static io.balsa.kit.Await.until;
+
+import io.balsa.kit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -77,7 +79,7 @@ final class Etcdctl implements AutoCloseable {
 
   /** Waits until the server has so many watches. */
   void awaitWatches(int count) {
-    Await.until(count + " watches", EtcdctlProcess.LIMIT, () -> watches() == count);
+    until(count + " watches", EtcdctlProcess.LIMIT, () -> watches() == count);
   }
 
   private long watches() {

@@ -1,5 +1,7 @@
 package io.balsa.parity;
 
+import static io.balsa.kit.Await.await;
+
 import com.google.protobuf.Message;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
@@ -43,17 +45,17 @@ final class GrpcPort {
   /** As a {@link WatchLine.Opener}. */
   WatchLine watch(List<WatchRequest> first, WatchInbox inbox) {
     GrpcClientRequest<WatchRequest, WatchResponse> call =
-        Twins.await(twins.onLoop(() -> client.request(address, WatchGrpcClient.Watch)));
+        await(twins.onLoop(() -> client.request(address, WatchGrpcClient.Watch)));
     WatchLine line =
         new WatchLine() {
           @Override
           public void send(WatchRequest request) {
-            Twins.await(twins.onLoop(() -> call.write(request)));
+            await(twins.onLoop(() -> call.write(request)));
           }
 
           @Override
           public void close() {
-            Twins.await(
+            await(
                 twins.onLoop(
                     () -> {
                       call.cancel();

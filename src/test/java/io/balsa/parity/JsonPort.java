@@ -1,5 +1,7 @@
 package io.balsa.parity;
 
+import static io.balsa.kit.Await.await;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -68,8 +70,8 @@ final class JsonPort {
   /** As a {@link WatchLine.Opener}: all that is sent is sent at once. */
   WatchLine watch(List<WatchRequest> first, WatchInbox inbox) {
     String body = first.stream().map(JsonPort::print).collect(Collectors.joining("\n"));
-    HttpClientRequest call = Twins.await(twins.onLoop(() -> open("/v3/watch")));
-    Twins.await(
+    HttpClientRequest call = await(twins.onLoop(() -> open("/v3/watch")));
+    await(
         twins.onLoop(
             () -> {
               call.response()
@@ -86,7 +88,7 @@ final class JsonPort {
       @Override
       public void close() {
         // Not its connection, which another call has when this one was ended by the member.
-        Twins.await(twins.onLoop(() -> call.reset().otherwiseEmpty()));
+        await(twins.onLoop(() -> call.reset().otherwiseEmpty()));
       }
     };
   }

@@ -1,8 +1,11 @@
 package io.balsa.parity;
 
+import static io.balsa.kit.Await.await;
+
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Await;
+import io.balsa.kit.Ports;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -124,12 +127,12 @@ abstract class Side implements AutoCloseable {
 
     @Override
     void awaitReady() {
-      members.forEach(Twins::await);
+      members.forEach(Await::await);
     }
 
     @Override
     public void close() {
-      Twins.await(vertx.close());
+      await(vertx.close());
     }
   }
 }

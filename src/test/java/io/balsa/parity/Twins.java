@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -107,11 +106,6 @@ public final class Twins implements AutoCloseable {
     Promise<T> done = Promise.promise();
     context.runOnContext(none -> step.get().onComplete(done));
     return done.future();
-  }
-
-  /** Waits, up to 30 s. */
-  static <T> T await(Future<T> future) {
-    return future.toCompletionStage().toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.balsa.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.TestKeys;
+import io.balsa.kit.TestKeys;
 import io.balsa.mvcc.auth.Credentials;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

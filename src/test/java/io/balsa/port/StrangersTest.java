@@ -1,5 +1,6 @@
 package io.balsa.port;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
@@ -7,12 +8,13 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
-import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.TestUsers;
 import io.balsa.api.etcd.EtcdPaths;
 import io.balsa.api.http.HttpPaths;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
+import io.balsa.kit.TestUsers;
 import io.balsa.protocol.RequestKind;
 import io.balsa.wire.proto.Frame;
 import io.balsa.wire.proto.Hello;
@@ -37,11 +39,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,7 +115,7 @@ class StrangersTest {
   private static final String LEADER =
       "{\"leader\":{\"name\":\"eA==\",\"key\":\"eC8x\",\"rev\":\"1\",\"lease\":\"1\"}}";
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final int port = Ports.free();
   private final int peerPort = Ports.free();
   private final String peerUrl = "http://127.0.0.1:" + peerPort;
@@ -179,13 +179,12 @@ class StrangersTest {
 
   @BeforeEach
   void start() throws Exception {
-    await(
-        Balsa.start(
-            vertx,
-            new BalsaOptions()
-                .setDataDir(directory.toString())
-                .setListenClientUrls(List.of("http://127.0.0.1:" + port))
-                .setListenPeerUrl(peerUrl)));
+    TestMember.start(
+        vertx,
+        new BalsaOptions()
+            .setDataDir(directory.toString())
+            .setListenClientUrls(List.of("http://127.0.0.1:" + port))
+            .setListenPeerUrl(peerUrl));
     // What is watched stays open until the end.
     http = vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(100));
     http2 =
@@ -193,15 +192,6 @@ class StrangersTest {
             new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false));
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    await(vertx.close());
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
   }
 
   @Test
@@ -309,7 +299,7 @@ class StrangersTest {
 
   private List<Way> eventBus() {
     List<Way> ways = new ArrayList<>();
-    Stream.of(RequestKind.values()).forEach(kind -> ways.add(way("balsa.kv", kind.busName())));
+    RequestKind.onEventBus().forEach(kind -> ways.add(way("balsa.kv", kind.busName())));
     List.of("open", "close").forEach(op -> ways.add(way("balsa.watch", op)));
     return ways;
   }

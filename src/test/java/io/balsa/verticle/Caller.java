@@ -1,8 +1,8 @@
 package io.balsa.verticle;
 
-import static io.balsa.Held.held;
-import static io.balsa.verticle.TestPeer.await;
-import static io.balsa.verticle.TestPeer.eventually;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.wire.proto.Batch;
@@ -63,7 +63,7 @@ final class Caller {
   }
 
   void awaitRefusal(String reason) {
-    eventually("refused", over::get);
+    until("refused", over::get);
     await(request.connection().shutdown(0, TimeUnit.SECONDS));
 
     assertThat(answers)

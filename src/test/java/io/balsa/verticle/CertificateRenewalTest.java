@@ -1,14 +1,15 @@
 package io.balsa.verticle;
 
-import static io.balsa.Held.held;
-import static io.balsa.verticle.TestPeer.await;
-import static io.balsa.verticle.TestPeer.eventually;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.TestAuthority;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestAuthority;
+import io.balsa.kit.TestMember;
 import io.balsa.net.Certificates;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates whose files are replaced under a running member. */
 class CertificateRenewalTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final Set<String> SHOWN_BY_MEMBER = ConcurrentHashMap.newKeySet();
 
   @TempDir static Path dir;
@@ -63,7 +64,7 @@ class CertificateRenewalTest {
     install("first.pem", "live.pem");
     install("first.key", "live.key");
     HttpServer other =
-        VERTX
+        vertx
             .createHttpServer(
                 new HttpServerOptions()
                     .setSsl(true)
@@ -84,27 +85,25 @@ class CertificateRenewalTest {
     clientPort = Ports.free();
     peerPort = Ports.free();
     String peerUrl = "https://127.0.0.1:" + peerPort;
-    await(
-        Balsa.start(
-            VERTX,
-            new BalsaOptions()
-                .setName("a")
-                .setDataDir(dir.resolve("data").toString())
-                .setListenClientUrls(List.of("https://127.0.0.1:" + clientPort))
-                .setListenPeerUrl(peerUrl)
-                .setInitialCluster("a=" + peerUrl + ",b=https://127.0.0.1:" + other.actualPort())
-                .setCertFile(file("live.pem"))
-                .setKeyFile(file("live.key"))
-                .setPeerCertFile(file("live.pem"))
-                .setPeerKeyFile(file("live.key"))
-                .setPeerTrustedCaFile(file("authority.pem"))
-                .setPeerCertAllowedCn(List.of("first", "second"))));
+    TestMember.start(
+        vertx,
+        new BalsaOptions()
+            .setName("a")
+            .setDataDir(dir.resolve("data").toString())
+            .setListenClientUrls(List.of("https://127.0.0.1:" + clientPort))
+            .setListenPeerUrl(peerUrl)
+            .setInitialCluster("a=" + peerUrl + ",b=https://127.0.0.1:" + other.actualPort())
+            .setCertFile(file("live.pem"))
+            .setKeyFile(file("live.key"))
+            .setPeerCertFile(file("live.pem"))
+            .setPeerKeyFile(file("live.key"))
+            .setPeerTrustedCaFile(file("authority.pem"))
+            .setPeerCertAllowedCn(List.of("first", "second")));
   }
 
   @AfterAll
   static void stop() {
     log.close();
-    await(VERTX.close());
   }
 
   @Test
@@ -116,18 +115,18 @@ class CertificateRenewalTest {
     for (int i = 0; i < 2; i++) {
       askOnAndOn(client, answered, failures, over);
     }
-    eventually("served", () -> answered.get() > 10);
+    until("served", () -> answered.get() > 10);
 
     install("second.key", "live.key"); // They do not fit until the other one has come.
-    eventually("told", () -> log.count("WARN", "live.key is not the key of the certificate") == 2);
+    until("told", () -> log.count("WARN", "live.key is not the key of the certificate") == 2);
     assertThat(subject(clientPort)).isEqualTo("CN=first");
     install("second.pem", "live.pem");
 
-    eventually("on the client port", () -> subject(clientPort).equals("CN=second"));
-    eventually("on the peer port", () -> subject(peerPort).equals("CN=second"));
-    eventually("when it calls", () -> SHOWN_BY_MEMBER.contains("CN=second"));
+    until("on the client port", () -> subject(clientPort).equals("CN=second"));
+    until("on the peer port", () -> subject(peerPort).equals("CN=second"));
+    until("when it calls", () -> SHOWN_BY_MEMBER.contains("CN=second"));
     int before = answered.get();
-    eventually("still served", () -> answered.get() > before + 10);
+    until("still served", () -> answered.get() > before + 10);
     over.set(true);
     assertThat(failures).isEmpty();
     assertThat(log.count("WARN", "live.key is not the key of the certificate")).isEqualTo(2);
@@ -172,7 +171,7 @@ class CertificateRenewalTest {
 
   private static String subject(int port) {
     HttpClient client =
-        VERTX.createHttpClient(options().setUseAlpn(true).setProtocolVersion(HttpVersion.HTTP_2));
+        vertx.createHttpClient(options().setUseAlpn(true).setProtocolVersion(HttpVersion.HTTP_2));
     try {
       return await(
           client
@@ -200,7 +199,7 @@ class CertificateRenewalTest {
   /** Each request on a connection of its own. */
   private static HttpClient client() {
     return held(
-        VERTX.createHttpClient(
+        vertx.createHttpClient(
             options().setKeepAlive(false), new PoolOptions().setHttp1MaxSize(4)));
   }
 

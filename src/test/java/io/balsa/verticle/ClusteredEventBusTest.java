@@ -1,6 +1,6 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.RawBus.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.config.Config;
@@ -9,8 +9,8 @@ import io.balsa.client.GetOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.link.EventBusLink;
 import io.balsa.client.link.Link;
-import io.balsa.config.MemberConfig;
-import io.balsa.member.Member;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -58,7 +58,7 @@ class ClusteredEventBusTest {
 
   @Test
   void servesClientsOfOtherNodesAndShowsThemNothingElse() throws Exception {
-    List<Integer> ports = TestConfigs.freePorts(2);
+    List<Integer> ports = List.of(Ports.free(), Ports.free());
     String name = "balsa-test-" + UUID.randomUUID();
     Noting manager = new Noting(hazelcast(name, ports, 0));
     Future<Vertx> starting = vertx(manager);
@@ -71,8 +71,8 @@ class ClusteredEventBusTest {
               .eventBus()
               .<JsonObject>consumer("balsa.status", message -> published.add(message.body()))
               .completion());
-      Member member =
-          await(Member.start(here, TestConfigs.solo(directory, MemberConfig.EventBus.CLUSTERED)));
+      TestMember member =
+          TestMember.start(here, TestMember.small(directory).setEventBus("clustered"));
 
       Link link = new EventBusLink(there, 7_000);
       Buffer key = Buffer.buffer(new byte[] {0, (byte) 0xff, 'k'});
@@ -92,7 +92,7 @@ class ClusteredEventBusTest {
       assertThat(manager.known)
           .filteredOn(address -> address.startsWith("balsa"))
           .containsExactlyInAnyOrder("balsa.kv", "balsa.watch", watch.control);
-      await(member.stop());
+      member.stop();
     } finally {
       await(Future.join(here.close(), there.close()));
     }

@@ -1,12 +1,13 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.RawBus.await;
+import static io.balsa.kit.Await.await;
 import static io.balsa.verticle.RawBus.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.eventbus.EventBusOptions;
-import io.balsa.config.MemberConfig;
-import io.balsa.member.Member;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.verticle.RawBus.Failure;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -16,27 +17,23 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests at {@code balsa.kv}, from somebody without a client, to a real member. */
 class EventBusKvTest {
-  private static final Vertx VERTX = Vertx.vertx();
-  private static final RawBus BUS = new RawBus(VERTX);
+  @TempVertx private static Vertx vertx;
   @TempDir private static Path directory;
-  private static Member member;
+
+  @TempMember(small = true)
+  private static TestMember member;
+
+  private static RawBus bus;
 
   @BeforeAll
   static void start() throws Exception {
-    member = await(Member.start(VERTX, TestConfigs.solo(directory, MemberConfig.EventBus.LOCAL)));
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    await(member.stop());
-    await(VERTX.close());
+    bus = new RawBus(vertx);
   }
 
   private static JsonObject json(Object... fields) {
@@ -48,11 +45,11 @@ class EventBusKvTest {
   }
 
   private static JsonObject put(String key, String value) throws Exception {
-    return BUS.kv("put", json("key", key, "value", value));
+    return bus.kv("put", json("key", key, "value", value));
   }
 
   private static JsonObject get(String key) throws Exception {
-    return BUS.kv("get", json("key", key));
+    return bus.kv("get", json("key", key));
   }
 
   @Test
@@ -80,29 +77,29 @@ class EventBusKvTest {
                     "version",
                     2L)));
     JsonObject past = json("key", "pgd", "revision", first.getLong("revision"));
-    assertThat(BUS.kv("get", past).getJsonObject("item").getString("value")).isEqualTo("one");
+    assertThat(bus.kv("get", past).getJsonObject("item").getString("value")).isEqualTo("one");
     JsonObject near = json("key", "pgd", "consistency", "serializable");
-    assertThat(BUS.kv("get", near).getBoolean("found")).isTrue();
+    assertThat(bus.kv("get", near).getBoolean("found")).isTrue();
 
-    assertThat(BUS.kv("delete", json("key", "pgd")).getLong("deleted")).isEqualTo(1);
-    assertThat(BUS.kv("delete", json("key", "pgd")).getLong("deleted")).isZero();
+    assertThat(bus.kv("delete", json("key", "pgd")).getLong("deleted")).isEqualTo(1);
+    assertThat(bus.kv("delete", json("key", "pgd")).getLong("deleted")).isZero();
     assertThat(get("pgd")).isEqualTo(json("found", false));
   }
 
   @Test
   void conditionsHoldOrRefuse() throws Exception {
     long revision =
-        BUS.kv("put", json("key", "c", "value", "1", "ifExists", false)).getLong("revision");
-    assertThat(BUS.refused("put", json("key", "c", "value", "2", "ifExists", false)))
+        bus.kv("put", json("key", "c", "value", "1", "ifExists", false)).getLong("revision");
+    assertThat(bus.refused("put", json("key", "c", "value", "2", "ifExists", false)))
         .isEqualTo(
             new Failure(
                 412,
                 "precondition-failed",
                 "the key exists, its mod revision is " + revision,
                 "refused"));
-    assertThat(BUS.refused("delete", json("key", "c", "ifModRevision", revision + 1)).code())
+    assertThat(bus.refused("delete", json("key", "c", "ifModRevision", revision + 1)).code())
         .isEqualTo(412);
-    BUS.kv("put", json("key", "c", "value", "3", "ifModRevision", revision));
+    bus.kv("put", json("key", "c", "value", "3", "ifModRevision", revision));
     assertThat(get("c").getJsonObject("item").getString("value")).isEqualTo("3");
   }
 
@@ -113,8 +110,8 @@ class EventBusKvTest {
       all[i] = (byte) i;
     }
     String text = Base64.getEncoder().encodeToString(all);
-    BUS.kv("put", json("keyBase64", text, "valueBase64", text));
-    JsonObject item = BUS.kv("get", json("keyBase64", text)).getJsonObject("item");
+    bus.kv("put", json("keyBase64", text, "valueBase64", text));
+    JsonObject item = bus.kv("get", json("keyBase64", text)).getJsonObject("item");
     assertThat(item.getString("keyBase64")).isEqualTo(text);
     assertThat(item.getString("valueBase64")).isEqualTo(text);
   }
@@ -124,18 +121,18 @@ class EventBusKvTest {
     for (int i = 0; i < 5; i++) {
       put("r/" + i, "v" + i);
     }
-    JsonObject page = BUS.kv("range", json("prefix", "r/", "limit", 3));
+    JsonObject page = bus.kv("range", json("prefix", "r/", "limit", 3));
     put("r/9", "later");
     JsonObject rest =
-        BUS.kv("range", json("prefix", "r/", "limit", 3, "after", page.getString("next")));
+        bus.kv("range", json("prefix", "r/", "limit", 3, "after", page.getString("next")));
     assertThat(page.getLong("count")).isEqualTo(5);
     assertThat(keys(page)).containsExactly("r/0", "r/1", "r/2");
     assertThat(keys(rest)).containsExactly("r/3", "r/4");
     assertThat(rest.containsKey("next")).isFalse();
     assertThat(rest.getLong("revision")).isEqualTo(page.getLong("revision"));
-    JsonObject keysOnly = BUS.kv("range", json("prefix", "r/", "keysOnly", true));
+    JsonObject keysOnly = bus.kv("range", json("prefix", "r/", "keysOnly", true));
     assertThat(keysOnly.getJsonArray("items").getJsonObject(0).getString("value")).isEmpty();
-    assertThat(BUS.kv("deletePrefix", json("prefix", "r/")).getLong("deleted")).isEqualTo(6);
+    assertThat(bus.kv("deletePrefix", json("prefix", "r/")).getLong("deleted")).isEqualTo(6);
   }
 
   private static List<String> keys(JsonObject page) {
@@ -159,7 +156,7 @@ class EventBusKvTest {
                {"get": {"prefix": "t", "limit": 5}},
                {"txn": {"then": [{"delete": {"key": "nothing"}}]}}],
              "else": [{"get": {"key": "t"}}]}""");
-    JsonObject done = BUS.kv("txn", txn);
+    JsonObject done = bus.kv("txn", txn);
     assertThat(done.getBoolean("succeeded")).isTrue();
     JsonArray results = done.getJsonArray("results");
     assertThat(results.getJsonObject(0).getJsonObject("put").getLong("revision"))
@@ -175,7 +172,7 @@ class EventBusKvTest {
                 .getLong("deleted"))
         .isZero();
 
-    JsonObject other = BUS.kv("txn", txn);
+    JsonObject other = bus.kv("txn", txn);
     assertThat(other.getBoolean("succeeded")).isFalse();
     assertThat(
             other
@@ -190,15 +187,15 @@ class EventBusKvTest {
 
   @Test
   void leasesAreGrantedKeptAndRevoked() throws Exception {
-    JsonObject lease = BUS.kv("leaseGrant", json("ttlSeconds", 60));
+    JsonObject lease = bus.kv("leaseGrant", json("ttlSeconds", 60));
     JsonObject id = json("id", lease.getString("id"));
     assertThat(lease.getLong("ttlSeconds")).isEqualTo(60);
-    BUS.kv("put", json("key", "l", "value", "v", "lease", lease.getString("id")));
+    bus.kv("put", json("key", "l", "value", "v", "lease", lease.getString("id")));
     assertThat(get("l").getJsonObject("item").getString("lease")).isEqualTo(lease.getString("id"));
-    assertThat(BUS.kv("leaseKeepAlive", id).getLong("remainingSeconds")).isBetween(59L, 60L);
-    assertThat(BUS.kv("leaseRevoke", id).getString("id")).isEqualTo(lease.getString("id"));
+    assertThat(bus.kv("leaseKeepAlive", id).getLong("remainingSeconds")).isBetween(59L, 60L);
+    assertThat(bus.kv("leaseRevoke", id).getString("id")).isEqualTo(lease.getString("id"));
     assertThat(get("l").getBoolean("found")).isFalse();
-    assertThat(BUS.refused("leaseKeepAlive", id))
+    assertThat(bus.refused("leaseKeepAlive", id))
         .extracting(Failure::code, Failure::kind)
         .containsExactly(404, "lease-not-found");
   }
@@ -206,72 +203,72 @@ class EventBusKvTest {
   @Test
   void whatBreaksARuleIsRefusedWithValueAndRuleAndChangesNothing() throws Exception {
     put("s", "stays");
-    long revision = BUS.kv("range", new JsonObject()).getLong("revision");
+    long revision = bus.kv("range", new JsonObject()).getLong("revision");
     JsonObject good = json("key", "s", "value", "x");
 
-    invalid(BUS.refused(null, good), "header op: missing");
-    invalid(BUS.refused("Put", good), "header op: found 'Put', expected one of put, get, ");
-    invalid(BUS.refused("put", null), "body: missing, expected a JsonObject");
-    invalid(BUS.refused("put", "text"), "body: found a String, expected a JsonObject");
-    invalid(BUS.refused("put", json("key", "s")), "value: missing");
-    invalid(BUS.refused("put", good.copy().put("ttl", 3)), "unknown field 'ttl'");
-    invalid(BUS.refused("put", json("key", 7, "value", "x")), "key: found 7, expected a string");
+    invalid(bus.refused(null, good), "header op: missing");
+    invalid(bus.refused("Put", good), "header op: found 'Put', expected one of put, get, ");
+    invalid(bus.refused("put", null), "body: missing, expected a JsonObject");
+    invalid(bus.refused("put", "text"), "body: found a String, expected a JsonObject");
+    invalid(bus.refused("put", json("key", "s")), "value: missing");
+    invalid(bus.refused("put", good.copy().put("ttl", 3)), "unknown field 'ttl'");
+    invalid(bus.refused("put", json("key", 7, "value", "x")), "key: found 7, expected a string");
     invalid(
-        BUS.refused("put", json("key", "s", "value", Buffer.buffer("x"))),
+        bus.refused("put", json("key", "s", "value", Buffer.buffer("x"))),
         "value: found a BufferImpl, expected a string");
     invalid(
-        BUS.refused("put", json("key", "s", "valueBase64", "?")),
+        bus.refused("put", json("key", "s", "valueBase64", "?")),
         "valueBase64: found '?', expected base64 (RFC 4648 §4)");
     invalid(
-        BUS.refused("put", good.copy().put("keyBase64", "cw==")),
+        bus.refused("put", good.copy().put("keyBase64", "cw==")),
         "key and keyBase64: both given, expected one of them");
     invalid(
-        BUS.refused("put", good.copy().put("ifModRevision", 1.5)),
+        bus.refused("put", good.copy().put("ifModRevision", 1.5)),
         "ifModRevision: found 1.5, expected a whole number from 0 to ");
     invalid(
-        BUS.refused("put", good.copy().put("ifExists", "yes")),
+        bus.refused("put", good.copy().put("ifExists", "yes")),
         "ifExists: found 'yes', expected true or false");
-    invalid(BUS.refused("put", good.copy().put("lease", "XYZ")), "lease: found 'XYZ', expected");
-    invalid(BUS.refused("put", json("key", "", "value", "x")), "key: 0 bytes, expected a key");
-    invalid(BUS.refused("deletePrefix", json("prefix", "")), "prefix: empty, expected");
+    invalid(bus.refused("put", good.copy().put("lease", "XYZ")), "lease: found 'XYZ', expected");
+    invalid(bus.refused("put", json("key", "", "value", "x")), "key: 0 bytes, expected a key");
+    invalid(bus.refused("deletePrefix", json("prefix", "")), "prefix: empty, expected");
     invalid(
-        BUS.refused("get", json("key", "s", "consistency", "eventual")),
+        bus.refused("get", json("key", "s", "consistency", "eventual")),
         "consistency: found 'eventual', expected linearizable or serializable");
     invalid(
-        BUS.refused("range", json("limit", 1_001)),
+        bus.refused("range", json("limit", 1_001)),
         "limit: found 1001, expected a whole number from 1 to 1000");
-    invalid(BUS.refused("range", json("after", "x")), "after: found 'x', expected the next");
-    invalid(BUS.refused("txn", new JsonObject()), "body: no compare, then or else");
+    invalid(bus.refused("range", json("after", "x")), "after: found 'x', expected the next");
+    invalid(bus.refused("txn", new JsonObject()), "body: no compare, then or else");
     invalid(
-        BUS.refused("txn", new JsonObject("{\"then\": [{\"put\": {\"key\": \"s\"}}]}")),
+        bus.refused("txn", new JsonObject("{\"then\": [{\"put\": {\"key\": \"s\"}}]}")),
         "then[0].put.value: missing");
     invalid(
-        BUS.refused("txn", new JsonObject("{\"then\": [{\"get\": {\"key\": \"s\", \"x\": 1}}]}")),
+        bus.refused("txn", new JsonObject("{\"then\": [{\"get\": {\"key\": \"s\", \"x\": 1}}]}")),
         "unknown field 'then[0].get.x'");
     invalid(
-        BUS.refused("txn", new JsonObject("{\"then\": [{\"touch\": {\"key\": \"s\"}}]}")),
+        bus.refused("txn", new JsonObject("{\"then\": [{\"touch\": {\"key\": \"s\"}}]}")),
         "then[0]: found 'touch', expected put, delete, get or txn");
     JsonObject deep = new JsonObject();
     for (int i = 0; i < 100; i++) {
       deep = json("then", new JsonArray().add(json("txn", deep)));
     }
-    invalid(BUS.refused("txn", deep), "body: nested deeper than 200");
-    invalid(BUS.refused("leaseGrant", json("ttlSeconds", 0)), "ttlSeconds: found 0, expected");
-    invalid(BUS.refused("leaseRevoke", json("id", "0")), "id: found '0', expected an id");
+    invalid(bus.refused("txn", deep), "body: nested deeper than 200");
+    invalid(bus.refused("leaseGrant", json("ttlSeconds", 0)), "ttlSeconds: found 0, expected");
+    invalid(bus.refused("leaseRevoke", json("id", "0")), "id: found '0', expected an id");
     invalid(
-        BUS.refused("put", good, "timeoutMs", "0"),
+        bus.refused("put", good, "timeoutMs", "0"),
         "header timeoutMs: found '0', expected a whole number from 1");
     invalid(
-        BUS.refused("put", good, "Idempotency-Key", "7f"),
+        bus.refused("put", good, "Idempotency-Key", "7f"),
         "Idempotency-Key: found '7f', expected a lease and a number as in \"7f-1\"");
     invalid(
-        BUS.refused("put", good, "Idempotency-Key", "7f-0"),
+        bus.refused("put", good, "Idempotency-Key", "7f-0"),
         "Idempotency-Key: sequence: found '0', expected");
     invalid(
-        BUS.refused("get", json("key", "s"), "Idempotency-Key", "7f-1"),
+        bus.refused("get", json("key", "s"), "Idempotency-Key", "7f-1"),
         "Idempotency-Key: found on a request that writes no key");
 
-    JsonObject now = BUS.kv("range", new JsonObject());
+    JsonObject now = bus.kv("range", new JsonObject());
     assertThat(now.getLong("revision")).isEqualTo(revision);
   }
 
@@ -288,17 +285,17 @@ class EventBusKvTest {
         new JsonObject(
             """
             {"then": [{"put": {"key": "d", "value": "1"}}, {"put": {"key": "d", "value": "2"}}]}""");
-    assertThat(BUS.refused("txn", twice))
+    assertThat(bus.refused("txn", twice))
         .extracting(Failure::code, Failure::kind)
         .containsExactly(400, "duplicate-key");
-    assertThat(BUS.refused("get", json("key", "d", "revision", 1_000_000)))
+    assertThat(bus.refused("get", json("key", "d", "revision", 1_000_000)))
         .extracting(Failure::code, Failure::kind)
         .containsExactly(400, "future-revision");
-    assertThat(BUS.refused("put", json("key", "d", "value", "1", "lease", "abc")))
+    assertThat(bus.refused("put", json("key", "d", "value", "1", "lease", "abc")))
         .extracting(Failure::code, Failure::kind)
         .containsExactly(404, "lease-not-found");
-    String long1 = "x".repeat(TestConfigs.REQUEST_BYTES_MAX + 1);
-    assertThat(BUS.refused("put", json("key", "d", "value", long1)))
+    String long1 = "x".repeat(TestMember.SMALL_REQUEST_BYTES_MAX + 1);
+    assertThat(bus.refused("put", json("key", "d", "value", long1)))
         .extracting(Failure::code, Failure::kind)
         .containsExactly(413, "too-large");
     assertThat(get("d").getBoolean("found")).isFalse();
@@ -308,25 +305,21 @@ class EventBusKvTest {
   void aPageMayBeLongerThanAllBodiesAndARequestInFlightOutlivesTheApi() throws Exception {
     Vertx other = Vertx.vertx();
     try {
-      Member limited =
-          await(
-              Member.start(
-                  other,
-                  TestConfigs.solo(directory.resolve("limited"), MemberConfig.EventBus.OFF)));
+      TestMember limited = TestMember.start(other, TestMember.small(directory).setEventBus("off"));
       EventBusOptions options =
           EventBusOptions.of(false, 50_000, 7_000).withLimits(3, 60_000, 10, 10_000, 5_000);
       String api =
           await(other.deployVerticle(new EventBusApiVerticle(options, limited.addresses())));
-      RawBus bus = new RawBus(other);
+      RawBus otherBus = new RawBus(other);
       String large = "x".repeat(40_000);
-      await(bus.request("balsa.kv", "put", json("key", "a", "value", large)));
-      await(bus.request("balsa.kv", "put", json("key", "b", "value", large)));
-      assertThat(await(bus.request("balsa.kv", "range", json())).getJsonArray("items")).hasSize(2);
+      await(otherBus.request("balsa.kv", "put", json("key", "a", "value", large)));
+      await(otherBus.request("balsa.kv", "put", json("key", "b", "value", large)));
+      assertThat(await(otherBus.request("balsa.kv", "range", json())).getJsonArray("items"))
+          .hasSize(2);
 
-      Future<JsonObject> last = bus.request("balsa.kv", "put", json("key", "c", "value", "v"));
+      Future<JsonObject> last = otherBus.request("balsa.kv", "put", json("key", "c", "value", "v"));
       await(other.undeploy(api));
       assertThat(await(last).getLong("version")).isEqualTo(1);
-      await(limited.stop());
     } finally {
       await(other.close());
     }

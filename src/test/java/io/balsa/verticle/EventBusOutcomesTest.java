@@ -1,31 +1,30 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.RawBus.await;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.RawBus.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
-import io.balsa.cluster.Await;
 import io.balsa.data.Refusal;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.protocol.RefusalCodes;
 import io.balsa.verticle.RawBus.Failure;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,8 +36,8 @@ class EventBusOutcomesTest {
   private static final Reply DONE = new Reply.Done(5, new OpResult.Put(5, 1, null));
   private static final JsonObject PUT = new JsonObject().put("key", "k").put("value", "v");
 
-  private final Vertx vertx = Vertx.vertx();
-  private final RawBus bus = new RawBus(vertx);
+  @TempVertx private Vertx vertx;
+  private RawBus bus;
   private volatile Reply reply; // Null for none.
   private final Queue<Runnable> unanswered = new ConcurrentLinkedQueue<>();
   private volatile long timeoutMillis;
@@ -46,6 +45,7 @@ class EventBusOutcomesTest {
 
   @BeforeEach
   void start() throws Exception {
+    bus = new RawBus(vertx);
     PassThroughCodec.register(vertx);
     vertx
         .eventBus()
@@ -80,11 +80,6 @@ class EventBusOutcomesTest {
             new Answers.Header(1, 1, 1, 1),
             List.of(new Answers.Answer(call.number(), answer)),
             List.of()));
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    await(vertx.close());
   }
 
   @ParameterizedTest
@@ -138,8 +133,7 @@ class EventBusOutcomesTest {
     assertThat(bus.refused("put", put))
         .isEqualTo(new Failure(429, "too-many-requests", detail, "refused"));
     // The replica has them all: the refusal came behind them, but on another way.
-    Await.until(
-        "requests at the replica", Duration.ofSeconds(20), () -> unanswered.size() == taken);
+    until("requests at the replica", () -> unanswered.size() == taken);
     unanswered.forEach(Runnable::run);
     unanswered.clear();
     for (Future<JsonObject> each : asked) {

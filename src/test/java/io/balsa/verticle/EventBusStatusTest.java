@@ -1,13 +1,11 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.RawBus.await;
 import static io.balsa.verticle.RawBus.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.MemberConfig;
-import io.balsa.member.Member;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.verticle.RawBus.Failure;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -21,41 +19,34 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members in one Vert.x share the addresses, and publish who leads. */
 class EventBusStatusTest {
-  private final Vertx vertx = Vertx.vertx();
-  private final RawBus bus = new RawBus(vertx);
+  @TempVertx private Vertx vertx;
   private final BlockingQueue<JsonObject> published = new LinkedBlockingQueue<>();
   private final Map<String, JsonObject> newest = new TreeMap<>(); // By the member that published.
-  private final Map<String, Member> members = new TreeMap<>();
+  private final Map<String, TestMember> members = new TreeMap<>();
   @TempDir private Path directory;
-
-  @AfterEach
-  void stop() throws Exception {
-    await(Future.join(members.values().stream().map(Member::stop).toList()));
-    await(vertx.close());
-  }
 
   @Test
   void eachMemberTellsWhoLeadsAndAnyTakesRequests() throws Exception {
     vertx.eventBus().<JsonObject>consumer("balsa.status", message -> published.add(message.body()));
-    List<Future<Member>> starting = new ArrayList<>();
-    List<MemberConfig> configs = TestConfigs.cluster(3, directory, MemberConfig.EventBus.LOCAL);
-    configs.forEach(config -> starting.add(Member.start(vertx, config)));
-    for (int i = 0; i < 3; i++) {
-      members.put(configs.get(i).name(), await(starting.get(i)));
+    RawBus bus = new RawBus(vertx);
+    for (TestMember member :
+        TestMember.start(vertx, TestMember.cluster(3, directory, TestMember::small))) {
+      members.put(member.config().name(), member);
     }
+    TestMember n1 = members.get("n1");
+
     String first = agreedLeader("nobody");
     JsonObject status = newest.get("n1");
     assertThat(status.fieldNames()).containsExactly("clusterId", "member", "leader", "term");
     assertThat(status.getString("clusterId"))
-        .isEqualTo(Long.toHexString(configs.get(0).initialCluster().clusterId()));
+        .isEqualTo(Long.toHexString(n1.config().initialCluster().clusterId()));
     assertThat(status.getJsonObject("member"))
-        .isEqualTo(new JsonObject().put("id", "b1").put("name", "n1"));
+        .isEqualTo(new JsonObject().put("id", Long.toHexString(n1.id())).put("name", "n1"));
 
     Set<String> controls = new HashSet<>();
     List<RawWatch> watches = new ArrayList<>();
@@ -74,12 +65,12 @@ class EventBusStatusTest {
     }
 
     long term = newest.get(first).getLong("term");
-    await(members.remove(first).stop());
+    members.remove(first).stop();
     newest.remove(first);
     String second = agreedLeader(first);
     assertThat(newest.get(second).getLong("term")).isGreaterThan(term);
 
-    await(members.remove(second).stop());
+    members.remove(second).stop();
     newest.remove(second);
     until(all -> all.values().stream().allMatch(each -> each.getValue("leader") == null));
     JsonObject key = new JsonObject().put("key", "k");

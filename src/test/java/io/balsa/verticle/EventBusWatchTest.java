@@ -1,15 +1,15 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.RawBus.await;
+import static io.balsa.kit.Await.await;
 import static io.balsa.verticle.RawBus.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.ReplicaClient;
-import io.balsa.config.MemberConfig;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.member.Member;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.mvcc.command.Command;
 import io.balsa.verticle.RawBus.Failure;
 import io.balsa.verticle.RawWatch.Event;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,36 +33,30 @@ class EventBusWatchTest {
   private static final int WINDOW_MESSAGES = 32;
   private static final long STALL_MILLIS = 1_000;
 
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   @TempDir private static Path directory;
-  private static Member member;
+  private static TestMember member;
 
-  private final RawBus bus = new RawBus(VERTX);
+  private final RawBus bus = new RawBus(vertx);
   private String api;
 
   @BeforeAll
   static void startMember() throws Exception {
-    member = await(Member.start(VERTX, TestConfigs.solo(directory, MemberConfig.EventBus.OFF)));
-  }
-
-  @AfterAll
-  static void stopMember() throws Exception {
-    await(member.stop());
-    await(VERTX.close());
+    member = TestMember.start(vertx, TestMember.small(directory).setEventBus("off"));
   }
 
   @BeforeEach
   void start() throws Exception {
     EventBusOptions options =
-        EventBusOptions.of(false, TestConfigs.REQUEST_BYTES_MAX, 7_000)
+        EventBusOptions.of(false, TestMember.SMALL_REQUEST_BYTES_MAX, 7_000)
             .withLimits(10_000, 64 << 20, 3, STALL_MILLIS, 5_000);
-    api = await(VERTX.deployVerticle(new EventBusApiVerticle(options, member.addresses())));
+    api = await(vertx.deployVerticle(new EventBusApiVerticle(options, member.addresses())));
   }
 
   @AfterEach
   void stop() throws Exception {
-    if (VERTX.deploymentIDs().contains(api)) {
-      await(VERTX.undeploy(api));
+    if (vertx.deploymentIDs().contains(api)) {
+      await(vertx.undeploy(api));
     }
   }
 
@@ -203,7 +196,7 @@ class EventBusWatchTest {
     for (int i = 0; i < 5; i++) { // The last waits longer than a watch does that takes nothing.
       Event event = watch.next();
       assertThat(event.kind()).isEqualTo("change");
-      await(VERTX.timer(3 * STALL_MILLIS / 10, TimeUnit.MILLISECONDS));
+      await(vertx.timer(3 * STALL_MILLIS / 10, TimeUnit.MILLISECONDS));
       event.take();
     }
     await(put("w/last", "v"));
@@ -244,7 +237,7 @@ class EventBusWatchTest {
   void aMemberThatStopsSaysSo() throws Exception {
     RawWatch watch = RawWatch.open(bus, new JsonObject());
     watch.next("progress");
-    await(VERTX.undeploy(api));
+    await(vertx.undeploy(api));
     Event ended = watch.next();
     assertThat(ended.kind()).isEqualTo("ended");
     assertThat(ended.body()).isEqualTo(new JsonObject().put("reason", "the member is stopping"));
@@ -253,13 +246,13 @@ class EventBusWatchTest {
   @Test
   void aWatchOfWhatIsCompactedSaysSo() throws Exception {
     long newest = await(put("k", "v")).getLong("revision");
-    Context home = VERTX.getOrCreateContext();
+    Context home = vertx.getOrCreateContext();
     Future<Reply> compacted =
         Future.future(
             promise ->
                 home.runOnContext(
                     none ->
-                        new ReplicaClient(VERTX, member.addresses())
+                        new ReplicaClient(vertx, member.addresses())
                             .call(new Request.Change(new Command.Compact(newest)), 7_000)
                             .onComplete(promise)));
     assertThat(await(compacted)).isInstanceOf(Reply.Compacted.class);

@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
-import static io.balsa.Held.held;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Held.held;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
@@ -33,7 +34,7 @@ public final class FaultyProxy {
   /** Listens on this port. */
   public static FaultyProxy start(Vertx vertx, int port, int target) {
     FaultyProxy proxy = new FaultyProxy(vertx, target);
-    TestPeer.await(proxy.server.listen(port, "127.0.0.1"));
+    await(proxy.server.listen(port, "127.0.0.1"));
     return proxy;
   }
 
@@ -80,7 +81,7 @@ public final class FaultyProxy {
   /** Closes all connections, and the port. */
   public void stop() {
     hangUp();
-    TestPeer.await(server.close());
+    await(server.close());
   }
 
   private synchronized void relay(NetSocket caller) {

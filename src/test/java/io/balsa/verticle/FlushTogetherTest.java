@@ -1,7 +1,7 @@
 package io.balsa.verticle;
 
-import static io.balsa.Held.held;
-import static io.balsa.verticle.TestPeer.await;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.ChannelDuplexHandler;

@@ -1,12 +1,13 @@
 package io.balsa.verticle;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
-import io.balsa.cluster.Ports;
-import io.vertx.core.Future;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import java.net.ConnectException;
 import java.net.URI;
@@ -16,8 +17,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The addresses of --listen-metrics-urls. */
 class MetricsPortTest {
   @TempDir private Path directory;
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final HttpClient http = HttpClient.newHttpClient();
   private final int port = Ports.free();
   private final int metrics = Ports.free();
@@ -37,20 +36,9 @@ class MetricsPortTest {
         await(
             Balsa.start(
                 vertx,
-                new BalsaOptions()
-                    .setDataDir(directory.toString())
+                TestMember.options(directory)
                     .setListenClientUrls(List.of("http://127.0.0.1:" + port))
-                    .setListenMetricsUrls(List.of("http://127.0.0.1:" + metrics))
-                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    await(vertx.close());
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
+                    .setListenMetricsUrls(List.of("http://127.0.0.1:" + metrics))));
   }
 
   private HttpResponse<String> get(int port, String path) throws Exception {

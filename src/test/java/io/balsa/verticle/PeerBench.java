@@ -1,7 +1,7 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.TestPeer.await;
-import static io.balsa.verticle.TestPeer.eventually;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
@@ -86,7 +86,7 @@ final class PeerBench {
           vertx, each.peer(), new PeerInput.Members(List.copyOf(members.values()), Set.of()));
     }
     for (PeerVerticle verticle : verticles) {
-      eventually(
+      until(
           "connected",
           () ->
               verticle.stats().size() == followers

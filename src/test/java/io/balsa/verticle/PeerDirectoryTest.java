@@ -1,7 +1,7 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.TestPeer.await;
-import static io.balsa.verticle.TestPeer.eventually;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.verticle.peer.ClusterDescription;
@@ -116,7 +116,7 @@ class PeerDirectoryTest {
 
     await(describe(vertx, proxy.url(), TIMEOUT_MILLIS));
 
-    eventually("closed", () -> proxy.ends() == 0);
+    until("closed", () -> proxy.ends() == 0);
     proxy.stop();
   }
 
@@ -125,7 +125,7 @@ class PeerDirectoryTest {
   }
 
   private static void assertFails(Future<?> future, Kind kind, String text) {
-    eventually("done", future::isComplete);
+    until("done", future::isComplete);
     assertThat(future.cause()).isInstanceOf(DescribeException.class);
     assertThat(((DescribeException) future.cause()).kind())
         .as(future.cause().getMessage())

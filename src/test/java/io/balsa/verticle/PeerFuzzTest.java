@@ -1,5 +1,6 @@
 package io.balsa.verticle;
 
+import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.Caller.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -69,7 +70,7 @@ class PeerFuzzTest {
 
     Caller good = new Caller(vertx, two);
     good.write(hello(hello -> hello.setFrom(7)));
-    TestPeer.eventually("a good member is served", () -> !good.answers.isEmpty());
+    until("a good member is served", () -> !good.answers.isEmpty());
     assertThat(good.answers.get(0).hasHello()).isTrue();
     assertThat(failures).isEmpty();
   }
@@ -90,7 +91,7 @@ class PeerFuzzTest {
               RawCall call = RawCall.to(vertx, two, method);
               call.write(Buffer.buffer(input).getBuffer(Math.min(1, input.length), input.length));
               call.end();
-              TestPeer.eventually("it is over", call::isOver);
+              until("it is over", call::isOver);
               call.close();
               if (!failures.isEmpty()) {
                 AssertionError fault = new AssertionError("failed inside");

@@ -1,11 +1,11 @@
 package io.balsa.verticle;
 
-import static io.balsa.Held.held;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Held.held;
 import static io.balsa.verticle.Caller.batch;
 import static io.balsa.verticle.Caller.beat;
 import static io.balsa.verticle.Caller.hello;
-import static io.balsa.verticle.TestPeer.await;
-import static io.balsa.verticle.TestPeer.eventually;
 import static io.balsa.verticle.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,7 +57,7 @@ class PeerRefusalTest {
 
     one.knows(two);
 
-    eventually(
+    until(
         "refused and tried again",
         () ->
             log.count("DEBUG", "cluster id mismatch: this member is in bbbb") > 2
@@ -87,7 +87,7 @@ class PeerRefusalTest {
 
     one.knows(Map.of(3L, List.of(two.url())));
 
-    eventually(
+    until(
         "refused by both",
         () ->
             log.count("WARN", "receiver mismatch: this member is 2, the peer expects 3") == 1
@@ -116,7 +116,7 @@ class PeerRefusalTest {
     one.knows(two);
 
     // Four attempts, with at least half of the longest wait before each but the first.
-    eventually("tried again", () -> log.count("", "peer 2 at") >= 4);
+    until("tried again", () -> log.count("", "peer 2 at") >= 4);
     assertThat(System.nanoTime() - start).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(300));
   }
 
@@ -127,7 +127,7 @@ class PeerRefusalTest {
 
     caller.write(hello(hello -> hello.setClusterId(9).setName("n1\u202e2n")));
 
-    eventually("told", () -> log.count("WARN", "(n1\\u202e2n)") == 1);
+    until("told", () -> log.count("WARN", "(n1\\u202e2n)") == 1);
     assertThat(log.count("", "\u202e")).isZero();
   }
 
@@ -161,7 +161,7 @@ class PeerRefusalTest {
 
     TestPeer.start(vertx, 1).knows(Map.of(2L, List.of("http://127.0.0.1:" + port)));
 
-    eventually(
+    until(
         "said once",
         () ->
             log.count(
@@ -178,7 +178,7 @@ class PeerRefusalTest {
 
     call.write(Buffer.buffer(new byte[] {1, 0, 0, 0, 1, 7}));
 
-    eventually("refused", call::isOver);
+    until("refused", call::isOver);
     assertThat(call.headers.get().get("grpc-status")).isEqualTo("12");
     assertThat(call.headers.get().get("grpc-message")).isEqualTo("no compression is supported");
   }
@@ -193,11 +193,11 @@ class PeerRefusalTest {
     call.write(Buffer.buffer(new byte[] {1, 0, 0, 0, 1, 7}));
     call.write(Buffer.buffer(new byte[] {7, 7, 7}));
 
-    eventually("ended", call::isOver);
+    until("ended", call::isOver);
     assertThat(failures).isEmpty();
     Caller good = new Caller(vertx, two);
     good.write(hello(hello -> hello));
-    eventually("others are served", () -> !good.answers.isEmpty());
+    until("others are served", () -> !good.answers.isEmpty());
   }
 
   @Test
@@ -208,7 +208,7 @@ class PeerRefusalTest {
 
       call.end();
 
-      eventually("answered", call::isOver);
+      until("answered", call::isOver);
       assertThat(call.status()).isEqualTo("3");
     }
   }
@@ -231,7 +231,7 @@ class PeerRefusalTest {
 
     caller.write(hello(hello -> hello));
     caller.write(batch(beat(1, 2)));
-    eventually("delivered", () -> two.receivedCount() == 1);
+    until("delivered", () -> two.receivedCount() == 1);
     caller.write(batch(beat(3, 2)));
 
     caller.awaitRefusal("sender mismatch: the stream is of 1, the message of 3");
@@ -251,7 +251,7 @@ class PeerRefusalTest {
                 .setTo(2)
                 .setTransferLeader(TransferLeader.newBuilder())));
 
-    eventually("delivered", () -> two.receivedCount() == 1);
+    until("delivered", () -> two.receivedCount() == 1);
   }
 
   @Test
@@ -299,7 +299,7 @@ class PeerRefusalTest {
     Caller older = new Caller(vertx, two, PeerGrpcClient.Snapshots);
     Caller newer = new Caller(vertx, two, PeerGrpcClient.Snapshots);
     older.write(hello(hello -> hello));
-    eventually("greeted", () -> older.answers.size() == 1);
+    until("greeted", () -> older.answers.size() == 1);
 
     newer.write(hello(hello -> hello));
     newer.write(
@@ -312,7 +312,7 @@ class PeerRefusalTest {
             .build());
 
     older.awaitRefusal("superseded by a newer snapshot stream");
-    eventually("asked for content", () -> newer.answers.size() == 2);
+    until("asked for content", () -> newer.answers.size() == 2);
     assertThat(newer.answers.get(1).hasProgress()).isTrue();
   }
 
@@ -346,7 +346,7 @@ class PeerRefusalTest {
     socket.closeHandler(none -> closed.set(true));
     socket.exceptionHandler(failure -> {});
     socket.write(Buffer.buffer("\0\1\2\3 no protocol at all\r\n\r\n"));
-    eventually("noise is cut off", closed::get);
+    until("noise is cut off", closed::get);
 
     int status =
         await(
@@ -364,6 +364,6 @@ class PeerRefusalTest {
     TestPeer one = TestPeer.start(vertx, 1);
     one.knows(two);
     one.send(heartbeat(1, 2, 1));
-    eventually("delivered", () -> two.received().contains(heartbeat(1, 2, 1)));
+    until("delivered", () -> two.received().contains(heartbeat(1, 2, 1)));
   }
 }

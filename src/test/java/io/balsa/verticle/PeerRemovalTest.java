@@ -1,8 +1,8 @@
 package io.balsa.verticle;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.Caller.hello;
-import static io.balsa.verticle.TestPeer.await;
-import static io.balsa.verticle.TestPeer.eventually;
 import static io.balsa.verticle.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,11 +56,11 @@ class PeerRemovalTest {
     one.knows(two, three);
     one.send(heartbeat(1, 2, 1), heartbeat(1, 3, 1));
 
-    eventually(
+    until(
         "refused by both",
         () -> log.count("WARN", "refused by the peer: removed from the cluster: member 1") == 2);
     long before = one.count(new RaftInput.Unreachable(2));
-    eventually(
+    until(
         "all told before is heard",
         () -> {
           one.send(heartbeat(1, 2, 1));
@@ -97,16 +97,16 @@ class PeerRemovalTest {
     one.awaitConnected(two);
     Caller snapshots = new Caller(vertx, two, PeerGrpcClient.Snapshots);
     snapshots.write(hello(hello -> hello));
-    eventually("greeted", () -> snapshots.answers.size() == 1);
+    until("greeted", () -> snapshots.answers.size() == 1);
 
     two.knows(Set.of(1L));
 
-    eventually("told", () -> one.count(new RaftInput.Removed()) == 1);
-    eventually("hung up", () -> !one.isConnected(two));
+    until("told", () -> one.count(new RaftInput.Removed()) == 1);
+    until("hung up", () -> !one.isConnected(two));
     snapshots.awaitRefusal("removed from the cluster: member 1");
     assertThat(snapshots.status.get()).isEqualTo(GrpcStatus.PERMISSION_DENIED);
     one.send(heartbeat(1, 2, 1));
-    eventually("dropped", () -> one.stats(two).messagesDropped() == 1);
+    until("dropped", () -> one.stats(two).messagesDropped() == 1);
     assertThat(two.received()).isEmpty();
   }
 
@@ -117,7 +117,7 @@ class PeerRemovalTest {
     one.knows(two);
     one.awaitConnected(two);
     two.knows(Set.of(1L));
-    eventually("told", () -> one.count(new RaftInput.Removed()) == 1);
+    until("told", () -> one.count(new RaftInput.Removed()) == 1);
     long since = System.nanoTime();
 
     // Even a member that calls does not make it dial.
@@ -125,7 +125,7 @@ class PeerRemovalTest {
     impostor.knows(one);
     impostor.awaitConnected(one);
 
-    eventually("many usual waits", () -> System.nanoTime() - since > 300_000_000L);
+    until("many usual waits", () -> System.nanoTime() - since > 300_000_000L);
     assertThat(log.count("", "refused peer 1")).isEqualTo(1);
     assertThat(one.isConnected(two)).isFalse();
   }
@@ -155,7 +155,7 @@ class PeerRemovalTest {
 
     one.knows(Map.of(2L, List.of("http://127.0.0.1:" + server.actualPort())));
 
-    eventually("refused and tried again", () -> refused.get() > 2);
+    until("refused and tried again", () -> refused.get() > 2);
     assertThat(one.raftInputs()).isEmpty();
   }
 }

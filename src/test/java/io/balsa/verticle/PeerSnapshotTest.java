@@ -1,6 +1,6 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.TestPeer.eventually;
+import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,9 +33,9 @@ class PeerSnapshotTest {
 
     one.send(install);
 
-    eventually("reported", () -> one.count(DELIVERED) == 1);
+    until("reported", () -> one.count(DELIVERED) == 1);
     assertThat(two.written(1)).isEqualTo(content);
-    eventually("installed", () -> two.received().equals(List.of(install)));
+    until("installed", () -> two.received().equals(List.of(install)));
     assertThat(one.raftInputs()).containsExactly(DELIVERED);
   }
 
@@ -48,8 +48,8 @@ class PeerSnapshotTest {
 
     one.send(install);
 
-    eventually("reported", () -> one.count(DELIVERED) == 1);
-    eventually("installed", () -> two.received().equals(List.of(install)));
+    until("reported", () -> one.count(DELIVERED) == 1);
+    until("installed", () -> two.received().equals(List.of(install)));
   }
 
   @Test
@@ -62,7 +62,7 @@ class PeerSnapshotTest {
 
     one.send(install(one, 100, content(CHUNK)), heartbeat(1, 2, 1));
 
-    eventually("delivered", () -> two.received().equals(List.of(heartbeat(1, 2, 1))));
+    until("delivered", () -> two.received().equals(List.of(heartbeat(1, 2, 1))));
   }
 
   @Test
@@ -76,14 +76,14 @@ class PeerSnapshotTest {
 
     one.send(install);
 
-    eventually("the first part waits", () -> two.writesHeld() == 1);
+    until("the first part waits", () -> two.writesHeld() == 1);
     one.awaitNoMoreReads();
     // One part at the disk, a window of flow control and a few parts in the buffers of either end.
     assertThat(one.bytesRead()).isLessThan(24 * 1024 * 1024);
     assertThat(two.writesHeld()).isEqualTo(1);
 
     two.releaseWrites();
-    eventually("reported", () -> one.count(DELIVERED) == 1);
+    until("reported", () -> one.count(DELIVERED) == 1);
     assertThat(two.written(1)).isEqualTo(content);
   }
 
@@ -97,17 +97,17 @@ class PeerSnapshotTest {
     Message install = install(one, 100, content);
     two.holdWritesFrom(5L * CHUNK);
     one.send(install);
-    eventually("the sixth part waits", () -> two.writesHeld() == 1);
+    until("the sixth part waits", () -> two.writesHeld() == 1);
 
     proxy.cut();
-    eventually("failure reported", () -> one.count(FAILED) == 1);
+    until("failure reported", () -> one.count(FAILED) == 1);
     one.send(install);
     two.releaseWrites();
 
-    eventually("reported", () -> one.count(DELIVERED) == 1);
+    until("reported", () -> one.count(DELIVERED) == 1);
     assertThat(two.written(1)).isEqualTo(content);
     assertThat(two.offsetsWritten()).doesNotHaveDuplicates();
-    eventually("installed", () -> two.received().equals(List.of(install)));
+    until("installed", () -> two.received().equals(List.of(install)));
     proxy.stop();
   }
 
@@ -121,14 +121,14 @@ class PeerSnapshotTest {
     Message newer = install(one, 200, content);
     two.holdWritesFrom(3L * CHUNK);
     one.send(older);
-    eventually("the fourth part waits", () -> two.writesHeld() == 1);
+    until("the fourth part waits", () -> two.writesHeld() == 1);
 
     one.send(newer);
     two.releaseWrites();
 
-    eventually("reported", () -> one.count(DELIVERED) == 1);
+    until("reported", () -> one.count(DELIVERED) == 1);
     assertThat(two.written(1)).isEqualTo(content);
-    eventually("installed", () -> two.received().equals(List.of(newer)));
+    until("installed", () -> two.received().equals(List.of(newer)));
     assertThat(one.raftInputs()).containsExactly(DELIVERED);
   }
 
@@ -140,7 +140,7 @@ class PeerSnapshotTest {
 
     one.send(new Message.InstallSnapshot(1, 2, 7, snapshot(100)));
 
-    eventually("reported", () -> one.count(FAILED) == 1);
+    until("reported", () -> one.count(FAILED) == 1);
     assertThat(two.received()).isEmpty();
   }
 
@@ -153,12 +153,12 @@ class PeerSnapshotTest {
     Message install = install(one, 100, content);
     two.diskFails("no space left on device");
     one.send(install);
-    eventually("reported", () -> one.count(FAILED) == 1);
+    until("reported", () -> one.count(FAILED) == 1);
 
     two.diskFails(null);
     one.send(install);
 
-    eventually("reported", () -> one.count(DELIVERED) == 1);
+    until("reported", () -> one.count(DELIVERED) == 1);
     assertThat(two.written(1)).isEqualTo(content);
   }
 
@@ -174,7 +174,7 @@ class PeerSnapshotTest {
 
     one.send(install);
 
-    eventually("reported", () -> one.count(FAILED) == 1);
+    until("reported", () -> one.count(FAILED) == 1);
     assertThat(one.bytesRead()).isLessThan(24 * 1024 * 1024);
   }
 
@@ -188,7 +188,7 @@ class PeerSnapshotTest {
 
     one.send(install);
 
-    eventually("reported", () -> one.count(FAILED) == 1);
+    until("reported", () -> one.count(FAILED) == 1);
     assertThat(two.received()).isEmpty();
   }
 
@@ -200,11 +200,11 @@ class PeerSnapshotTest {
     two.stop();
 
     one.send(install(one, 100, content(10)));
-    eventually("reported", () -> one.count(FAILED) == 1);
+    until("reported", () -> one.count(FAILED) == 1);
 
     one.knows();
     one.send(install(one, 100, content(10)));
-    eventually("reported without an address", () -> one.count(FAILED) == 2);
+    until("reported without an address", () -> one.count(FAILED) == 2);
   }
 
   @Test
@@ -217,7 +217,7 @@ class PeerSnapshotTest {
 
     one.send(install(one, 100, content), new Message.InstallSnapshot(1, 3, 7, snapshot(100)));
 
-    eventually(
+    until(
         "reported",
         () -> one.count(DELIVERED) == 1 && one.count(new RaftInput.SnapshotSent(3, true)) == 1);
     assertThat(two.written(1)).isEqualTo(content);

@@ -1,11 +1,11 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.TestPeer.eventually;
+import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.TestKeys;
 import io.balsa.engine.RaftInput;
+import io.balsa.kit.TestKeys;
 import io.balsa.verticle.peer.PeerOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.PfxOptions;
@@ -36,7 +36,7 @@ class PeerTlsTest {
     one.knows(Map.of(2L, List.of("https://127.0.0.1:" + two.port())));
     one.send(heartbeat(1, 2, 1));
 
-    eventually("delivered", () -> two.received().equals(List.of(heartbeat(1, 2, 1))));
+    until("delivered", () -> two.received().equals(List.of(heartbeat(1, 2, 1))));
   }
 
   @Test
@@ -49,7 +49,7 @@ class PeerTlsTest {
     stranger.knows(Map.of(2L, List.of("https://127.0.0.1:" + two.port())));
     plain.knows(two);
 
-    eventually(
+    until(
         "both gave up more than once",
         () -> {
           stranger.send(heartbeat(1, 2, 1));

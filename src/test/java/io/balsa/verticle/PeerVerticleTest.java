@@ -1,7 +1,8 @@
 package io.balsa.verticle;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.TestPeer.append;
-import static io.balsa.verticle.TestPeer.eventually;
 import static io.balsa.verticle.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,7 +42,7 @@ class PeerVerticleTest {
       one.send(turn);
     }
 
-    eventually("all delivered", () -> two.receivedCount() == count);
+    until("all delivered", () -> two.receivedCount() == count);
     List<Message> received = two.received();
     for (int i = 0; i < count; i++) {
       Message.AppendRequest append = (Message.AppendRequest) received.get(i);
@@ -62,7 +63,7 @@ class PeerVerticleTest {
 
     one.send(turn);
 
-    eventually("delivered", () -> two.receivedCount() == 3);
+    until("delivered", () -> two.receivedCount() == 3);
     assertThat(two.raftInputs()).containsExactly(new RaftInput.FromPeer(turn));
   }
 
@@ -80,9 +81,9 @@ class PeerVerticleTest {
 
     vertx.runOnContext(none -> all.forEach(message -> one.send(message)));
 
-    eventually("delivered", () -> two.receivedCount() == 100);
+    until("delivered", () -> two.receivedCount() == 100);
     assertThat(two.raftInputs()).containsExactly(new RaftInput.FromPeer(all));
-    TestPeer.await(vertx.close());
+    await(vertx.close());
   }
 
   private static Message news(long commit) {
@@ -100,7 +101,7 @@ class PeerVerticleTest {
             vertx.runOnContext(
                 soon -> vertx.runOnContext(later -> one.send(heartbeat(1, 2, number))));
           });
-      eventually("delivered", () -> two.receivedCount() == before + 2);
+      until("delivered", () -> two.receivedCount() == before + 2);
     }
     return two.raftInputs();
   }
@@ -118,8 +119,8 @@ class PeerVerticleTest {
     // Not each time: they wait for a millisecond at most.
     assertThat(frames).hasSizeLessThan(100);
     one.send(news(100));
-    eventually("delivered alone", () -> two.received().contains(news(100)));
-    TestPeer.await(vertx.close());
+    until("delivered alone", () -> two.received().contains(news(100)));
+    await(vertx.close());
   }
 
   @Test
@@ -132,10 +133,10 @@ class PeerVerticleTest {
     one.awaitConnected(two);
     two.awaitConnected(one);
     two.send(new Message.Propose(2, 1, 7, List.of()));
-    eventually("forwarded", () -> one.receivedCount() == 1);
+    until("forwarded", () -> one.receivedCount() == 1);
 
     assertThat(sendNews(vertx, one, two, 5)).hasSize(10);
-    TestPeer.await(vertx.close());
+    await(vertx.close());
   }
 
   @Test
@@ -151,7 +152,7 @@ class PeerVerticleTest {
     two.send(new Message.HeartbeatResponse(2, 1, 7, 0));
     three.send(new Message.VoteResponse(3, 2, 8, true, false));
 
-    eventually(
+    until(
         "all delivered",
         () ->
             one.received().equals(List.of(new Message.HeartbeatResponse(2, 1, 7, 0)))
@@ -168,7 +169,7 @@ class PeerVerticleTest {
     one.knows(two);
     one.send(heartbeat(1, 2, 1));
 
-    eventually("delivered", () -> two.received().equals(List.of(heartbeat(1, 2, 1))));
+    until("delivered", () -> two.received().equals(List.of(heartbeat(1, 2, 1))));
   }
 
   @Test
@@ -180,7 +181,7 @@ class PeerVerticleTest {
 
     one.send(heartbeat(1, 2, 1), large, heartbeat(1, 2, 3));
 
-    eventually("delivered", () -> two.receivedCount() == 3);
+    until("delivered", () -> two.receivedCount() == 3);
     assertThat(two.received()).containsExactly(heartbeat(1, 2, 1), large, heartbeat(1, 2, 3));
   }
 
@@ -202,7 +203,7 @@ class PeerVerticleTest {
 
     one.send(single, many);
 
-    eventually("delivered", () -> two.receivedCount() == 2);
+    until("delivered", () -> two.receivedCount() == 2);
     assertThat(two.received()).containsExactly(single, many);
     assertThat(one.stats(two).messagesDropped()).isZero();
   }
@@ -216,9 +217,9 @@ class PeerVerticleTest {
 
     one.send(append(1, 2, 1, 5 * 1024 * 1024), heartbeat(1, 2, 1));
 
-    eventually("delivered", () -> two.received().equals(List.of(heartbeat(1, 2, 1))));
+    until("delivered", () -> two.received().equals(List.of(heartbeat(1, 2, 1))));
     assertThat(one.stats(two).messagesDropped()).isEqualTo(1);
-    eventually("reported", () -> !one.raftInputs().isEmpty());
+    until("reported", () -> !one.raftInputs().isEmpty());
     assertThat(one.raftInputs()).containsExactly(new RaftInput.Unreachable(2));
   }
 
@@ -230,15 +231,15 @@ class PeerVerticleTest {
     one.knows(two);
     one.awaitConnected(two);
     one.send(heartbeat(1, 2, 1));
-    eventually("delivered", () -> two.receivedCount() == 1);
+    until("delivered", () -> two.receivedCount() == 1);
 
     two.stop();
 
-    eventually("reported", () -> one.count(new RaftInput.Unreachable(2)) > 0);
+    until("reported", () -> one.count(new RaftInput.Unreachable(2)) > 0);
     TestPeer restarted = TestPeer.start(vertx, TestPeer.on(port, TestPeer.options(2)));
     one.awaitConnected(restarted);
     one.send(heartbeat(1, 2, 2));
-    eventually("delivered anew", () -> restarted.received().equals(List.of(heartbeat(1, 2, 2))));
+    until("delivered anew", () -> restarted.received().equals(List.of(heartbeat(1, 2, 2))));
   }
 
   @Test
@@ -250,7 +251,7 @@ class PeerVerticleTest {
     int port = two.port();
     two.stop();
     one.knows(Map.of(2L, List.of("http://127.0.0.1:" + port)));
-    eventually(
+    until(
         "given up for now",
         () -> {
           one.send(heartbeat(1, 2, 1));
@@ -270,10 +271,10 @@ class PeerVerticleTest {
         TestPeer.start(vertx, TestPeer.heartbeatEvery(heartbeatMillis, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
-    eventually("known", () -> !one.allStats().isEmpty());
+    until("known", () -> !one.allStats().isEmpty());
     two.stop();
 
-    eventually(
+    until(
         "dropped",
         () -> {
           one.send(Collections.nCopies(100, heartbeat(1, 2, 1)));
@@ -281,7 +282,7 @@ class PeerVerticleTest {
         });
 
     RaftInput unreachable = new RaftInput.Unreachable(2);
-    eventually("reported", () -> one.raftInputs().contains(unreachable));
+    until("reported", () -> one.raftInputs().contains(unreachable));
     // If they were connected, its end is reported as well.
     assertThat(one.raftInputs())
         .filteredOn(input -> !input.equals(new RaftInput.Gone(2)))
@@ -304,11 +305,11 @@ class PeerVerticleTest {
       one.send(append(1, 2, ++index, 64 * 1024));
       assertThat(index).isLessThan(100_000);
     }
-    eventually("reported", () -> one.count(new RaftInput.Unreachable(2)) > 0);
+    until("reported", () -> one.count(new RaftInput.Unreachable(2)) > 0);
     assertThat(one.isConnected(two)).isTrue();
 
     proxy.thaw();
-    eventually(
+    until(
         "delivers again",
         () -> {
           one.send(heartbeat(1, 2, 99));
@@ -333,8 +334,8 @@ class PeerVerticleTest {
 
     proxy.freeze();
 
-    eventually("noticed", () -> !one.isConnected(two));
-    eventually("reported", () -> one.count(new RaftInput.Unreachable(2)) > 0);
+    until("noticed", () -> !one.isConnected(two));
+    until("reported", () -> one.count(new RaftInput.Unreachable(2)) > 0);
     assertThat(one.count(new RaftInput.Gone(2))).as("it may still be there").isZero();
     proxy.stop();
   }
@@ -350,11 +351,11 @@ class PeerVerticleTest {
 
     two.stop();
 
-    eventually("reported", () -> one.count(new RaftInput.Gone(2)) == 1);
+    until("reported", () -> one.count(new RaftInput.Gone(2)) == 1);
     TestPeer never = TestPeer.start(vertx, 3);
     never.stop();
     one.knows(never);
-    eventually(
+    until(
         "given up for now",
         () -> {
           one.send(heartbeat(1, 3, 1));
@@ -371,11 +372,11 @@ class PeerVerticleTest {
     one.knows(Map.of(2L, List.of(proxy.url())));
     one.awaitConnected(two);
     proxy.hangUp();
-    eventually("tried again", () -> proxy.hangUps() > 1);
+    until("tried again", () -> proxy.hangUps() > 1);
 
     proxy.stop();
 
-    eventually("reported", () -> one.count(new RaftInput.Gone(2)) == 1);
+    until("reported", () -> one.count(new RaftInput.Gone(2)) == 1);
   }
 
   @Test
@@ -391,7 +392,7 @@ class PeerVerticleTest {
 
     proxy.hangUp();
 
-    eventually("tried both", () -> proxy.hangUps() > 1);
+    until("tried both", () -> proxy.hangUps() > 1);
     assertThat(one.count(new RaftInput.Gone(2))).isZero();
     proxy.stop();
   }
@@ -404,7 +405,7 @@ class PeerVerticleTest {
     one.awaitConnected(two);
     long idleSince = System.nanoTime();
 
-    eventually(
+    until(
         "idle for longer than the server would bear without pings",
         () -> System.nanoTime() - idleSince > TimeUnit.MILLISECONDS.toNanos(2_500));
 
@@ -422,7 +423,7 @@ class PeerVerticleTest {
 
     one.knows(moved);
 
-    eventually(
+    until(
         "delivered at the new address",
         () -> {
           one.send(heartbeat(1, 2, 4));
@@ -430,7 +431,7 @@ class PeerVerticleTest {
         });
     int before = old.receivedCount();
     one.send(heartbeat(1, 2, 5));
-    eventually("goes on there", () -> moved.received().contains(heartbeat(1, 2, 5)));
+    until("goes on there", () -> moved.received().contains(heartbeat(1, 2, 5)));
     assertThat(old.receivedCount()).isEqualTo(before);
   }
 
@@ -471,7 +472,7 @@ class PeerVerticleTest {
     one.sees(Map.of());
     one.send(heartbeat(1, 2, 1));
 
-    eventually("delivered", () -> two.received().contains(heartbeat(1, 2, 1)));
+    until("delivered", () -> two.received().contains(heartbeat(1, 2, 1)));
     assertThat(other.received()).isEmpty();
   }
 
@@ -515,7 +516,7 @@ class PeerVerticleTest {
     leader.knows(learner);
     leader.send(append(1, 2, 1, 10));
 
-    eventually("delivered", () -> learner.received().equals(List.of(append(1, 2, 1, 10))));
+    until("delivered", () -> learner.received().equals(List.of(append(1, 2, 1, 10))));
   }
 
   @Test
@@ -531,12 +532,12 @@ class PeerVerticleTest {
     behind.knows(third);
     leader.knows(behind);
     leader.send(append(1, 2, 1, 10));
-    eventually("delivered", () -> behind.received().equals(List.of(append(1, 2, 1, 10))));
+    until("delivered", () -> behind.received().equals(List.of(append(1, 2, 1, 10))));
 
     behind.knows(third); // The log has not come to the leader yet.
     behind.send(heartbeat(2, 1, 1));
 
-    eventually("answered", () -> leader.received().equals(List.of(heartbeat(2, 1, 1))));
+    until("answered", () -> leader.received().equals(List.of(heartbeat(2, 1, 1))));
   }
 
   @Test
@@ -559,7 +560,7 @@ class PeerVerticleTest {
 
     one.knows();
 
-    eventually("forgotten", () -> one.allStats().isEmpty());
+    until("forgotten", () -> one.allStats().isEmpty());
     one.send(heartbeat(1, 2, 1));
     one.knows(two);
     one.awaitConnected(two);

@@ -1,5 +1,8 @@
 package io.balsa.verticle;
 
+import static io.balsa.kit.Await.await;
+
+import io.balsa.kit.Await;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -7,8 +10,6 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 
 /** The event bus as those see it who have no client of ours. */
 public record RawBus(Vertx vertx) {
@@ -34,24 +35,16 @@ public record RawBus(Vertx vertx) {
     return failure(request("balsa.kv", op, body, headers));
   }
 
-  static Failure failure(Future<JsonObject> request) throws Exception {
-    try {
-      throw new AssertionError("answered: " + await(request));
-    } catch (ExecutionException e) {
-      ReplyException failure = (ReplyException) e.getCause();
-      if (failure.failureType() != ReplyFailure.RECIPIENT_FAILURE) {
-        throw failure;
-      }
-      JsonObject said = new JsonObject(failure.getMessage());
-      return new Failure(
-          failure.failureCode(),
-          said.getString("kind"),
-          said.getString("detail"),
-          said.getString("outcome"));
+  static Failure failure(Future<JsonObject> request) {
+    ReplyException failure = (ReplyException) Await.failure(request);
+    if (failure.failureType() != ReplyFailure.RECIPIENT_FAILURE) {
+      throw failure;
     }
-  }
-
-  static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
+    JsonObject said = new JsonObject(failure.getMessage());
+    return new Failure(
+        failure.failureCode(),
+        said.getString("kind"),
+        said.getString("detail"),
+        said.getString("outcome"));
   }
 }

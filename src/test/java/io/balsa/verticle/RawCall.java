@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
-import static io.balsa.Held.held;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Held.held;
 
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -64,7 +65,7 @@ final class RawCall {
                 new HttpClientOptions()
                     .setProtocolVersion(HttpVersion.HTTP_2)
                     .setHttp2ClearTextUpgrade(false)));
-    return TestPeer.await(
+    return await(
             client.request(HttpMethod.POST, port, "127.0.0.1", "/balsa.peer.v1.Peer/" + method))
         .putHeader("content-type", "application/grpc")
         .putHeader("te", "trailers");
@@ -97,7 +98,7 @@ final class RawCall {
 
   /** Closes the connection. */
   void close() {
-    TestPeer.await(request.connection().shutdown(0, TimeUnit.SECONDS));
+    await(request.connection().shutdown(0, TimeUnit.SECONDS));
   }
 
   /** Whether the server, or the connection, has ended it. */

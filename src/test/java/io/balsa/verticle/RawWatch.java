@@ -1,6 +1,6 @@
 package io.balsa.verticle;
 
-import static io.balsa.verticle.RawBus.await;
+import static io.balsa.kit.Await.await;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;

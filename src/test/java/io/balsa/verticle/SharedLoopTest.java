@@ -1,30 +1,30 @@
 package io.balsa.verticle;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import org.junit.jupiter.api.Test;
 
 class SharedLoopTest {
+  @TempVertx private Vertx vertx;
+
   @Test
   void anErrorOfAStartFailsTheDeployment() {
-    Vertx vertx = Vertx.vertx();
     Error missing = new NoClassDefFoundError("com/google/protobuf/RuntimeVersion");
-    try {
-      SharedLoop loop = new SharedLoop();
-      TestPeer.await(vertx.deployVerticle(loop));
+    SharedLoop loop = new SharedLoop();
+    await(vertx.deployVerticle(loop));
 
-      Future<Void> deployed =
-          loop.deploy(
-              context -> {
-                throw missing;
-              });
+    Future<Void> deployed =
+        loop.deploy(
+            context -> {
+              throw missing;
+            });
 
-      TestPeer.eventually("the deployment has ended", deployed::isComplete);
-      assertThat(deployed.cause()).isSameAs(missing);
-    } finally {
-      TestPeer.await(vertx.close());
-    }
+    until("the deployment has ended", deployed::isComplete);
+    assertThat(deployed.cause()).isSameAs(missing);
   }
 }

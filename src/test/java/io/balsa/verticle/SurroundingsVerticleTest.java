@@ -1,17 +1,16 @@
 package io.balsa.verticle;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
-import io.balsa.cluster.Await;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Reply;
 import io.balsa.verticle.peer.PeerStats;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -61,9 +60,8 @@ class SurroundingsVerticleTest {
                 1))
         .await();
 
-    Await.until(
+    until(
         "the clocks are compared",
-        Duration.ofSeconds(20),
         () -> told.stream().anyMatch(each -> each.links().get(0).clockAheadMillis() > 3_590_000));
     Reply.Surroundings first = told.remove();
     assertThat(first.dataDir()).isEqualTo("/data");

@@ -1,16 +1,17 @@
 package io.balsa.verticle;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
-import io.balsa.cluster.Ports;
 import io.balsa.data.Bytes;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.SnapshotIo;
+import io.balsa.kit.Ports;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -35,8 +36,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** One peer transport on real sockets; this object stands where its raft loop and disk would. */
 public final class TestPeer {
@@ -297,7 +296,7 @@ public final class TestPeer {
   }
 
   void awaitConnected(TestPeer other) {
-    eventually("connected", () -> isConnected(other));
+    until("connected", () -> isConnected(other));
   }
 
   void diskAnswers(boolean answers) {
@@ -340,7 +339,7 @@ public final class TestPeer {
   /** Waits until nothing was read for a while. */
   void awaitNoMoreReads() {
     long[] last = {-1, System.nanoTime()};
-    eventually(
+    until(
         "no more reads",
         () -> {
           if (bytesRead.get() != last[0]) {
@@ -439,22 +438,5 @@ public final class TestPeer {
         new EntryId(7, index - 1),
         List.of(new Entry(7, index, EntryType.NORMAL, data)),
         0);
-  }
-
-  public static <T> T await(Future<T> future) {
-    try {
-      return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  /** Waits until the condition holds, at most some seconds. */
-  public static void eventually(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as(what).isLessThan(deadline);
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 }

@@ -1,6 +1,6 @@
 package io.balsa.verticle;
 
-import static io.balsa.api.http.ApiServer.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Context;

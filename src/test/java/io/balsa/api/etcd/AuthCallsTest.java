@@ -1,12 +1,14 @@
 package io.balsa.api.etcd;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
+import io.balsa.BalsaOptionsAccess;
 import io.balsa.api.etcd.proto.authpb.Permission;
 import io.balsa.api.etcd.proto.authpb.UserAddOptions;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthEnableRequest;
@@ -30,13 +32,13 @@ import io.balsa.api.etcd.proto.v3lockpb.UnlockRequest;
 import io.balsa.api.etcd.service.KeepAlives;
 import io.balsa.client.GetOptions;
 import io.balsa.client.PutOptions;
-import io.balsa.cluster.Await;
-import io.balsa.cluster.Ports;
 import io.balsa.config.MemberConfig;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.member.Member;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.port.SignedTokens;
-import io.balsa.verticle.TestConfigs;
 import io.etcd.jetcd.KV;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -60,15 +62,13 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,7 +79,7 @@ class AuthCallsTest {
   private static final String AUTH = "/etcdserverpb.Auth/";
   private static final String KV = "/etcdserverpb.KV/";
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private int port = Ports.free();
   @TempDir private Path directory;
   private Balsa balsa;
@@ -91,20 +91,13 @@ class AuthCallsTest {
         await(
             Balsa.start(
                 vertx,
-                new BalsaOptions()
-                    .setDataDir(directory.resolve("balsa").toString())
-                    .setListenClientUrls(List.of("http://127.0.0.1:" + port))
-                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
+                TestMember.options(directory.resolve("balsa"))
+                    .setListenClientUrls(List.of("http://127.0.0.1:" + port))));
     http2 =
         vertx.createHttpClient(
             new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false));
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    await(vertx.close());
   }
 
   @Test
@@ -131,7 +124,7 @@ class AuthCallsTest {
             .redirectOutput(directory.resolve("etcd.log").toFile())
             .start();
     try {
-      Await.until("etcd serves", Duration.ofSeconds(30), () -> isHealthy(client));
+      until("etcd serves", () -> isHealthy(client));
       new AuthTable(client).run();
     } finally {
       etcd.destroyForcibly().waitFor();
@@ -342,7 +335,7 @@ class AuthCallsTest {
             .setKey(ByteString.copyFromUtf8("l/"))
             .setRangeEnd(ByteString.copyFromUtf8("l0"))
             .build();
-    Await.until("both stand in the queue", Duration.ofSeconds(30), () -> count(queue, root) == 2);
+    until("both stand in the queue", () -> count(queue, root) == 2);
 
     ByteString held = LockResponse.parseFrom(first.body()).getKey();
     Message unlock = UnlockRequest.newBuilder().setKey(held).build();
@@ -366,8 +359,7 @@ class AuthCallsTest {
   @Test
   void signedTokensAreGoodUntilAnythingIsChanged() throws Exception {
     SignedTokens tokens = new SignedTokens("HS256", null, new byte[32], 60, () -> 1_000_000);
-    Member member = await(startWith(tokens));
-    port = member.clientPorts().get(0);
+    port = await(startWith(tokens)).clientPorts().get(0);
     enable();
     String user = login("u");
     assertThat(tokens.read(user)).isEqualTo(new Credentials(Credentials.Kind.CLAIM, "u", 7));
@@ -409,19 +401,44 @@ class AuthCallsTest {
     Buffer frame =
         Buffer.buffer().appendByte((byte) 0).appendInt(message.length).appendBytes(message);
     await(stream.write(frame));
-    Await.until("kept alive", Duration.ofSeconds(20), () -> answered.get() > 0);
+    until("kept alive", () -> answered.get() > 0);
     int once = answered.get();
     seconds.addAndGet(3_600);
     assertRefused(KV + "Put", put("k"), user, 16, "invalid auth token");
 
     await(stream.write(frame));
 
-    Await.until("kept alive again", Duration.ofSeconds(20), () -> answered.get() > once);
+    until("kept alive again", () -> answered.get() > once);
   }
 
+  /** No option can give the tokens a clock. */
   private Future<Member> startWith(SignedTokens tokens) {
+    MemberConfig plain =
+        BalsaOptionsAccess.config(TestMember.small(directory.resolve("jwt")).setEventBus("off"));
     return Member.start(
-        vertx, TestConfigs.solo(directory.resolve("jwt"), MemberConfig.EventBus.OFF, tokens));
+        vertx,
+        new MemberConfig(
+            plain.name(),
+            plain.dataDir(),
+            plain.listenClientUrls(),
+            plain.advertiseClientUrls(),
+            plain.listenMetricsUrls(),
+            plain.listenPeerUrl(),
+            plain.advertisePeerUrls(),
+            plain.initialCluster(),
+            plain.hazelcast(),
+            plain.isNew(),
+            plain.timing(),
+            plain.limits(),
+            plain.budget(),
+            plain.autoCompaction(),
+            plain.preVote(),
+            plain.eventBus(),
+            plain.clientTls(),
+            plain.peerTls(),
+            plain.web(),
+            Optional.of(tokens),
+            plain.process()));
   }
 
   // ---- The other ways in
@@ -466,7 +483,7 @@ class AuthCallsTest {
               .eventBus()
               .request("balsa.kv", new JsonObject().put("key", key).put("value", "v"), options));
       return 0;
-    } catch (ExecutionException e) {
+    } catch (CompletionException e) {
       return ((ReplyException) e.getCause()).failureCode();
     }
   }
@@ -526,9 +543,5 @@ class AuthCallsTest {
     String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int code = process.waitFor();
     return code + " " + (code == 0 ? text : Files.readString(said)).strip();
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 }

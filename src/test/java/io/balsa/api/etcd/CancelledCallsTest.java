@@ -1,8 +1,8 @@
 package io.balsa.api.etcd;
 
-import static io.balsa.api.etcd.EtcdEndpoint.await;
 import static io.balsa.api.etcd.EtcdEndpoint.bytes;
-import static io.balsa.api.etcd.EtcdEndpoint.until;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
@@ -20,6 +20,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.v3lockpb.LockGrpcClient;
 import io.balsa.api.etcd.proto.v3lockpb.LockRequest;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.grpc.client.GrpcClientOptions;
@@ -38,7 +39,6 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A client of etcd has all its calls on one connection, and cancels those that it wants no more by
@@ -51,7 +51,7 @@ class CancelledCallsTest {
   private static final long WAITING_LEASE = 2;
 
   private final AtomicInteger cancelled = new AtomicInteger(); // Calls, at their deadline.
-  @RegisterExtension private final EtcdEndpoint etcd = new EtcdEndpoint();
+  @TempMember private EtcdEndpoint etcd;
   private SessionClient client;
 
   @BeforeEach

@@ -1,7 +1,8 @@
 package io.balsa.api.etcd;
 
-import static io.balsa.api.etcd.EtcdEndpoint.await;
 import static io.balsa.api.etcd.EtcdEndpoint.bytes;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
@@ -13,6 +14,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.grpc.client.GrpcClientOptions;
@@ -27,7 +29,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * What programs with etcd's Go client do all day, on the one connection that this client has:
@@ -42,7 +43,7 @@ class ClientSessionTest {
   private static final int LIST_VALUE_BYTES = 10_000;
 
   private final AtomicLong calls = new AtomicLong();
-  @RegisterExtension private final EtcdEndpoint etcd = new EtcdEndpoint();
+  @TempMember private EtcdEndpoint etcd;
   private SessionClient client;
   private long end;
 
@@ -92,7 +93,7 @@ class ClientSessionTest {
         .toCompletableFuture()
         .get(seconds + 60, TimeUnit.SECONDS);
 
-    EtcdEndpoint.until("every put to be seen", () -> seen.size() >= written.size());
+    until("every put to be seen", () -> seen.size() >= written.size());
     assertThat(seen).isEqualTo(written);
     assertThat(client.connections).hasSize(1);
     System.out.printf(

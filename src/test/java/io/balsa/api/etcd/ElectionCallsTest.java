@@ -1,8 +1,8 @@
 package io.balsa.api.etcd;
 
-import static io.balsa.api.etcd.EtcdEndpoint.await;
 import static io.balsa.api.etcd.EtcdEndpoint.bytes;
-import static io.balsa.api.etcd.EtcdEndpoint.until;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.etcd.EtcdEndpoint.Answer;
@@ -19,6 +19,7 @@ import io.balsa.api.etcd.proto.v3electionpb.ProclaimRequest;
 import io.balsa.api.etcd.proto.v3electionpb.ProclaimResponse;
 import io.balsa.api.etcd.proto.v3electionpb.ResignRequest;
 import io.balsa.api.etcd.proto.v3electionpb.ResignResponse;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.client.GrpcClientRequest;
@@ -27,11 +28,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What is expected here was seen of etcd 3.4.23, but that it lets the dead lead. */
 class ElectionCallsTest {
-  @RegisterExtension private final EtcdEndpoint etcd = new EtcdEndpoint();
+  @TempMember private EtcdEndpoint etcd;
 
   @BeforeEach
   void start() throws Exception {

@@ -8,12 +8,12 @@ import io.balsa.api.etcd.proto.etcdserverpb.HashRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.MaintenanceGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusResponse;
+import io.balsa.kit.TempMember;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A member that has no key yet: clients of etcd never get a 0 for what a real one has. */
 class EmptyStoreTest {
-  @RegisterExtension private static final EtcdEndpoint etcd = new EtcdEndpoint();
+  @TempMember private static EtcdEndpoint etcd;
 
   @Test
   void hasASizeByWhichEtcdctlCanDivide() throws Exception {

@@ -1,7 +1,7 @@
 package io.balsa.api.etcd;
 
 import static io.balsa.api.http.ApiServer.VERTX;
-import static io.balsa.api.http.ApiServer.await;
+import static io.balsa.kit.Await.await;
 
 import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.CompactionRequest;

@@ -1,19 +1,17 @@
 package io.balsa.api.etcd;
 
-import static io.balsa.Held.held;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrantRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
-import io.balsa.cluster.Ports;
-import io.balsa.cluster.Servers;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -26,82 +24,30 @@ import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * A real member in this JVM, with clients that speak etcd's protocol over sockets. Each test gets a
- * new one; in a static field it serves all tests of the class.
- */
-public final class EtcdEndpoint
-    implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback {
+/** Clients that speak etcd's protocol to one member, over sockets. */
+public final class EtcdEndpoint {
   private static final String HOST = "127.0.0.1";
-  private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  public final Vertx vertx = Vertx.vertx();
-  public final int port = Ports.free();
-  private final GrpcClient grpc = GrpcClient.client(vertx);
-  private final HttpClient http = vertx.createHttpClient();
-  private Path directory;
-  private Balsa member;
-  private boolean isShared;
+  public final Vertx vertx;
+  public final int port;
+  private final TestMember member;
+  private final GrpcClient grpc;
+  public final HttpClient http;
 
-  @Override
-  public void beforeAll(ExtensionContext context) throws Exception {
-    isShared = true;
-    start();
-  }
-
-  @Override
-  public void beforeEach(ExtensionContext context) throws Exception {
-    if (!isShared) {
-      start();
-    }
-  }
-
-  @Override
-  public void afterEach(ExtensionContext context) throws Exception {
-    if (!isShared) {
-      close();
-    }
-  }
-
-  @Override
-  public void afterAll(ExtensionContext context) throws Exception {
-    close();
-  }
-
-  private void start() throws Exception {
-    directory = Files.createTempDirectory("etcd");
-    member =
-        await(
-            Balsa.start(
-                vertx,
-                new BalsaOptions()
-                    .setDataDir(directory.toString())
-                    .setListenClientUrls(List.of("http://" + HOST + ":" + port))
-                    .setListenPeerUrl("http://" + HOST + ":" + Ports.free())));
-  }
-
-  private void close() throws Exception {
-    await(vertx.close());
-    Servers.deleteAll(directory);
+  EtcdEndpoint(TestMember member) {
+    this.member = member;
+    vertx = member.vertx();
+    port = member.port();
+    grpc = GrpcClient.client(vertx);
+    http = vertx.createHttpClient();
   }
 
   /** Stops the member; its clients go on. */
-  void stopMember() throws Exception {
-    await(member.stop());
+  public void stopMember() {
+    member.stop();
   }
 
   /** How a call ended; the body is null unless it is OK. */
@@ -122,21 +68,6 @@ public final class EtcdEndpoint
 
   /** A call that may still be cancelled. */
   public record Started<Q, R>(GrpcClientRequest<Q, R> request, Future<Answer<R>> answer) {}
-
-  public static <T> T await(Future<T> future) throws Exception {
-    return future
-        .toCompletionStage()
-        .toCompletableFuture()
-        .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-  }
-
-  public static void until(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).as("in time: " + what).isNegative();
-      LockSupport.parkNanos(10_000_000);
-    }
-  }
 
   public GrpcClient newClient() {
     return held(GrpcClient.client(vertx));

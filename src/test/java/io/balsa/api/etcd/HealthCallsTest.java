@@ -1,14 +1,13 @@
 package io.balsa.api.etcd;
 
-import static io.balsa.Held.held;
-import static io.balsa.api.etcd.EtcdEndpoint.await;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
-import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
 import io.balsa.api.etcd.EtcdEndpoint.Answer;
 import io.balsa.api.etcd.proto.health.HealthCheckRequest;
 import io.balsa.api.etcd.proto.health.HealthCheckResponse;
@@ -17,7 +16,8 @@ import io.balsa.api.etcd.proto.health.HealthGrpcClient;
 import io.balsa.api.etcd.proto.reflection.ServerReflectionRequest;
 import io.balsa.api.etcd.proto.reflection.ServerReflectionResponse;
 import io.balsa.api.etcd.proto.reflection.ServiceResponse;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TestMember;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.common.GrpcMessageDecoder;
@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What balancers and tools ask that know nothing of etcd. */
@@ -43,7 +42,7 @@ class HealthCallsTest {
           GrpcMessageDecoder.decoder(ServerReflectionResponse.newBuilder()));
 
   @TempDir private Path directory;
-  @RegisterExtension private final EtcdEndpoint etcd = new EtcdEndpoint();
+  @TempMember private EtcdEndpoint etcd;
 
   private static HealthCheckRequest of(String service) {
     return HealthCheckRequest.newBuilder().setService(service).build();
@@ -68,27 +67,19 @@ class HealthCallsTest {
     etcd.grant(1, 300);
     List<HealthCheckResponse> heard = new CopyOnWriteArrayList<>();
     etcd.listen(HealthGrpcClient.Watch, of(""), heard);
-    EtcdEndpoint.until("a status", () -> heard.size() == 1);
+    until("a status", () -> heard.size() == 1);
     assertThat(heard.get(0).getStatus()).isEqualTo(ServingStatus.SERVING);
 
     etcd.listen(HealthGrpcClient.Watch, of("nothing"), heard);
-    EtcdEndpoint.until("a status", () -> heard.size() == 2);
+    until("a status", () -> heard.size() == 2);
     assertThat(heard.get(1).getStatus()).isEqualTo(ServingStatus.SERVICE_UNKNOWN);
   }
 
   @Test
   void aMemberWithoutALeaderDoesNotServeButLives() throws Exception {
-    int port = Ports.free();
-    String peer = "http://127.0.0.1:" + Ports.free();
-    await(
-        Balsa.start(
-            etcd.vertx,
-            new BalsaOptions()
-                .setName("a")
-                .setDataDir(directory.resolve("a").toString())
-                .setListenClientUrls(List.of("http://127.0.0.1:" + port))
-                .setListenPeerUrl(peer)
-                .setInitialCluster("a=" + peer + ",b=http://127.0.0.1:" + Ports.free())));
+    int port =
+        TestMember.start(etcd.vertx, TestMember.cluster(2, directory, TestMember::options).get(0))
+            .port();
     HealthGrpcClient alone =
         HealthGrpcClient.create(
             held(GrpcClient.client(etcd.vertx)),

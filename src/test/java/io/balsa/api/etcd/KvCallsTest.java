@@ -1,17 +1,18 @@
 package io.balsa.api.etcd;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
 import io.balsa.api.etcd.EtcdEndpoint.Json;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.PutResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.api.etcd.transport.GrpcCall;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -23,13 +24,9 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Calls as they are on the wire: gRPC frames, and the JSON of the gateway. */
 class KvCallsTest {
@@ -37,32 +34,19 @@ class KvCallsTest {
   private static final String PUT = "/etcdserverpb.KV/Put";
   private static final String RANGE = "/etcdserverpb.KV/Range";
 
-  private static final Vertx VERTX = Vertx.vertx();
-  private static final int PORT = Ports.free();
-  @TempDir private static Path directory;
+  @TempVertx private static Vertx vertx;
+  @TempMember private static TestMember member;
   private static HttpClient http2;
   private static HttpClient http1;
 
   @BeforeAll
   static void start() throws Exception {
-    await(
-        Balsa.start(
-            VERTX,
-            new BalsaOptions()
-                .setDataDir(directory.toString())
-                .setListenClientUrls(List.of("http://127.0.0.1:" + PORT))
-                .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
     http2 =
-        VERTX.createHttpClient(
+        vertx.createHttpClient(
             new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false));
-    http1 = VERTX.createHttpClient();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    await(VERTX.close());
+    http1 = vertx.createHttpClient();
   }
 
   /** How a call ended. */
@@ -78,7 +62,7 @@ class KvCallsTest {
   private static Answer call(String path, Buffer... chunks) throws Exception {
     return await(
         http2
-            .request(HttpMethod.POST, PORT, "127.0.0.1", path)
+            .request(HttpMethod.POST, member.port(), "127.0.0.1", path)
             .compose(request -> send(request, chunks)));
   }
 
@@ -185,7 +169,7 @@ class KvCallsTest {
   }
 
   private static Json json(String path, String text) throws Exception {
-    return EtcdEndpoint.json(http1, PORT, path, text);
+    return EtcdEndpoint.json(http1, member.port(), path, text);
   }
 
   @Test
@@ -219,9 +203,5 @@ class KvCallsTest {
     assertThat(json("/v3/kv/range", "{").status()).isEqualTo(400);
     assertThat(json("/v3/kv/put", "{\"key\":\"anM=\",\"lease\":\"77\"}").status()).isEqualTo(404);
     assertThat(json("/v3/kv/compaction", "{\"revision\":99999}").status()).isEqualTo(400);
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 }

@@ -2,16 +2,15 @@ package io.balsa.api.etcd;
 
 import static io.balsa.api.etcd.EtcdClient.bytes;
 import static io.balsa.api.http.ApiServer.VERTX;
-import static io.balsa.api.http.ApiServer.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Promise;
 import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
@@ -21,15 +20,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,22 +39,11 @@ class LargeRevisionWaysTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  private static Balsa member;
-  private static int port;
+  @TempMember private static TestMember member;
 
   @BeforeAll
-  static void start(@TempDir Path directory) throws Exception {
-    port = Ports.free();
-    member =
-        await(
-            Balsa.start(
-                VERTX,
-                new BalsaOptions()
-                    .setName("n1")
-                    .setDataDir(directory.toString())
-                    .setListenClientUrls(List.of("http://127.0.0.1:" + port))
-                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
-    try (EtcdClient client = new EtcdClient(port)) {
+  static void start() throws Exception {
+    try (EtcdClient client = new EtcdClient(member.port())) {
       for (int i = 0; i < KEYS; i++) {
         client.put("a" + i, "x".repeat(100_000));
       }
@@ -68,19 +53,14 @@ class LargeRevisionWaysTest {
     }
   }
 
-  @AfterAll
-  static void stop() {
-    await(member.stop());
-  }
-
   private static HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + member.port() + path));
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void twoWatchesOfOneGrpcCallGetItOneAfterTheOther(boolean fragment) {
-    try (EtcdClient client = new EtcdClient(port)) {
+    try (EtcdClient client = new EtcdClient(member.port())) {
       WatchCall call = client.watch();
       for (int i = 0; i < 2; i++) {
         call.create(
@@ -128,7 +108,7 @@ class LargeRevisionWaysTest {
   void comesAsOneMessageOfAWebSocket() {
     WebSocketClient client =
         VERTX.createWebSocketClient(new WebSocketClientOptions().setMaxMessageSize(1 << 25));
-    WebSocket socket = await(client.connect(port, "127.0.0.1", "/v3/watch"));
+    WebSocket socket = await(client.connect(member.port(), "127.0.0.1", "/v3/watch"));
     Promise<String> first = Promise.promise();
     socket.textMessageHandler(
         text -> {

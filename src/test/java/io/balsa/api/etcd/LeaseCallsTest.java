@@ -1,7 +1,7 @@
 package io.balsa.api.etcd;
 
 import static io.balsa.api.etcd.EtcdEndpoint.bytes;
-import static io.balsa.api.etcd.EtcdEndpoint.until;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
@@ -14,15 +14,15 @@ import io.balsa.api.etcd.proto.etcdserverpb.LeaseStatus;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
+import io.balsa.kit.TempMember;
 import io.vertx.core.json.JsonArray;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What is expected here was seen of etcd 3.4.23. */
 class LeaseCallsTest {
-  @RegisterExtension private static final EtcdEndpoint etcd = new EtcdEndpoint();
+  @TempMember private static EtcdEndpoint etcd;
 
   private static EtcdEndpoint.Answer<LeaseGrantResponse> grant(long id, long ttlSeconds)
       throws Exception {

@@ -1,9 +1,9 @@
 package io.balsa.api.etcd;
 
-import static io.balsa.Held.held;
-import static io.balsa.api.etcd.EtcdEndpoint.await;
 import static io.balsa.api.etcd.EtcdEndpoint.bytes;
-import static io.balsa.api.etcd.EtcdEndpoint.until;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +16,7 @@ import io.balsa.api.etcd.proto.v3lockpb.LockGrpcClient;
 import io.balsa.api.etcd.proto.v3lockpb.LockRequest;
 import io.balsa.api.etcd.proto.v3lockpb.LockResponse;
 import io.balsa.api.etcd.proto.v3lockpb.UnlockRequest;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -31,11 +32,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What is expected here was seen of etcd 3.4.23, but that it lets the dead own locks. */
 class LockCallsTest {
-  @RegisterExtension private final EtcdEndpoint etcd = new EtcdEndpoint();
+  @TempMember private EtcdEndpoint etcd;
   private HttpClient http;
 
   @BeforeEach

@@ -1,6 +1,8 @@
 package io.balsa.api.etcd;
 
 import static io.balsa.api.etcd.EtcdEndpoint.bytes;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -17,6 +19,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnResponse;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
+import io.balsa.kit.TempMember;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.client.GrpcClient;
@@ -28,14 +31,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Answers that are too long to be sent in one piece. */
 class LongAnswerTest {
   private static final int KEYS = 3_000;
   private static final int VALUE_BYTES = 2_000;
 
-  @RegisterExtension private static final EtcdEndpoint etcd = new EtcdEndpoint();
+  @TempMember private static EtcdEndpoint etcd;
   private static GrpcClient grpc;
   private static final List<KeyValue> WRITTEN = new ArrayList<>();
 
@@ -49,7 +51,7 @@ class LongAnswerTest {
               KVGrpcClient.Put, PutRequest.newBuilder().setKey(key(i)).setValue(value(i)).build()));
     }
     for (EtcdEndpoint.Started<?, ?> put : puts) {
-      EtcdEndpoint.await(put.answer()).ok();
+      await(put.answer()).ok();
     }
   }
 
@@ -66,7 +68,7 @@ class LongAnswerTest {
   }
 
   private static RangeResponse range(RangeRequest.Builder request) throws Exception {
-    return EtcdEndpoint.await(etcd.start(grpc, KVGrpcClient.Range, request.build()).answer()).ok();
+    return await(etcd.start(grpc, KVGrpcClient.Range, request.build()).answer()).ok();
   }
 
   private static void assertWhole(List<KeyValue> items, int from, int to) {
@@ -174,8 +176,7 @@ class LongAnswerTest {
 
   @Test
   void aWriteAnswersInPartsOverGrpc() throws Exception {
-    assertEveryKind(
-        EtcdEndpoint.await(etcd.start(grpc, KVGrpcClient.Txn, everyKind("grpc/")).answer()).ok());
+    assertEveryKind(await(etcd.start(grpc, KVGrpcClient.Txn, everyKind("grpc/")).answer()).ok());
   }
 
   @Test
@@ -195,8 +196,7 @@ class LongAnswerTest {
     assertWhole(range(all().setRevision(revision)).getKvsList(), 0, KEYS);
     etcd.call(KVGrpcClient.Compact, CompactionRequest.newBuilder().setRevision(next).build()).ok();
 
-    EtcdEndpoint.await(
-            etcd.start(grpc, KVGrpcClient.Range, all().setRevision(revision).build()).answer())
+    await(etcd.start(grpc, KVGrpcClient.Range, all().setRevision(revision).build()).answer())
         .refused(GrpcStatus.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted");
   }
 
@@ -205,7 +205,7 @@ class LongAnswerTest {
   void aStreamHasTheSameInSeveralMessages() throws Exception {
     List<RangeStreamResponse> parts = new CopyOnWriteArrayList<>();
     etcd.listen(KVGrpcClient.RangeStream, all().setLimit(2_500).build(), parts);
-    EtcdEndpoint.until(
+    until(
         "the last part",
         () -> parts.stream().anyMatch(part -> part.getRangeResponse().hasHeader()));
 

@@ -1,10 +1,12 @@
 package io.balsa.api.etcd;
 
-import static io.balsa.Held.held;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.balsa.BalsaOptions;
 import io.balsa.api.EtcdVersion;
 import io.balsa.api.etcd.proto.etcdserverpb.AlarmMember;
 import io.balsa.api.etcd.proto.etcdserverpb.AlarmRequest;
@@ -38,9 +40,9 @@ import io.balsa.api.etcd.proto.etcdserverpb.SnapshotRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.SnapshotResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusResponse;
-import io.balsa.config.MemberConfig;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.restore.Restoration;
-import io.balsa.verticle.TestConfigs;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -69,8 +71,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -81,12 +81,11 @@ import org.junit.jupiter.api.io.TempDir;
 class MaintenanceTest {
   private static final long QUOTA_BYTES = 300_000;
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final HttpClient http = HttpClient.newHttpClient();
   @TempDir private Path directory;
   private int port;
   private long self;
-  private io.balsa.member.Member member;
   private SocketAddress address;
   private GrpcClient client;
   private KVGrpcClient kv;
@@ -95,16 +94,9 @@ class MaintenanceTest {
 
   @BeforeEach
   void start() throws Exception {
-    MemberConfig config =
-        TestConfigs.cluster(
-                1,
-                directory.resolve("data"),
-                MemberConfig.EventBus.OFF,
-                new MemberConfig.Timing(20, 200, 7_000),
-                new MemberConfig.Limits(100_000, QUOTA_BYTES, 100_000, 10, 64 << 20))
-            .get(0);
-    member = await(io.balsa.member.Member.start(vertx, config));
-    port = member.clientPorts().get(0);
+    BalsaOptions options =
+        TestMember.small(directory.resolve("data")).setName("n1").setQuotaBackendBytes(QUOTA_BYTES);
+    port = TestMember.start(vertx, options).port();
     address = SocketAddress.inetSocketAddress(port, "127.0.0.1");
     client = GrpcClient.client(vertx);
     kv = KVGrpcClient.create(client, address);
@@ -112,16 +104,6 @@ class MaintenanceTest {
     maintenance = MaintenanceGrpcClient.create(client, address);
     put("first", "1");
     self = status().getHeader().getMemberId();
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    await(member.stop());
-    await(vertx.close());
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 
   private void put(String key, String value) throws Exception {

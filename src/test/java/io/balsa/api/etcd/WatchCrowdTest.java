@@ -1,21 +1,18 @@
 package io.balsa.api.etcd;
 
 import static io.balsa.api.etcd.EtcdClient.bytes;
-import static io.balsa.api.http.ApiServer.VERTX;
-import static io.balsa.api.http.ApiServer.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.mvccpb.Event;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.grpc.client.GrpcClientRequest;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Many watches at a real member, opened while it is written to: each hears of every revision once
@@ -36,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchCrowdTest {
   private static final int IN_FLIGHT = 32;
 
-  @TempDir private Path directory;
+  @TempMember private TestMember member;
 
   private final AtomicReference<String> wrong = new AtomicReference<>();
 
@@ -63,18 +59,9 @@ class WatchCrowdTest {
   }
 
   private void crowd(int calls, int watches, int puts) throws Exception {
-    int port = Ports.free();
-    Balsa member =
-        await(
-            Balsa.start(
-                VERTX,
-                new BalsaOptions()
-                    .setName("n1")
-                    .setDataDir(directory.toString())
-                    .setListenClientUrls(List.of("http://127.0.0.1:" + port))
-                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
-    try (EtcdClient writer = new EtcdClient(port);
-        EtcdClient reader = new EtcdClient(port)) {
+
+    try (EtcdClient writer = new EtcdClient(member.port());
+        EtcdClient reader = new EtcdClient(member.port())) {
       long first = writer.put("k", "before");
       Future<Long> last = write(writer, puts);
       CountDownLatch left = new CountDownLatch(calls * watches);
@@ -92,8 +79,6 @@ class WatchCrowdTest {
       System.out.printf(
           "WatchCrowdTest: calls=%d watches=%d events=%d millis=%d%n",
           calls, watches, (long) calls * watches * (puts + 1), millis);
-    } finally {
-      await(member.stop());
     }
   }
 

@@ -1,5 +1,7 @@
 package io.balsa.api.http;
 
+import static io.balsa.kit.Await.await;
+
 import io.balsa.bus.Addresses;
 import io.balsa.data.Endpoint;
 import io.balsa.port.ApiOptions;
@@ -9,7 +11,6 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
@@ -64,15 +65,6 @@ public final class ApiServer implements AutoCloseable {
     String undeployed = deployment;
     deployment = null;
     return VERTX.undeploy(undeployed);
-  }
-
-  /** What comes of it within 20 s. */
-  public static <T> T await(Future<T> future) {
-    try {
-      return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
   }
 
   @Override

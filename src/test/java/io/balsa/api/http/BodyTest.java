@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.request.Request;
@@ -115,7 +116,7 @@ class BodyTest {
 
   @Test
   void aBodyThatIsNeverFinishedChangesNothing() {
-    long before = ApiServer.await(server.replica.stateHash());
+    long before = await(server.replica.stateHash());
 
     client.write("PUT", "/v1/kv/a", null, "Content-Length: 10");
     client.write(new byte[9]);
@@ -125,7 +126,7 @@ class BodyTest {
       assertThat(other.send("GET", "/v1/kv/a").status()).isEqualTo(404);
     }
     assertThat(server.replica.requests).noneMatch(request -> request instanceof Request.Write);
-    assertThat(ApiServer.await(server.replica.stateHash())).isEqualTo(before);
+    assertThat(await(server.replica.stateHash())).isEqualTo(before);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
-import static io.balsa.api.http.OverloadTest.await;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,7 +35,7 @@ class BusyConnectionTest {
 
   @AfterEach
   void stop() {
-    ApiServer.await(server.replica.speak());
+    await(server.replica.speak());
     server.close();
   }
 
@@ -53,7 +54,7 @@ class BusyConnectionTest {
         }
       }
       busy.flush();
-      await(() -> server.replica.requests.size() >= SHARE);
+      until(() -> server.replica.requests.size() >= SHARE);
       try (RawClient other = server.client()) {
         for (int turn = 0; turn < 100; turn++) { // In each, the loop could read the busy one.
           assertThat(other.send("GET", "/version").status()).isEqualTo(200);
@@ -61,7 +62,7 @@ class BusyConnectionTest {
       }
       assertThat(server.replica.requests).hasSizeLessThan(SHARE + 200); // And the rest of a read.
 
-      ApiServer.await(server.replica.speak());
+      await(server.replica.speak());
 
       busy.next(2 * CALLS - 1);
       assertThat(server.replica.requests).hasSize(CALLS);
@@ -79,7 +80,7 @@ class BusyConnectionTest {
       }
       busy.flush();
 
-      await(() -> server.replica.requests.size() == CALLS);
+      until(() -> server.replica.requests.size() == CALLS);
     }
   }
 
@@ -218,7 +219,7 @@ class BusyConnectionTest {
     AtomicInteger ends = new AtomicInteger();
     String filling = "~".repeat(32 << 10); // For all calls more than the socket takes.
     HttpServer bare =
-        ApiServer.await(
+        await(
             ApiServer.VERTX
                 .createHttpServer(
                     new HttpServerOptions()
@@ -239,13 +240,13 @@ class BusyConnectionTest {
           gone.request(2 * i + 1, GET);
         }
         gone.flush();
-        await(() -> calls.get() == CALLS);
+        until(() -> calls.get() == CALLS);
       }
-      await(() -> ends.get() == CALLS);
+      until(() -> ends.get() == CALLS);
 
       assertThat(failures.get()).isLessThanOrEqualTo(2 * CALLS);
     } finally {
-      ApiServer.await(bare.close());
+      await(bare.close());
     }
   }
 
@@ -260,7 +261,7 @@ class BusyConnectionTest {
     server.replica.silent = true;
     try (RawClient holder = server.client()) {
       holder.write("GET", "/v1/kv/a", null);
-      await(() -> server.replica.requests.size() == 1);
+      until(() -> server.replica.requests.size() == 1);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +57,7 @@ class ConditionsTest {
         "b | If-None-Match: \"0\"             | 200",
       })
   void makesAPutConditional(String key, String header, int status) {
-    long before = ApiServer.await(server.replica.stateHash());
+    long before = await(server.replica.stateHash());
 
     RawClient.Answer put = client.send("PUT", "/v1/kv/" + key, new byte[] {9}, header);
 
@@ -66,7 +67,7 @@ class ConditionsTest {
       assertThat(client.send("GET", "/v1/kv/" + key).body()).containsExactly(9);
     } else {
       assertProblem(put, 412, null);
-      assertThat(ApiServer.await(server.replica.stateHash())).isEqualTo(before);
+      assertThat(await(server.replica.stateHash())).isEqualTo(before);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Refusal;
@@ -125,7 +126,7 @@ class HttpApiTest {
                 + "\"leader\":{\"id\":\"a1\",\"name\":\"n1\"},\"term\":3,\"commitIndex\":41,"
                 + "\"appliedIndex\":40,\"revision\":1,\"compactRevision\":0,"
                 + "\"stateHash\":\""
-                + String.format("%016x", ApiServer.await(server.replica.stateHash()))
+                + String.format("%016x", await(server.replica.stateHash()))
                 + "\",\"clusterVersion\":3,"
                 + "\"hashes\":{\"agreedIndex\":38,\"diverged\":[],\"undecided\":false},"
                 + "\"members\":[{\"id\":\"a2\",\"state\":\"replicate\",\"match\":40,\"next\":41,"

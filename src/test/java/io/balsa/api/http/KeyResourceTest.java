@@ -1,5 +1,6 @@
 package io.balsa.api.http;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -219,14 +220,14 @@ class KeyResourceTest {
         "DELETE | /v1/kv/a?all=true | unknown parameter 'all', expected timeoutMs"
       })
   void refusesBadInputByNameAndRule(String method, String target, String detail) {
-    long before = ApiServer.await(server.replica.stateHash());
+    long before = await(server.replica.stateHash());
 
     RawClient.Answer answer =
         client.send(method, target, method.equals("PUT") ? new byte[] {1} : null);
 
     assertProblem(answer, 400, detail);
     assertThat(server.replica.requests).isEmpty();
-    assertThat(ApiServer.await(server.replica.stateHash())).isEqualTo(before);
+    assertThat(await(server.replica.stateHash())).isEqualTo(before);
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonObject;
@@ -160,12 +161,12 @@ class KeysResourceTest {
       })
   void refusesBadInputByNameAndRule(String method, String query, String detail) {
     put("a", "1");
-    long before = ApiServer.await(server.replica.stateHash());
+    long before = await(server.replica.stateHash());
 
     RawClient.Answer answer = client.send(method, "/v1/kv?" + (query == null ? "" : query));
 
     assertProblem(answer, 400, detail);
-    assertThat(ApiServer.await(server.replica.stateHash())).isEqualTo(before);
+    assertThat(await(server.replica.stateHash())).isEqualTo(before);
   }
 
   @Test

@@ -1,18 +1,18 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.ApiServer.VERTX;
-import static io.balsa.api.http.ApiServer.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Operation;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -45,12 +45,10 @@ class LongPagesTest {
         await(
             Balsa.start(
                 VERTX,
-                new BalsaOptions()
+                TestMember.options(directory)
                     .setName("n1")
-                    .setDataDir(directory.toString())
                     .setMemoryBudgetBytes(32L << 20)
-                    .setListenClientUrls(List.of("http://127.0.0.1:" + port))
-                    .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
+                    .setListenClientUrls(List.of("http://127.0.0.1:" + port))));
     for (int i = 0; i < KEYS; i++) {
       await(member.client().put("a" + (100 + i), Buffer.buffer(VALUE)));
     }

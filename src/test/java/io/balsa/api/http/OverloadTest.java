@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Refusal;
@@ -9,8 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +32,7 @@ class OverloadTest {
     for (int i = 0; i < 3; i++) {
       client().write("GET", "/v1/kv/a", null);
     }
-    await(() -> server.replica.requests.size() == 3);
+    until(() -> server.replica.requests.size() == 3);
 
     RawClient other = client();
     RawClient.Answer refused = other.send("GET", "/v1/kv/a");
@@ -59,7 +58,7 @@ class OverloadTest {
           .contains("too-many-requests", "4 requests of this client are in flight");
 
       client().write("GET", "/v1/kv/a", null);
-      await(() -> server.replica.requests.size() == 5);
+      until(() -> server.replica.requests.size() == 5);
     }
   }
 
@@ -76,7 +75,7 @@ class OverloadTest {
     server = ApiServer.start(options -> options.withFlightLimits(1, 1 << 26, 10, 1 << 16));
     server.replica.silent = true;
     client().write("GET", "/v1/kv/a", null);
-    await(() -> server.replica.requests.size() == 1);
+    until(() -> server.replica.requests.size() == 1);
     try (RawHttp2 busy = new RawHttp2(server.port)) {
       busy.widen(1 << 30);
       int stream = 1;
@@ -110,11 +109,11 @@ class OverloadTest {
         busy.request(2 * sent - 1, head);
         if (sent == 100) {
           busy.flush();
-          await(() -> server.replica.requests.size() == 100);
+          until(() -> server.replica.requests.size() == 100);
         }
       }
       busy.flush();
-      await(() -> server.replica.requests.size() == 2_000);
+      until(() -> server.replica.requests.size() == 2_000);
     }
 
     assertThat(server.replica.largestBatch).isLessThanOrEqualTo(100); // Each has 190 bytes.
@@ -162,7 +161,7 @@ class OverloadTest {
       assertThat(leaver.read(false).status()).as("it has come").isEqualTo(100);
       assertThat(client.send("GET", "/v1/kv/a").status()).isEqualTo(429);
       leaver.close();
-      await(() -> client.send("GET", "/v1/kv/a").status() == 200);
+      until(() -> client.send("GET", "/v1/kv/a").status() == 200);
     }
   }
 
@@ -176,7 +175,7 @@ class OverloadTest {
                     .withFlightLimits(100, 1_500, 10, 1 << 16));
     server.replica.silent = true;
     client().write("PUT", "/v1/kv/a", new byte[1_000]);
-    await(() -> server.replica.requests.size() == 1);
+    until(() -> server.replica.requests.size() == 1);
 
     assertProblem(
         client().send("PUT", "/v1/kv/b", new byte[501]),
@@ -184,7 +183,7 @@ class OverloadTest {
         "1000 bytes of bodies are in flight, the limit is 1500, wanted 501");
     client().write("PUT", "/v1/kv/c", new byte[500]);
 
-    await(() -> server.replica.requests.size() == 2);
+    until(() -> server.replica.requests.size() == 2);
   }
 
   @Test
@@ -200,7 +199,7 @@ class OverloadTest {
     slow.write(new byte[19_999]);
 
     RawClient chunked = client();
-    await(() -> putChunked(chunked, 15_000).status() == 429);
+    until(() -> putChunked(chunked, 15_000).status() == 429);
     assertThat(putChunked(chunked, 15_000).text())
         .contains("bytes of bodies are on their way, the limit is 30000, wanted");
     assertThat(client().send("PUT", "/v1/kv/b", new byte[1_000]).status()).isEqualTo(200);
@@ -230,7 +229,7 @@ class OverloadTest {
     }
 
     RawClient client = client();
-    await(() -> client.send("GET", "/v1/kv/a").status() == 503);
+    until(() -> client.send("GET", "/v1/kv/a").status() == 503);
   }
 
   @Test
@@ -263,7 +262,7 @@ class OverloadTest {
     sender.start();
     int[] served = {0};
     long[] since = {0};
-    await(
+    until(
         () -> {
           int now = server.replica.requests.size();
           if (now != served[0]) {
@@ -313,15 +312,5 @@ class OverloadTest {
     RawClient client = server.client();
     clients.add(client);
     return client;
-  }
-
-  static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + 20_000_000_000L;
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadline) {
-        throw new AssertionError("condition not met within 20 s");
-      }
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 }

@@ -1,6 +1,8 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -106,7 +108,7 @@ class SlowClientTimeoutsTest {
                 .setHttp2ClearTextUpgrade(upgraded));
     AtomicInteger pings = new AtomicInteger();
     AtomicBoolean closed = new AtomicBoolean();
-    ApiServer.await(
+    await(
         http2
             .request(HttpMethod.GET, server.port, "127.0.0.1", "/version")
             .compose(
@@ -117,9 +119,9 @@ class SlowClientTimeoutsTest {
                 })
             .compose(response -> response.body()));
 
-    OverloadTest.await(() -> closed.get() || pings.get() > 8); // Two limits.
+    until(() -> closed.get() || pings.get() > 8); // Two limits.
     assertThat(closed).isFalse();
-    ApiServer.await(http2.close());
+    await(http2.close());
   }
 
   @Test
@@ -144,7 +146,7 @@ class SlowClientTimeoutsTest {
     while (System.nanoTime() - end < 0) {
       assertThat(writer.send("PUT", "/v1/kv/a", BYTE).status()).isEqualTo(200);
     }
-    assertThat(ApiServer.await(server.replica.openWatches())).isEqualTo(1);
+    assertThat(await(server.replica.openWatches())).isEqualTo(1);
   }
 
   /** Answers each range with one of 1 GB, of which the client reads nothing. */
@@ -188,7 +190,7 @@ class SlowClientTimeoutsTest {
         assertThat(http2.next(stream).type()).isEqualTo(RawHttp2.HEADERS);
         stream += 2;
       }
-      OverloadTest.await(() -> partsAsked() == 2);
+      until(() -> partsAsked() == 2);
     }
   }
 
@@ -201,7 +203,7 @@ class SlowClientTimeoutsTest {
   /** Sends a byte now and then until it is cut off: too few for a head that is too large. */
   private static void assertCutOffWhileItDrips(RawClient client) {
     long[] last = {System.nanoTime()};
-    OverloadTest.await(
+    until(
         () -> {
           if (System.nanoTime() - last[0] > 20_000_000) {
             last[0] = System.nanoTime();

@@ -1,5 +1,6 @@
 package io.balsa.api.http;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Future;
@@ -26,7 +27,7 @@ class StoppingServerTest {
       assertThat(answer.header("connection")).isEqualTo("close");
       assertThat(busy.isClosedByServer()).isTrue();
       assertThat(idle.isClosedByServer()).isTrue();
-      ApiServer.await(stopped);
+      await(stopped);
     }
   }
 
@@ -45,7 +46,7 @@ class StoppingServerTest {
       client.request(3, version); // Was on its way.
 
       assertThat(lastStream(client)).isEqualTo(3);
-      ApiServer.await(stopped);
+      await(stopped);
     }
   }
 

@@ -1,12 +1,13 @@
 package io.balsa.api.http;
 
-import static io.balsa.Held.held;
-import static io.balsa.api.http.ApiServer.await;
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.TestKeys;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.TestKeys;
 import io.balsa.port.ApiOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -111,13 +112,13 @@ class TransportTest {
     StringBuffer text = new StringBuffer();
     watch.handler(chunk -> text.append(chunk.toString()));
     watch.resume();
-    OverloadTest.await(() -> text.indexOf("event: progress") >= 0);
+    until(() -> text.indexOf("event: progress") >= 0);
 
     send(http2, HttpMethod.PUT, "/v1/kv/a", Buffer.buffer("1"));
 
-    OverloadTest.await(() -> text.indexOf("event: change") >= 0);
+    until(() -> text.indexOf("event: change") >= 0);
     watch.request().reset();
-    OverloadTest.await(() -> await(server.replica.openWatches()) == 0);
+    until(() -> await(server.replica.openWatches()) == 0);
     await(http2.close());
   }
 
@@ -239,9 +240,9 @@ class TransportTest {
     }
     send(http2, HttpMethod.PUT, "/v1/kv/a", Buffer.buffer("1"));
 
-    OverloadTest.await(() -> text.indexOf("event: change") >= 0);
+    until(() -> text.indexOf("event: change") >= 0);
     assertThat(connections.stream().distinct()).hasSize(1);
-    OverloadTest.await(() -> await(server.replica.openWatches()) == 1);
+    until(() -> await(server.replica.openWatches()) == 1);
     watch.reset();
     await(http2.close());
   }
@@ -297,7 +298,7 @@ class TransportTest {
     // Only now the server surely has a request to wait for.
     assertThat(client.read(false).status()).isEqualTo(100);
     client.write(new byte[1]);
-    OverloadTest.await(() -> await(server.replica.openWatches()) == 1);
+    until(() -> await(server.replica.openWatches()) == 1);
 
     Future<Void> stopped = server.undeploy();
     assertThat(watch.next()).isNull();
@@ -307,7 +308,7 @@ class TransportTest {
     assertThat(client.read(false).status()).isEqualTo(200);
     await(stopped);
     assertThat(client.isClosedByServer()).isTrue();
-    OverloadTest.await(() -> await(server.replica.openWatches()) == 0);
+    until(() -> await(server.replica.openWatches()) == 0);
   }
 
   @Test

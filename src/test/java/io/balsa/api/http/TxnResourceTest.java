@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.request.Request;
@@ -171,13 +172,13 @@ class TxnResourceTest {
         "{'compare':[{'target':'value','op':'=','value':'1'}]} | compare[0].key: missing",
       })
   void refusesBadInputByPlaceAndRule(String body, String detail) {
-    long before = ApiServer.await(server.replica.stateHash());
+    long before = await(server.replica.stateHash());
 
     RawClient.Answer answer = post(body == null ? "" : body);
 
     assertProblem(answer, 400, detail);
     assertThat(server.replica.requests).isEmpty();
-    assertThat(ApiServer.await(server.replica.stateHash())).isEqualTo(before);
+    assertThat(await(server.replica.stateHash())).isEqualTo(before);
   }
 
   @Test

@@ -1,7 +1,8 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
-import static io.balsa.api.http.OverloadTest.await;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -186,18 +187,18 @@ class WatchTest {
   void closesItsWatchWhenTheClientLeaves() {
     EventStream stream = new EventStream(server, "/v1/watch");
     stream.next();
-    assertThat(ApiServer.await(server.replica.openWatches())).isEqualTo(1);
+    assertThat(await(server.replica.openWatches())).isEqualTo(1);
 
     stream.close();
 
-    await(() -> ApiServer.await(server.replica.openWatches()) == 0);
+    until(() -> await(server.replica.openWatches()) == 0);
   }
 
   @Test
   void saysWhyTheReplicaEndsIt() {
     try (EventStream stream = new EventStream(server, "/v1/watch")) {
       stream.next();
-      ApiServer.await(server.replica.endWatches());
+      await(server.replica.endWatches());
 
       assertThat(stream.next().raw()).startsWith("event: ended\ndata: {\"reason\":\"");
       assertThat(stream.next()).isNull();
@@ -222,7 +223,7 @@ class WatchTest {
       assertThat(List.of(one.next(), two.next(), three.next())).hasSize(3);
       assertProblem(client.send("GET", "/v1/watch"), 429, "3 watches are open, the limit is 3");
     }
-    await(() -> ApiServer.await(server.replica.openWatches()) == 0);
+    until(() -> await(server.replica.openWatches()) == 0);
     try (EventStream again = new EventStream(server, "/v1/watch")) {
       assertThat(again.next()).isNotNull();
     }
@@ -271,7 +272,7 @@ class WatchTest {
       assertThat(client.send("PUT", "/v1/kv/k", value).status()).isEqualTo(200);
     }
     awaitStall();
-    assertThat(ApiServer.await(server.replica.cutOffStalled())).isEqualTo(1);
+    assertThat(await(server.replica.cutOffStalled())).isEqualTo(1);
 
     long expected = 2;
     EventStream.Event event = slow.nextChange();
@@ -295,9 +296,9 @@ class WatchTest {
   /** Waits until the watch lacks credit for good, not only until what is on its way is written. */
   private void awaitStall() {
     long[] place = {0, 0};
-    await(
+    until(
         () -> {
-          long stalledAt = ApiServer.await(server.replica.stalledAt());
+          long stalledAt = await(server.replica.stalledAt());
           if (stalledAt == 0 || stalledAt != place[0]) {
             place[0] = stalledAt;
             place[1] = System.nanoTime();

@@ -8,6 +8,7 @@ import io.balsa.cli.server.Launch.Running;
 import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;
 import io.balsa.config.Settings;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -15,25 +16,25 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class LaunchTest {
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final Map<String, Promise<Running>> starts = new HashMap<>();
   private final Map<String, Promise<Void>> ends = new HashMap<>();
   private final List<String> stopped = new ArrayList<>();
   private final List<String> served = new ArrayList<>();
-  private final Launch launch =
-      new Launch(
-          (same, config) -> starts.get(config.name()).future(),
-          vertx,
-          LoggerFactory.getLogger(LaunchTest.class));
+  private Launch launch;
 
-  @AfterEach
-  void close() {
-    vertx.close().await();
+  @BeforeEach
+  void create() {
+    launch =
+        new Launch(
+            (same, config) -> starts.get(config.name()).future(),
+            vertx,
+            LoggerFactory.getLogger(LaunchTest.class));
   }
 
   @Test

@@ -1,19 +1,17 @@
 package io.balsa.cli.server;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.SpanCollector;
 import io.balsa.cli.SpanCollector.Span;
-import io.balsa.cluster.Await;
-import io.balsa.cluster.Ports;
-import io.balsa.config.Flag;
-import io.balsa.config.MemberConfig;
 import io.balsa.config.ProcessConfig;
-import io.balsa.config.Settings;
-import io.balsa.member.Member;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.balsa.verticle.trace.Traces;
 import io.opentelemetry.api.GlobalOpenTelemetry;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
@@ -27,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,34 +39,18 @@ class TraceExportTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<Integer> ports = new ArrayList<>();
   @TempDir private Path directory;
+  @TempVertx private Vertx untraced;
 
   @AfterEach
   void forget() {
     GlobalOpenTelemetry.resetForTest();
   }
 
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
-  }
-
-  private void startThree(Vertx vertx) throws Exception {
-    List<Integer> peers = List.of(Ports.free(), Ports.free(), Ports.free());
-    String cluster =
-        "n1=http://127.0.0.1:%d,n2=http://127.0.0.1:%d,n3=http://127.0.0.1:%d"
-            .formatted(peers.toArray());
-    List<Future<Member>> starting = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      ports.add(Ports.free());
-      Map<Flag, String> flags =
-          Map.of(
-              Flag.NAME, "n" + (i + 1),
-              Flag.DATA_DIR, directory.resolve("n" + i).toString(),
-              Flag.INITIAL_CLUSTER, cluster,
-              Flag.LISTEN_CLIENT_URLS, "http://127.0.0.1:" + ports.get(i),
-              Flag.LISTEN_PEER_URLS, "http://127.0.0.1:" + peers.get(i));
-      starting.add(Member.start(vertx, MemberConfig.of(Settings.of(flags, Map.of()))));
-    }
-    await(Future.all(starting));
+  private void startThree(Vertx vertx) {
+    TestMember.start(
+            vertx,
+            TestMember.cluster(3, directory, dir -> TestMember.options(dir).setEventBus("off")))
+        .forEach(member -> ports.add(member.port()));
   }
 
   private HttpResponse<String> send(int port, String path, String value, String parent) {
@@ -106,46 +87,43 @@ class TraceExportTest {
 
   @Test
   void aPutIsOneTraceOverThreeMembers() throws Exception {
-    try (SpanCollector collector = new SpanCollector()) {
-      TraceExport export =
-          TraceExport.start(
-              Optional.of(new ProcessConfig.Tracing(collector.endpoint(), 0)), "three");
-      Vertx vertx = Vertx.vertx(export.applyTo(new VertxOptions()));
-      startThree(vertx);
-      int port = followersPort();
+    SpanCollector collector = new SpanCollector(untraced);
+    TraceExport export =
+        TraceExport.start(Optional.of(new ProcessConfig.Tracing(collector.endpoint(), 0)), "three");
+    Vertx vertx = Vertx.vertx(export.applyTo(new VertxOptions()));
+    startThree(vertx);
+    int port = followersPort();
 
-      assertThat(send(port, "/v1/kv/a", "1", "00-" + TRACE + "-" + CLIENT + "-01").statusCode())
-          .isEqualTo(200);
-      assertThat(send(port, "/v1/kv/untraced", "1", null).statusCode()).isEqualTo(200);
-      for (int each : ports) { // It is applied everywhere, and so all spans have ended.
-        Await.until(
-            "the write is on " + each,
-            LIMIT,
-            () ->
-                send(each, "/v1/kv/untraced?consistency=serializable", null, null).statusCode()
-                    == 200);
-      }
-      await(vertx.close());
-      export.close();
-
-      List<Span> trace = collector.of(TRACE);
-      Map<String, List<Span>> byName = trace.stream().collect(Collectors.groupingBy(Span::name));
-      assertThat(byName).containsOnlyKeys("PUT", "balsa write", "balsa sync", "balsa apply");
-      Span request = byName.get("PUT").get(0);
-      Span write = byName.get("balsa write").get(0);
-      assertThat(request.parentId()).isEqualTo(CLIENT);
-      assertThat(request.instance()).isEqualTo("three");
-      assertThat(write.parentId()).isEqualTo(request.spanId());
-      for (String stage : List.of("balsa sync", "balsa apply")) {
-        assertThat(byName.get(stage))
-            .hasSize(3)
-            .allMatch(span -> span.parentId().equals(write.spanId()))
-            .extracting(span -> span.attributes().get("balsa.member"))
-            .doesNotHaveDuplicates();
-      }
-      assertThat(trace).hasSize(8);
-      assertThat(collector.all()).as("others are not sampled").hasSize(8);
+    assertThat(send(port, "/v1/kv/a", "1", "00-" + TRACE + "-" + CLIENT + "-01").statusCode())
+        .isEqualTo(200);
+    assertThat(send(port, "/v1/kv/untraced", "1", null).statusCode()).isEqualTo(200);
+    for (int each : ports) { // It is applied everywhere, and so all spans have ended.
+      until(
+          "the write is on " + each,
+          () ->
+              send(each, "/v1/kv/untraced?consistency=serializable", null, null).statusCode()
+                  == 200);
     }
+    await(vertx.close());
+    export.close();
+
+    List<Span> trace = collector.of(TRACE);
+    Map<String, List<Span>> byName = trace.stream().collect(Collectors.groupingBy(Span::name));
+    assertThat(byName).containsOnlyKeys("PUT", "balsa write", "balsa sync", "balsa apply");
+    Span request = byName.get("PUT").get(0);
+    Span write = byName.get("balsa write").get(0);
+    assertThat(request.parentId()).isEqualTo(CLIENT);
+    assertThat(request.instance()).isEqualTo("three");
+    assertThat(write.parentId()).isEqualTo(request.spanId());
+    for (String stage : List.of("balsa sync", "balsa apply")) {
+      assertThat(byName.get(stage))
+          .hasSize(3)
+          .allMatch(span -> span.parentId().equals(write.spanId()))
+          .extracting(span -> span.attributes().get("balsa.member"))
+          .doesNotHaveDuplicates();
+    }
+    assertThat(trace).hasSize(8);
+    assertThat(collector.all()).as("others are not sampled").hasSize(8);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.balsa.client.link;
 
+import static io.balsa.client.link.TestServer.failure;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaException;
@@ -10,9 +12,8 @@ import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
-import io.balsa.config.MemberConfig;
-import io.balsa.member.Member;
-import io.balsa.verticle.TestConfigs;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -23,7 +24,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -31,6 +31,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,50 +42,38 @@ class EventBusLinkTest {
 
   private static final Vertx SERVED = Vertx.vertx();
   @TempDir private static Path served;
-  private static Member good;
 
-  private final Vertx vertx = Vertx.vertx();
-  private final Link link = new EventBusLink(vertx, 5_000);
+  @TempVertx private Vertx vertx;
+  private Link link;
   private final Link toGood = new EventBusLink(SERVED, 5_000);
   private final BlockingQueue<Message<JsonObject>> received = new LinkedBlockingQueue<>();
   @TempDir private Path directory;
-  private Member member;
 
   @BeforeAll
   static void startGood() throws Exception {
-    good = await(Member.start(SERVED, TestConfigs.solo(served, MemberConfig.EventBus.LOCAL)));
+    TestMember.start(SERVED, TestMember.small(served));
   }
 
   @AfterAll
   static void stopGood() throws Exception {
-    await(good.stop());
     await(SERVED.close());
+  }
+
+  @BeforeEach
+  void open() {
+    link = new EventBusLink(vertx, 5_000);
   }
 
   @AfterEach
   void stop() throws Exception {
     await(link.close());
     await(toGood.close());
-    if (member != null) {
-      await(member.stop());
-    }
+
     await(vertx.close());
   }
 
-  private void startMember() throws Exception {
-    member = await(Member.start(vertx, TestConfigs.solo(directory, MemberConfig.EventBus.LOCAL)));
-  }
-
-  static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
-  }
-
-  static BalsaException failure(Future<?> future) throws Exception {
-    try {
-      throw new AssertionError("done: " + await(future));
-    } catch (ExecutionException e) {
-      return (BalsaException) e.getCause();
-    }
+  private TestMember startMember() {
+    return TestMember.start(vertx, TestMember.small(directory));
   }
 
   private Future<PutResult> put(String key) {
@@ -342,10 +331,10 @@ class EventBusLinkTest {
 
   @Test
   void aWatchHearsThatItsMemberStopsAndThatTheLinkIsClosed() throws Exception {
-    startMember();
+    TestMember member = startMember();
     Seen one = new Seen(vertx, link).open(new WatchOptions());
     assertThat(one.next()).isEqualTo("progress");
-    await(member.stop());
+    member.stop();
     assertThat(one.next()).isEqualTo("ended the member is stopping");
     startMember();
     Seen other = new Seen(vertx, link).open(new WatchOptions());

@@ -1,5 +1,7 @@
 package io.balsa.client.link;
 
+import static io.balsa.client.link.TestServer.failure;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.eventbus.EventBusApi;
@@ -32,8 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,18 +95,6 @@ class EveryLinkTest {
   @BeforeEach
   void override() {
     server.replica.override = request -> answers.poll();
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
-  }
-
-  private static BalsaException failure(Future<?> future) throws Exception {
-    try {
-      throw new AssertionError("done: " + await(future));
-    } catch (ExecutionException e) {
-      return (BalsaException) e.getCause();
-    }
   }
 
   private static Future<PutResult> put(Link link, OnceKey once) {

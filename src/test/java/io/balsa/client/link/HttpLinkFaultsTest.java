@@ -1,7 +1,8 @@
 package io.balsa.client.link;
 
-import static io.balsa.client.link.TestMembers.await;
 import static io.balsa.client.link.TestServer.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -26,7 +28,6 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Against servers that misbehave: each of the three outcomes is told when it is true. */
 class HttpLinkFaultsTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final Buffer KEY = Buffer.buffer("k");
   private static final long TIMEOUT_MILLIS = 4_000;
   // Where a request is to find nobody.
@@ -55,11 +56,6 @@ class HttpLinkFaultsTest {
     for (AutoCloseable each : open) {
       each.close();
     }
-  }
-
-  @AfterAll
-  static void stop() {
-    await(VERTX.close());
   }
 
   /** After which nobody can say whether a request was done. */
@@ -195,7 +191,7 @@ class HttpLinkFaultsTest {
   @Test
   void aReadGoesToTheNextWhereAnotherProtocolIsSpoken() {
     NetServer other =
-        VERTX.createNetServer().connectHandler(socket -> socket.end(Buffer.buffer("hello\r\n")));
+        vertx.createNetServer().connectHandler(socket -> socket.end(Buffer.buffer("hello\r\n")));
     await(other.listen(0, "127.0.0.1"));
     open.add(() -> await(other.close()));
     TestServer good = server(TestServer.FOUND);
@@ -238,12 +234,12 @@ class HttpLinkFaultsTest {
   void closingFailsWhatIsUnderWayAsIsTrue() {
     TestServer server = server(TestServer.SILENT);
     ClientLimits few = new ClientLimits(3, 10, 1, 1, 1_000);
-    HttpLink link = new HttpLink(VERTX, options(30_000, server.url()), few);
+    HttpLink link = new HttpLink(vertx, options(30_000, server.url()), few);
     Future<?> write = put(link, null);
     Future<?> once = put(link, ONCE);
     Future<?> read = get(link);
     Future<?> waiting = put(link, null);
-    eventually(() -> server.requests.size() == 3);
+    until(() -> server.requests.size() == 3);
 
     await(link.close());
 
@@ -261,23 +257,13 @@ class HttpLinkFaultsTest {
     assertThatThrownBy(() -> link("127.0.0.1"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'127.0.0.1'");
-    assertThatThrownBy(() -> new HttpLink(VERTX, options(0, "http://a:1")))
+    assertThatThrownBy(() -> new HttpLink(vertx, options(0, "http://a:1")))
         .hasMessage("requestTimeoutMillis: found 0, expected 1 or more");
     assertThatThrownBy(
-            () -> new HttpLink(VERTX, new BalsaClientOptions().setTrustedCaFile("no-such.pem")))
+            () -> new HttpLink(vertx, new BalsaClientOptions().setTrustedCaFile("no-such.pem")))
         .hasMessage("trustedCaFile: found 'no-such.pem', expected a readable file");
-    assertThatThrownBy(() -> new HttpLink(VERTX, new BalsaClientOptions().setKeyFile("key.pem")))
+    assertThatThrownBy(() -> new HttpLink(vertx, new BalsaClientOptions().setKeyFile("key.pem")))
         .hasMessage("certFile and keyFile: found null and key.pem, expected both or none");
-  }
-
-  static void eventually(java.util.function.BooleanSupplier condition) {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > 20_000_000_000L) {
-        throw new AssertionError("not within 20 s");
-      }
-      java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
-    }
   }
 
   private static Future<PutResult> put(HttpLink link, OnceKey once) {
@@ -303,7 +289,7 @@ class HttpLinkFaultsTest {
   }
 
   private HttpLink link(long timeoutMillis, String... endpoints) {
-    HttpLink link = new HttpLink(VERTX, options(timeoutMillis, endpoints));
+    HttpLink link = new HttpLink(vertx, options(timeoutMillis, endpoints));
     open.add(0, () -> await(link.close()));
     return link;
   }
@@ -311,7 +297,7 @@ class HttpLinkFaultsTest {
   @SafeVarargs
   @SuppressWarnings("varargs") // The server only reads them.
   private TestServer server(Handler<HttpServerRequest>... answers) {
-    TestServer server = new TestServer(VERTX, answers);
+    TestServer server = new TestServer(vertx, answers);
     open.add(server);
     return server;
   }

@@ -1,6 +1,6 @@
 package io.balsa.client.link;
 
-import static io.balsa.client.link.TestMembers.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClientOptions;
@@ -20,39 +20,37 @@ import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Against a member: each request does what it says, and each answer comes back whole. */
 class HttpLinkTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final Buffer VALUE = Buffer.buffer("v");
 
-  @TempDir static Path dir;
-  private static TestMembers members;
+  @TempMember private static TestMember member;
   private static HttpLink link;
 
   @BeforeAll
   static void start() {
-    members = TestMembers.start(VERTX, dir, 1);
-    link = new HttpLink(VERTX, options());
+    link = new HttpLink(vertx, options());
   }
 
   @AfterAll
   static void stop() {
     await(link.close());
-    members.close();
-    await(VERTX.close());
   }
 
   @Test
@@ -102,7 +100,7 @@ class HttpLinkTest {
       Buffer value = Buffer.buffer(all).appendBuffer(key);
       puts.add(link.put(key, value, new PutOptions(), null));
     }
-    puts.forEach(TestMembers::await);
+    puts.forEach(Await::await);
 
     for (int i = 0; i < keys.size(); i++) {
       Buffer key = keys.get(i);
@@ -254,7 +252,7 @@ class HttpLinkTest {
 
   @Test
   void answersOnTheContextOfTheCaller() {
-    Context caller = VERTX.getOrCreateContext();
+    Context caller = vertx.getOrCreateContext();
     Promise<Context> answered = Promise.promise();
     caller.runOnContext(
         none ->
@@ -267,21 +265,21 @@ class HttpLinkTest {
   @Test
   void takesMoreRequestsThanItLetsFlyAtOnce() {
     ClientLimits few = new ClientLimits(2, 10, 1, 1, 1_000);
-    HttpLink narrow = new HttpLink(VERTX, options(), few);
+    HttpLink narrow = new HttpLink(vertx, options(), few);
     List<Future<PutResult>> puts = new ArrayList<>();
     for (int i = 0; i < 13; i++) {
       puts.add(narrow.put(Buffer.buffer("many"), VALUE, new PutOptions(), null));
     }
 
     assertRefused(puts.get(12), 429, "too-many-requests");
-    puts.subList(0, 12).forEach(TestMembers::await);
+    puts.subList(0, 12).forEach(Await::await);
     await(narrow.put(Buffer.buffer("many"), VALUE, new PutOptions(), null));
     await(narrow.close());
   }
 
   private static BalsaClientOptions options() {
     return new BalsaClientOptions()
-        .setEndpoints(members.endpoints())
+        .setEndpoints(List.of(member.url()))
         .setRequestTimeoutMillis(20_000);
   }
 

@@ -1,14 +1,15 @@
 package io.balsa.client.link;
 
-import static io.balsa.client.link.TestMembers.await;
 import static io.balsa.client.link.TestServer.failure;
+import static io.balsa.kit.Await.await;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.TestKeys;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestKeys;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -23,14 +24,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Over TLS: both sides prove who they are, with files in PEM. */
 class HttpLinkTlsTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final List<HttpVersion> VERSIONS = new CopyOnWriteArrayList<>();
 
   @TempDir static Path dir;
@@ -42,7 +42,7 @@ class HttpLinkTlsTest {
     TestKeys.makePem(dir, "client");
     TestKeys.makePem(dir, "stranger");
     server =
-        VERTX
+        vertx
             .createHttpServer(
                 new HttpServerOptions()
                     .setSsl(true)
@@ -59,11 +59,6 @@ class HttpLinkTlsTest {
                   TestServer.WRITTEN.handle(request);
                 });
     await(server.listen(0, "127.0.0.1"));
-  }
-
-  @AfterAll
-  static void stop() {
-    await(VERTX.close());
   }
 
   @Test
@@ -114,7 +109,7 @@ class HttpLinkTlsTest {
 
   private static HttpLink link(String trusted, String own, long timeoutMillis) {
     return new HttpLink(
-        VERTX,
+        vertx,
         new BalsaClientOptions()
             .setEndpoints(List.of("https://127.0.0.1:" + server.actualPort()))
             .setRequestTimeoutMillis(timeoutMillis)

@@ -1,10 +1,10 @@
 package io.balsa.client.link;
 
-import static io.balsa.client.link.TestMembers.await;
 import static io.balsa.client.link.TestServer.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.TestUsers;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
@@ -13,6 +13,10 @@ import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
+import io.balsa.kit.TestUsers;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -23,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,14 +35,9 @@ class HttpLinkUserTest {
   private static final Buffer VALUE = Buffer.buffer("v");
   private static final String LOGIN = "/v3/auth/authenticate";
 
-  private final Vertx vertx = Vertx.vertx();
+  @TempVertx private Vertx vertx;
   private final List<String> ends = new CopyOnWriteArrayList<>();
   @TempDir private Path dir;
-
-  @AfterEach
-  void stop() {
-    await(vertx.close());
-  }
 
   private BalsaClientOptions options(String... urls) {
     return new BalsaClientOptions().setEndpoints(List.of(urls));
@@ -49,8 +47,8 @@ class HttpLinkUserTest {
     return BalsaClient.create(vertx, options(urls).setUser(user).setPassword(password));
   }
 
-  private TestMembers member() {
-    return TestMembers.start(vertx, dir, 1);
+  private TestMember member() {
+    return TestMember.start(vertx, TestMember.options(dir));
   }
 
   private static void assertRefused(Future<?> future, int status, String kind) {
@@ -73,7 +71,7 @@ class HttpLinkUserTest {
 
   @Test
   void asksOnBehalfOfItsUser() throws Exception {
-    String url = member().endpoints().get(0);
+    String url = member().url();
     new TestUsers(url).enable();
     BalsaClient user = client("u", "upw", url);
 
@@ -91,7 +89,7 @@ class HttpLinkUserTest {
 
   @Test
   void getsAnotherTokenForOneThatIsNotGoodAnyMore() throws Exception {
-    String url = member().endpoints().get(0);
+    String url = member().url();
     TestUsers users = new TestUsers(url).enable();
     BalsaClient user = client("u", "upw", url);
     await(user.put("k", VALUE));
@@ -104,7 +102,7 @@ class HttpLinkUserTest {
 
   @Test
   void goesOnWhenUsersAreEnforcedWhileItIsAtWork() throws Exception {
-    String url = member().endpoints().get(0);
+    String url = member().url();
     TestUsers users = new TestUsers(url).make();
     BalsaClient user = client("u", "upw", url);
     BalsaClient nobody = BalsaClient.create(vertx, options(url));
@@ -118,25 +116,25 @@ class HttpLinkUserTest {
     users.post(null, "auth/enable", "{}");
 
     PutResult put = await(user.put("k", VALUE));
-    HttpLinkFaultsTest.eventually(() -> seen.size() == 2);
+    until(() -> seen.size() == 2);
     assertThat(seen).containsExactly(put.revision() - 1, put.revision());
-    HttpLinkFaultsTest.eventually(() -> !nobodysEnds.isEmpty());
+    until(() -> !nobodysEnds.isEmpty());
     assertThat(nobodysEnds).containsExactly("no-credentials");
   }
 
   @Test
   void aWatchEndsWithTheRefusal() throws Exception {
-    String url = member().endpoints().get(0);
+    String url = member().url();
     TestUsers users = new TestUsers(url).enable();
     BalsaClient user = client("u", "upw", url);
     List<Long> seen = take(await(user.watch(WatchOptions.ofPrefix("k"))));
     await(user.put("k", VALUE));
-    HttpLinkFaultsTest.eventually(() -> seen.size() == 1);
+    until(() -> seen.size() == 1);
 
     users.forbid(users.token("root"));
     await(client("root", "rootpw", url).put("k", VALUE));
 
-    HttpLinkFaultsTest.eventually(() -> ends.size() == 2);
+    until(() -> ends.size() == 2);
     assertThat(ends).containsExactly("permission-denied", "end");
     assertThat(seen).hasSize(1);
     assertRefused(user.watch(WatchOptions.ofPrefix("k")), 403, "permission-denied");
@@ -188,7 +186,7 @@ class HttpLinkUserTest {
       puts.add(client.put("k", VALUE));
     }
 
-    puts.forEach(TestMembers::await);
+    puts.forEach(Await::await);
 
     assertThat(logins).hasValue(2);
   }

@@ -1,8 +1,9 @@
 package io.balsa.client.link;
 
-import static io.balsa.client.link.HttpLinkFaultsTest.eventually;
-import static io.balsa.client.link.TestMembers.await;
 import static io.balsa.client.link.TestServer.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClientOptions;
@@ -15,6 +16,9 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchOptions;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -25,13 +29,16 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.client.WebClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,14 +46,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpWatchTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final long WINDOW_BYTES = 256 << 10;
   private static final ClientLimits LIMITS = limits(30_000);
   private static final String PROGRESS = "id: 7\nevent: progress\ndata: {\"revision\":7}\n\n";
 
   @TempDir Path dir;
   private final List<AutoCloseable> open = new ArrayList<>();
-  private final Context context = VERTX.getOrCreateContext();
+  private final Context context = vertx.getOrCreateContext();
   private final TestSink sink = new TestSink();
 
   @AfterEach
@@ -54,11 +61,6 @@ class HttpWatchTest {
     for (AutoCloseable each : open) {
       each.close();
     }
-  }
-
-  @AfterAll
-  static void stop() {
-    await(VERTX.close());
   }
 
   // ---- Of a member
@@ -79,7 +81,7 @@ class HttpWatchTest {
       revisions.add(put(link, binary)); // While it catches up, or after.
       long first = from;
       List<Long> wanted = revisions.stream().filter(revision -> revision >= first).toList();
-      eventually(() -> resumed.events.size() >= wanted.size());
+      until(() -> resumed.events.size() >= wanted.size());
       assertThat(resumed.revisions()).isEqualTo(wanted);
       int last = wanted.size() - 1;
       assertThat(resumed.events.get(last).changes().get(0).key()).isEqualTo(binary);
@@ -104,7 +106,7 @@ class HttpWatchTest {
     long revision = await(link.txn(txn, null)).revision();
     await(link.delete(Buffer.buffer("a"), new DeleteOptions(), null));
 
-    eventually(() -> sink.events.size() == 2 && every.events.size() == 2);
+    until(() -> sink.events.size() == 2 && every.events.size() == 2);
     Change put = sink.events.get(0).changes().get(0);
     Change delete = sink.events.get(1).changes().get(0);
     assertThat(sink.revisions()).containsExactly(revision, revision + 1);
@@ -133,27 +135,28 @@ class HttpWatchTest {
 
   @Test
   void goesOnAtAnotherMemberThoughTheLeaderIsStopped() {
-    TestMembers members = TestMembers.start(VERTX, dir, 3);
-    open.add(members);
-    int leader = members.leader(VERTX);
-    List<String> endpoints = new ArrayList<>(members.endpoints());
+    List<TestMember> members =
+        TestMember.start(vertx, TestMember.cluster(3, dir, TestMember::options));
+    members.forEach(member -> open.add(member::stop));
+    int leader = leader(members.get(0));
+    List<String> endpoints = new ArrayList<>(members.stream().map(TestMember::url).toList());
     endpoints.add(0, endpoints.remove(leader));
     HttpLink link =
         new HttpLink(
-            VERTX,
+            vertx,
             new BalsaClientOptions().setEndpoints(endpoints).setRequestTimeoutMillis(20_000));
     open.add(0, () -> await(link.close()));
     await(watch(link, new WatchOptions()));
     put(link, Buffer.buffer("a"));
-    eventually(() -> sink.events.size() == 1);
+    until(() -> sink.events.size() == 1);
 
-    members.stop(leader);
-    eventually(() -> sink.calls.stream().anyMatch(call -> call.startsWith("ended")));
+    members.get(leader).stop();
+    until(() -> sink.calls.stream().anyMatch(call -> call.startsWith("ended")));
     TestSink resumed = new TestSink();
     await(watch(link, new WatchOptions().setFrom(3), resumed));
     put(link, Buffer.buffer("b"));
 
-    eventually(() -> resumed.events.size() == 1);
+    until(() -> resumed.events.size() == 1);
     assertThat(resumed.revisions()).containsExactly(3L);
     assertThat(await(link.get(Buffer.buffer("a"), new GetOptions())).modRevision()).isEqualTo(2);
   }
@@ -183,11 +186,11 @@ class HttpWatchTest {
             });
     HttpLink link = link(limits(1_000), server.url());
     Link.OpenWatch watch = await(watch(link, new WatchOptions()));
-    eventually(() -> sink.bytes.get() > WINDOW_BYTES - 2_000);
+    until(() -> sink.bytes.get() > WINDOW_BYTES - 2_000);
     TestSink silent = new TestSink();
     HttpLink other = link(limits(2_500), silentAfterProgress().url());
     await(watch(other, new WatchOptions(), silent));
-    eventually(() -> silent.calls.size() == 2); // Much longer than what follows would take.
+    until(() -> silent.calls.size() == 2); // Much longer than what follows would take.
 
     assertThat(sink.bytes.get()).isBetween(WINDOW_BYTES - 2_000, WINDOW_BYTES);
     assertThat(sent.get()).isLessThan(1 << 20);
@@ -200,7 +203,7 @@ class HttpWatchTest {
       assertThat(credit).isLessThanOrEqualTo(WINDOW_BYTES);
       credited[0] = delivered;
       onContext(() -> watch.credit(credit));
-      eventually(() -> sink.bytes.get() > delivered || sink.events.size() == count);
+      until(() -> sink.bytes.get() > delivered || sink.events.size() == count);
     }
     assertThat(sink.revisions())
         .containsExactlyElementsOf(LongStream.rangeClosed(1, count).boxed().toList());
@@ -212,9 +215,9 @@ class HttpWatchTest {
         server(request -> stream(request).write(PROGRESS + change(8, 500_000) + change(9, 10)));
     Link.OpenWatch watch = await(watch(link(server.url()), new WatchOptions()));
 
-    eventually(() -> sink.events.size() == 1);
+    until(() -> sink.events.size() == 1);
     onContext(() -> watch.credit(sink.bytes.get()));
-    eventually(() -> sink.events.size() == 2);
+    until(() -> sink.events.size() == 2);
   }
 
   @Test
@@ -229,7 +232,7 @@ class HttpWatchTest {
                             + "event: progress\nid: 9\ndata: {\"revision\":9}\n\n"));
     await(watch(link(server.url()), new WatchOptions()));
 
-    eventually(() -> !sink.calls.isEmpty());
+    until(() -> !sink.calls.isEmpty());
     assertThat(sink.calls).containsExactly("progress 9");
   }
 
@@ -252,7 +255,7 @@ class HttpWatchTest {
         server(request -> stream(request).end(PROGRESS + event + change(10, 10) + event));
     await(watch(link(server.url()), new WatchOptions()));
 
-    eventually(() -> sink.calls.size() == 2);
+    until(() -> sink.calls.size() == 2);
     assertThat(sink.calls.get(1)).startsWith(call);
     roundTrip(server);
     assertThat(sink.calls).hasSize(2);
@@ -264,7 +267,7 @@ class HttpWatchTest {
     TestServer server = server(request -> stream(request).write(PROGRESS + change(8, 2 << 20)));
     await(watch(link(server.url()), new WatchOptions()));
 
-    eventually(() -> sink.calls.size() == 2);
+    until(() -> sink.calls.size() == 2);
     assertThat(sink.calls.get(1)).startsWith("denied");
   }
 
@@ -273,7 +276,7 @@ class HttpWatchTest {
     TestServer server = server(request -> stream(request).end(PROGRESS + change(8, 10)));
     await(watch(link(server.url()), new WatchOptions()));
 
-    eventually(() -> sink.calls.size() == 2);
+    until(() -> sink.calls.size() == 2);
     assertThat(sink.revisions()).containsExactly(8L);
     assertThat(sink.calls.get(1)).isEqualTo("ended the member has ended the watch");
   }
@@ -286,7 +289,7 @@ class HttpWatchTest {
                 stream(request).write(PROGRESS).onComplete(none -> request.connection().close()));
     await(watch(link(server.url()), new WatchOptions()));
 
-    eventually(() -> sink.calls.size() == 2);
+    until(() -> sink.calls.size() == 2);
     assertThat(sink.calls.get(1)).startsWith("ended ");
   }
 
@@ -294,7 +297,7 @@ class HttpWatchTest {
   void endsWhenNothingIsHeardForLong() {
     await(watch(link(limits(300), silentAfterProgress().url()), new WatchOptions()));
 
-    eventually(() -> sink.calls.size() == 2);
+    until(() -> sink.calls.size() == 2);
     assertThat(sink.calls.get(1)).startsWith("ended nothing was heard for ");
   }
 
@@ -307,7 +310,7 @@ class HttpWatchTest {
     HttpLink link = link(frozen.url(), silentAfterProgress().url());
     await(watch(link, new WatchOptions()));
 
-    eventually(() -> sink.calls.size() == 2);
+    until(() -> sink.calls.size() == 2);
     await(watch(link, new WatchOptions()));
 
     assertThat(sink.calls.get(1)).matches("ended nothing was heard for \\d{3,4} ms");
@@ -317,7 +320,7 @@ class HttpWatchTest {
   @Test
   void worksBehindAProxyThatSpeaksOnlyHttp1() {
     HttpServer proxy =
-        VERTX
+        vertx
             .createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false))
             .requestHandler(
                 request -> {
@@ -332,18 +335,18 @@ class HttpWatchTest {
 
     assertThat(put(link, Buffer.buffer("k"))).isEqualTo(12);
     await(watch(link, new WatchOptions()));
-    eventually(() -> sink.revisions().equals(List.of(8L)));
+    until(() -> sink.revisions().equals(List.of(8L)));
   }
 
   @Test
   void endsWithItsLink() {
     TestServer server = server(request -> stream(request).write(PROGRESS));
-    HttpLink link = new HttpLink(VERTX, options(server.url()), ClientLimits.DEFAULT);
+    HttpLink link = new HttpLink(vertx, options(server.url()), ClientLimits.DEFAULT);
     await(watch(link, new WatchOptions()));
 
     await(link.close());
 
-    eventually(() -> sink.calls.size() == 2);
+    until(() -> sink.calls.size() == 2);
     assertThat(sink.calls.get(1)).startsWith("ended ");
   }
 
@@ -395,7 +398,7 @@ class HttpWatchTest {
     HttpLink link = link(server.url());
     context.runOnContext(none -> link.watch(new WatchOptions(), sink).onComplete(opened));
 
-    eventually(() -> sink.events.size() == 400);
+    until(() -> sink.events.size() == 400);
     assertThat(sink.revisions())
         .containsExactlyElementsOf(LongStream.rangeClosed(1, 400).boxed().toList());
   }
@@ -414,26 +417,41 @@ class HttpWatchTest {
       TestSink opened = new TestSink();
       TestServer good = server(request -> stream(request).write(PROGRESS));
       await(watch(link(server(answer).url(), good.url()), new WatchOptions(), opened));
-      eventually(() -> !opened.calls.isEmpty());
+      until(() -> !opened.calls.isEmpty());
       assertThat(opened.calls.get(0)).isEqualTo("progress 7");
     }
   }
 
+  /** The index of the member that leads, as soon as this one knows it. */
+  private static int leader(TestMember asked) {
+    WebClient http = held(WebClient.create(vertx));
+    JsonObject leader =
+        Await.value(
+            "a leader",
+            Duration.ofSeconds(30),
+            () ->
+                Optional.ofNullable(
+                    await(http.getAbs(asked.url() + "/v1/status").send())
+                        .bodyAsJsonObject()
+                        .getJsonObject("leader")));
+    return List.of("n1", "n2", "n3").indexOf(leader.getString("name"));
+  }
+
   private HttpLink member() {
-    TestMembers members = TestMembers.start(VERTX, dir, 1);
-    open.add(members);
+    TestMember member = TestMember.start(vertx, TestMember.options(dir));
+    open.add(member::stop);
     HttpLink link =
         new HttpLink(
-            VERTX,
+            vertx,
             new BalsaClientOptions()
-                .setEndpoints(members.endpoints())
+                .setEndpoints(List.of(member.url()))
                 .setRequestTimeoutMillis(20_000));
     open.add(0, () -> await(link.close()));
     return link;
   }
 
   private TestServer server(Handler<HttpServerRequest> answer) {
-    TestServer server = new TestServer(VERTX, answer);
+    TestServer server = new TestServer(vertx, answer);
     open.add(server);
     return server;
   }
@@ -447,7 +465,7 @@ class HttpWatchTest {
   }
 
   private HttpLink link(ClientLimits limits, String... endpoints) {
-    HttpLink link = new HttpLink(VERTX, options(endpoints), limits);
+    HttpLink link = new HttpLink(vertx, options(endpoints), limits);
     open.add(0, () -> await(link.close()));
     return link;
   }

@@ -1,7 +1,7 @@
 package io.balsa.client.link;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.GetOptions;
@@ -11,39 +11,36 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
-import io.balsa.config.MemberConfig;
-import io.balsa.member.Member;
-import io.balsa.verticle.TestConfigs;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What only the way inside one Vert.x does; what all have in common stands with their clients. */
 class LocalLinkTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final Buffer VALUE = Buffer.buffer("v");
-  @TempDir private static Path directory;
-  private static Member member;
+
+  @TempMember(small = true)
+  private static TestMember member;
+
   private static Link link;
 
   @BeforeAll
   static void start() throws Exception {
-    member = await(Member.start(VERTX, TestConfigs.solo(directory, MemberConfig.EventBus.OFF)));
-    link = await(LocalLink.open(VERTX, member.addresses(), 7_000, TestConfigs.REQUEST_BYTES_MAX));
+    link =
+        await(LocalLink.open(vertx, member.addresses(), 7_000, TestMember.SMALL_REQUEST_BYTES_MAX));
   }
 
   @AfterAll
   static void stop() throws Exception {
     await(link.close());
-    await(member.stop());
-    await(VERTX.close());
   }
 
   @Test
@@ -79,7 +76,7 @@ class LocalLinkTest {
     assertRefused(
         link.put(
             Buffer.buffer("k"),
-            Buffer.buffer(new byte[TestConfigs.REQUEST_BYTES_MAX + 1]),
+            Buffer.buffer(new byte[TestMember.SMALL_REQUEST_BYTES_MAX + 1]),
             new PutOptions(),
             null),
         413,
@@ -96,18 +93,12 @@ class LocalLinkTest {
   }
 
   private static void assertRefused(Future<?> future, int status, String kind) {
-    assertThatThrownBy(() -> await(future))
-        .isInstanceOf(ExecutionException.class)
-        .cause()
+    assertThat(Await.failure(future))
         .isInstanceOfSatisfying(
             RefusedException.class,
             refused -> {
               assertThat(refused.status()).isEqualTo(status);
               assertThat(refused.kind()).isEqualTo(kind);
             });
-  }
-
-  private static <T> T await(Future<T> future) throws Exception {
-    return future.toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 }

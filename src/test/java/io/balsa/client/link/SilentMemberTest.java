@@ -1,12 +1,14 @@
 package io.balsa.client.link;
 
-import static io.balsa.client.link.TestMembers.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.Lease;
 import io.balsa.client.recipe.StandardClient;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -14,27 +16,21 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** A lease of 2 s outlives the member that its client asks. */
 class SilentMemberTest {
-  private static final Vertx VERTX = Vertx.vertx();
+  @TempVertx private static Vertx vertx;
   private static final Handler<HttpServerRequest> LEASE =
       request -> request.response().end("{\"id\":\"7a\",\"ttlSeconds\":2,\"remainingSeconds\":2}");
-
-  @AfterAll
-  static void stop() {
-    await(VERTX.close());
-  }
 
   /** A member that answers late or at once, and reports when it has answered so often. */
   private static TestServer member(long delayMillis, int answers, Promise<Void> answered) {
     AtomicInteger count = new AtomicInteger();
     return new TestServer(
-        VERTX,
+        vertx,
         request ->
-            VERTX.setTimer(
+            vertx.setTimer(
                 delayMillis,
                 timer -> {
                   LEASE.handle(request);
@@ -50,7 +46,7 @@ class SilentMemberTest {
             .setEndpoints(List.of(members).stream().map(TestServer::url).toList())
             .setRequestTimeoutMillis(timeoutMillis);
     return StandardClient.over(
-        VERTX, new HttpLink(VERTX, options, ClientLimits.DEFAULT.withRequests(1, 1)));
+        vertx, new HttpLink(vertx, options, ClientLimits.DEFAULT.withRequests(1, 1)));
   }
 
   /** Fails if the lease is lost first. */
@@ -64,14 +60,14 @@ class SilentMemberTest {
   void aSilentOrSlowMemberCostsNoLease() {
     Promise<Void> afterGrant = Promise.promise();
     BalsaClient patient =
-        client(60_000, new TestServer(VERTX, LEASE, TestServer.SILENT), member(1, 4, afterGrant));
+        client(60_000, new TestServer(vertx, LEASE, TestServer.SILENT), member(1, 4, afterGrant));
     Future<Lease> first = patient.lease(2);
     await(first);
     patient.put("holds the only place in flight", "");
 
     Promise<Void> beforeGrant = Promise.promise();
     BalsaClient late = // Its grant takes 2 s at the first member.
-        client(4_000, new TestServer(VERTX, TestServer.SILENT), member(1, 3, beforeGrant));
+        client(4_000, new TestServer(vertx, TestServer.SILENT), member(1, 3, beforeGrant));
 
     Promise<Void> slowly = Promise.promise();
     BalsaClient slow = client(60_000, member(450, 8, slowly));
@@ -80,6 +76,6 @@ class SilentMemberTest {
         List.of(
             kept(first, afterGrant), kept(late.lease(2), beforeGrant), kept(slow.lease(2), slowly));
 
-    assertThat(cases).allSatisfy(TestMembers::await);
+    assertThat(cases).allSatisfy(Await::await);
   }
 }

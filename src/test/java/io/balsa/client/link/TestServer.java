@@ -1,8 +1,9 @@
 package io.balsa.client.link;
 
-import static io.balsa.client.link.TestMembers.await;
+import static io.balsa.kit.Await.await;
 
 import io.balsa.client.BalsaException;
+import io.balsa.kit.Await;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -10,8 +11,6 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 
 /** An HTTP server that answers as a test says, request by request; the last answer stays. */
 final class TestServer implements AutoCloseable {
@@ -78,13 +77,6 @@ final class TestServer implements AutoCloseable {
 
   /** With what a request fails. */
   static BalsaException failure(Future<?> future) {
-    try {
-      Object result = future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
-      throw new AssertionError("succeeded with " + result);
-    } catch (ExecutionException e) {
-      return (BalsaException) e.getCause();
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
+    return (BalsaException) Await.failure(future);
   }
 }

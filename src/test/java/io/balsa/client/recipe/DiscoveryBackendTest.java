@@ -1,12 +1,13 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.link.Link;
-import io.balsa.cluster.Await;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -17,30 +18,21 @@ import io.vertx.servicediscovery.Record;
 import io.vertx.servicediscovery.ServiceDiscovery;
 import io.vertx.servicediscovery.ServiceDiscoveryOptions;
 import io.vertx.servicediscovery.types.HttpEndpoint;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class DiscoveryBackendTest {
   private static final JsonObject GREETER = new JsonObject().put("name", "greeter");
 
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
+
   private static BalsaClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     client = member.client();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   private static ServiceDiscovery discovery(Vertx vertx) {
@@ -97,9 +89,8 @@ class DiscoveryBackendTest {
     await(discovery(caller).unpublish(greeter.getRegistration()));
 
     Link link = member.link();
-    Await.until(
+    until(
         "its publisher has given it up",
-        Duration.ofSeconds(20),
         () -> link.keepAlive(lease).map(false).otherwise(ClientErrors::isLeaseNotFound).await());
     assertThat(await(client.get(key))).isNull();
     await(caller.close());

@@ -1,7 +1,8 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,35 +15,26 @@ import io.balsa.client.Operation;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
-import io.balsa.cluster.Await;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ElectionTest {
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
+
   private static BalsaClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     client = member.client();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   private static Leadership elect(Election election, String value) throws Exception {
@@ -135,14 +127,11 @@ class ElectionTest {
     Leadership office = elect(client.election("compacted"), "a");
     BlockingQueue<String> values = values(observer.election("compacted").observe());
     assertThat(next(values)).isEqualTo("a");
-    Await.until("it watches", Duration.ofSeconds(20), () -> link.openWatches() == 1);
+    until("it watches", () -> link.openWatches() == 1);
 
     link.compacted = Long.MAX_VALUE;
     link.endWatches(false);
-    Await.until(
-        "it watches again",
-        Duration.ofSeconds(20),
-        () -> link.compacted == 0 && link.openWatches() == 1);
+    until("it watches again", () -> link.compacted == 0 && link.openWatches() == 1);
     await(office.proclaim(Buffer.buffer("a2")));
 
     assertThat(next(values)).isEqualTo("a2");

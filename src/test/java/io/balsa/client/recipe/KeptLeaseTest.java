@@ -1,7 +1,7 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
@@ -11,31 +11,23 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.PutOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class KeptLeaseTest {
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     await(member.client().get("warm")); // A grant that waits for the election is a late one.
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   private static Future<Void> deletion(BalsaClient client, String key) throws Exception {

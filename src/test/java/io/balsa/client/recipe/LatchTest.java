@@ -1,38 +1,31 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Latch;
 import io.balsa.client.RefusedException;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class LatchTest {
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
+
   private static BalsaClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     client = member.client();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   @Test

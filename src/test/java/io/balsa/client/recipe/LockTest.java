@@ -1,7 +1,8 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
@@ -12,56 +13,48 @@ import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchOptions;
+import io.balsa.kit.Seed;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class LockTest {
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
+
   private static BalsaClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     client = member.client();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   private static String kind(Future<?> future) throws Exception {
     return ((RefusedException) failure(future)).kind();
   }
 
-  private static long waiting(String name) throws Exception {
+  private static long waiting(String name) {
     return await(
             client.range(new RangeOptions().setPrefix(Buffer.buffer("balsa/lock/" + name + "/"))))
         .count();
   }
 
   /** Waits until so many have a place in the queue. */
-  private static void untilWaiting(String name, int count) throws Exception {
-    while (waiting(name) != count) {
-      await(member.vertx.timer(1));
-    }
+  private static void untilWaiting(String name, int count) {
+    until(count + " wait for " + name, () -> waiting(name) == count);
   }
 
   @Test
   void noTwoHoldersWritesInterleaveThoughLeasesAreLost() throws Exception {
-    long seed = TestMember.seed(LockTest.class);
+    long seed = Seed.of(LockTest.class);
     List<Long> tokens = Collections.synchronizedList(new ArrayList<>());
     Promise<Void> last = Promise.promise();
     await(client.watch(WatchOptions.ofKey("audit")))

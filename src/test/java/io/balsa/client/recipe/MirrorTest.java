@@ -1,7 +1,8 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,14 +14,14 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.Link;
-import io.balsa.cluster.Await;
+import io.balsa.kit.Seed;
+import io.balsa.kit.TempMember;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,29 +29,22 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MirrorTest {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
 
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
+
   private static Link direct;
   private static BalsaClient writer;
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     direct = member.link();
     writer = member.client();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   /** A map to which the events of a mirror are applied, with all that it was told. */
@@ -83,7 +77,7 @@ class MirrorTest {
     }
 
     void becomes(Map<String, String> expected) {
-      Await.until("the copy has " + expected, LIMIT, () -> items.equals(expected));
+      until("the copy has " + expected, () -> items.equals(expected));
     }
   }
 
@@ -139,7 +133,7 @@ class MirrorTest {
     }
     Copy copy = new Copy(client.mirror(WatchOptions.ofPrefix("gap/")));
     await(copy.stream.synced());
-    Await.until("the watch is open", LIMIT, () -> link.openWatches() == 1);
+    until("the watch is open", () -> link.openWatches() == 1);
     copy.told.clear();
 
     link.refusesWatches = true;
@@ -152,25 +146,25 @@ class MirrorTest {
     copy.becomes(Map.of("gap/changed", "2", "gap/made", "1", "gap/same", "1"));
     assertThat(copy.told).containsExactly("-gap/deleted", "gap/changed=2", "gap/made=1");
     put("gap/same", "2");
-    Await.until("it goes on", LIMIT, () -> "2".equals(copy.items.get("gap/same")));
+    until("it goes on", () -> "2".equals(copy.items.get("gap/same")));
     assertThat(copy.ends).isEmpty();
     await(client.close());
-    Await.until("it ends with the client", LIMIT, () -> copy.ends.equals(List.of("end")));
+    until("it ends with the client", () -> copy.ends.equals(List.of("end")));
   }
 
   @Test
   void reportsAllItemsAfterARestoreAsTheSameRevisionMayBeAnotherValue(@TempDir Path other)
       throws Exception {
-    TestMember before = new TestMember(directory.resolve("before"));
+    MemberLinks before = member.another(other.resolve("before"));
     FaultyLink link = before.faultyLink();
     BalsaClient client = before.client(link);
     await(client.put("a", Buffer.buffer("before")));
     await(client.put("b", Buffer.buffer("before")));
     Copy copy = new Copy(client.mirror(new WatchOptions()));
     copy.becomes(Map.of("a", "before", "b", "before"));
-    Await.until("the watch is open", LIMIT, () -> link.openWatches() == 1);
+    until("the watch is open", () -> link.openWatches() == 1);
 
-    TestMember after = new TestMember(other);
+    MemberLinks after = member.another(other.resolve("after"));
     Link restored = after.link();
     await(after.client(restored).put("a", Buffer.buffer("after")));
     link.moveTo(restored);
@@ -178,8 +172,8 @@ class MirrorTest {
 
     copy.becomes(Map.of("a", "after"));
     await(client.close());
-    before.close();
-    after.close();
+    before.stop();
+    after.stop();
   }
 
   @Test
@@ -192,9 +186,9 @@ class MirrorTest {
     FaultyLink link = member.faultyLink();
     BalsaClient client = member.client(link);
     Copy copy = new Copy(client.mirror(WatchOptions.ofPrefix("pause/")).pause());
-    Await.until("a page is read", LIMIT, () -> link.pages.get() == 1);
+    until("a page is read", () -> link.pages.get() == 1);
     copy.stream.fetch(1);
-    Await.until("another page is read", LIMIT, () -> link.pages.get() == 2);
+    until("another page is read", () -> link.pages.get() == 2);
     assertThat(copy.told).hasSizeBetween(1, keys - 1);
     assertThat(copy.stream.synced().isComplete()).isFalse();
 
@@ -209,7 +203,7 @@ class MirrorTest {
 
   @Test
   void alwaysConvergesToTheStore() throws Exception {
-    long seed = TestMember.seed(MirrorTest.class);
+    long seed = Seed.of(MirrorTest.class);
     Random random = new Random(seed);
     FaultyLink link = member.faultyLink(new Memory(), seed);
     BalsaClient client = member.client(link);
@@ -243,7 +237,7 @@ class MirrorTest {
         new Copy(
             client.mirror(
                 new WatchOptions().setKey(Buffer.buffer("k")).setPrefix(Buffer.buffer())));
-    Await.until("it ends", LIMIT, () -> copy.ends.equals(List.of("invalid", "end")));
+    until("it ends", () -> copy.ends.equals(List.of("invalid", "end")));
 
     put("unread", "1"); // With nothing to read, even a paused mirror is synced.
     Copy closed = new Copy(client.mirror(WatchOptions.ofKey("unread")).pause());
@@ -269,7 +263,7 @@ class MirrorTest {
     Promise<Void> ended = Promise.promise();
     var stream = client.scan("scan/").pause();
     stream.endHandler(none -> ended.complete()).handler(read::add).fetch(1);
-    Await.until("one is read", LIMIT, () -> read.size() == 1);
+    until("one is read", () -> read.size() == 1);
 
     assertThat(link.pages).hasValue(1);
     put("scan/3499", "after");
@@ -328,12 +322,12 @@ class MirrorTest {
         .exceptionHandler(failure -> ends.add(((RefusedException) failure).kind()))
         .endHandler(none -> ends.add("end"))
         .handler(read::add);
-    Await.until("a page is read", LIMIT, () -> link.pages.get() == 1);
+    until("a page is read", () -> link.pages.get() == 1);
     compact(put("late/0", "2"));
 
     stream.resume();
 
-    Await.until("it fails", LIMIT, () -> ends.equals(List.of("compacted")));
+    until("it fails", () -> ends.equals(List.of("compacted")));
     assertThat(read).hasSize(1);
   }
 }

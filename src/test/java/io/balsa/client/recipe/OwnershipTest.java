@@ -1,7 +1,8 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
@@ -9,7 +10,7 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ServiceInstance;
 import io.balsa.client.WatchOptions;
-import io.balsa.cluster.Await;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -19,32 +20,23 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class OwnershipTest {
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
+
   private static BalsaClient observer;
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     observer = member.client();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   private static BalsaClient create(Vertx vertx) {
@@ -135,7 +127,7 @@ class OwnershipTest {
 
     deployAndUndeploy(model, context -> shared.watch(WatchOptions.ofKey("k")));
 
-    Await.until("the watch has ended", Duration.ofSeconds(20), () -> link.openWatches() == 0);
+    until("the watch has ended", () -> link.openWatches() == 0);
     assertThat(await(shared.get("k"))).isNull();
     await(shared.close());
   }

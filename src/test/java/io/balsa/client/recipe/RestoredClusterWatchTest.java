@@ -1,48 +1,40 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
-import io.balsa.cluster.Await;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches whose cluster begins anew at the same address, with less than they have seen. */
 class RestoredClusterWatchTest {
   @TempDir private Path directory;
-  private final Vertx vertx = Vertx.vertx();
-  private final String url = "http://127.0.0.1:" + Ports.free();
-
-  @AfterEach
-  void stop() throws Exception {
-    await(vertx.close());
-  }
+  @TempVertx private Vertx vertx;
+  private final String url = Ports.freeUrl();
 
   private Balsa start(String data) throws Exception {
     return await(
         Balsa.start(
             vertx,
-            new BalsaOptions()
-                .setDataDir(directory.resolve(data).toString())
+            TestMember.options(directory.resolve(data))
                 .setEventBus("local")
-                .setListenClientUrls(List.of(url))
-                .setListenPeerUrl("http://127.0.0.1:" + Ports.free())));
+                .setListenClientUrls(List.of(url))));
   }
 
   @Test
@@ -63,10 +55,7 @@ class RestoredClusterWatchTest {
     for (int i = 0; i < 10; i++) {
       await(before.client().put("a" + i, Buffer.buffer("1")));
     }
-    Await.until(
-        "all is seen",
-        Duration.ofSeconds(20),
-        () -> streams.stream().allMatch(stream -> stream.resumeFrom() == 12));
+    until("all is seen", () -> streams.stream().allMatch(stream -> stream.resumeFrom() == 12));
 
     await(before.stop());
     await(start("after").client().put("a", Buffer.buffer("not seen")));

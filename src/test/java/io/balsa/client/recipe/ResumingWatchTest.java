@@ -1,7 +1,8 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
@@ -13,7 +14,8 @@ import io.balsa.client.WatchStream;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.OnceKey;
-import io.balsa.cluster.Await;
+import io.balsa.kit.Seed;
+import io.balsa.kit.TempMember;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -22,30 +24,23 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ResumingWatchTest {
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
+
   private static BalsaClient writer;
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     writer = member.client();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   /** Writes keys, one after the other asked for, and gives their revisions. */
@@ -89,7 +84,7 @@ class ResumingWatchTest {
 
   @Test
   void missesAndRepeatsNothingThroughAThousandReopenings() throws Exception {
-    FaultyLink link = member.faultyLink(new Memory(), TestMember.seed(ResumingWatchTest.class));
+    FaultyLink link = member.faultyLink(new Memory(), Seed.of(ResumingWatchTest.class));
     link.callsPerWatch = 4;
     BalsaClient client = member.client(link);
     List<Taker> takers = new ArrayList<>();
@@ -188,7 +183,7 @@ class ResumingWatchTest {
                 }
               });
       List<Long> written = new ArrayList<>(write(prefix, 10, 1));
-      Await.until("ten are delivered", Duration.ofSeconds(20), () -> link.changes.get() == 10);
+      until("ten are delivered", () -> link.changes.get() == 10);
 
       int before = link.openings.get();
       link.endWatches(slow);
@@ -232,12 +227,12 @@ class ResumingWatchTest {
     WatchStream stream = await(client.watch(WatchOptions.ofPrefix("behind/")));
     Taker taker = new Taker(stream, 2, e -> {});
     List<Long> written = new ArrayList<>(write("behind/", 1, 1));
-    Await.until("it is seen", Duration.ofSeconds(20), () -> taker.revisions.size() == 1);
+    until("it is seen", () -> taker.revisions.size() == 1);
 
     int reads = link.reads.get();
     link.isBehind = true;
     link.endWatches(false);
-    Await.until("the cluster is asked", Duration.ofSeconds(20), () -> link.reads.get() > reads);
+    until("the cluster is asked", () -> link.reads.get() > reads);
     written.addAll(write("behind/", 1, 1));
     assertThat(taker.ends).isEmpty();
     link.catchUp();
@@ -261,9 +256,9 @@ class ResumingWatchTest {
         .endHandler(none -> ended.complete())
         .handler(event -> {});
     long next = write("restored/", 5, 1).get(4) + 1;
-    Await.until("all is seen", Duration.ofSeconds(20), () -> stream.resumeFrom() == next);
+    until("all is seen", () -> stream.resumeFrom() == next);
 
-    TestMember restored = new TestMember(other);
+    MemberLinks restored = member.another(other);
     link.moveTo(restored.link());
     link.endWatches(false);
 
@@ -274,7 +269,7 @@ class ResumingWatchTest {
                 .formatted(next));
     assertThat(link.openWatches()).isZero();
     await(client.close());
-    restored.close();
+    restored.stop();
   }
 
   @Test

@@ -1,7 +1,8 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,12 +12,12 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.Registration;
 import io.balsa.client.Service;
 import io.balsa.client.ServiceInstance;
-import io.balsa.cluster.Await;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempMember;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,27 +25,20 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ServiceTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
+
   private static BalsaClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     client = member.client();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   private static ServiceInstance instance(String id) {
@@ -73,7 +67,7 @@ class ServiceTest {
   void listsWhoIsRegistered() throws Exception {
     Service service = client.service("list");
     List<String> lists = lists(service.observe());
-    Await.until("the empty list came", LIMIT, () -> lists.equals(List.of("")));
+    until("the empty list came", () -> lists.equals(List.of("")));
 
     Registration b = await(service.register(instance("b")));
     await(service.register(instance("a")));
@@ -86,7 +80,7 @@ class ServiceTest {
     await(b.deregister());
 
     assertThat(await(service.instances())).containsExactly(instance("a"));
-    Await.until("b is gone", LIMIT, () -> lists.get(lists.size() - 1).equals("a"));
+    until("b is gone", () -> lists.get(lists.size() - 1).equals("a"));
     assertThat(lists).startsWith("", "b", "a b").endsWith("a");
     assertThat(((RefusedException) failure(b.update(draining()))).kind()).isEqualTo("deregistered");
   }
@@ -121,7 +115,7 @@ class ServiceTest {
       revision = registeredAfter(revision);
     }
     await(instances.close());
-    Await.until("it goes with its client", LIMIT, () -> lists.get(lists.size() - 1).isEmpty());
+    until("it goes with its client", () -> lists.get(lists.size() - 1).isEmpty());
   }
 
   @Test
@@ -144,9 +138,8 @@ class ServiceTest {
     assertThat(await(service.instances())).containsExactly(instance("a"));
     isDenied.set(false);
 
-    Await.until(
+    until(
         "the update is there",
-        LIMIT,
         () -> {
           List<ServiceInstance> list =
               service.instances().toCompletionStage().toCompletableFuture().join();
@@ -219,10 +212,7 @@ class ServiceTest {
   }
 
   private static void awaitListed(Service service, ServiceInstance instance) {
-    Await.until(
-        instance + " is listed",
-        LIMIT,
-        () -> service.instances().await().equals(List.of(instance)));
+    until(instance + " is listed", () -> service.instances().await().equals(List.of(instance)));
   }
 
   @Test

@@ -4,8 +4,8 @@ import static io.balsa.client.recipe.FaultyLink.Fault.NONE;
 import static io.balsa.client.recipe.FaultyLink.Fault.NOT_SENT;
 import static io.balsa.client.recipe.FaultyLink.Fault.NO_ANSWER;
 import static io.balsa.client.recipe.FaultyLink.Fault.REFUSED;
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
@@ -16,25 +16,25 @@ import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
+import io.balsa.kit.Seed;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class SessionTest {
   private static final Buffer VALUE = Buffer.buffer("v");
   private static final int WINDOW = 128;
 
-  @TempDir private static Path directory;
-  private static TestMember member;
+  @TempMember(small = true)
+  private static MemberLinks member;
+
   private static BalsaClient reader;
 
   private FaultyLink link;
@@ -43,13 +43,7 @@ class SessionTest {
 
   @BeforeAll
   static void start() throws Exception {
-    member = new TestMember(directory);
     reader = member.client();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
   }
 
   @BeforeEach
@@ -96,7 +90,7 @@ class SessionTest {
   @Test
   void countsExactlyThoughAnswersAreLost() throws Exception {
     Memory memory = new Memory();
-    long seed = TestMember.seed(SessionTest.class);
+    long seed = Seed.of(SessionTest.class);
     List<Future<Long>> sums = new ArrayList<>();
     List<BalsaClient> clients = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -145,7 +139,7 @@ class SessionTest {
 
   @Test
   void keepsWithinTheWindowThatTheClusterRemembers() throws Exception {
-    long seed = TestMember.seed(SessionTest.class);
+    long seed = Seed.of(SessionTest.class);
     FaultyLink faulty = member.faultyLink(new Memory(), seed);
     BalsaClient client = member.client(faulty);
     BalsaClient once = await(client.exactlyOnce(10));

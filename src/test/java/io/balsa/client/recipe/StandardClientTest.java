@@ -1,7 +1,7 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.TestMember.await;
-import static io.balsa.client.recipe.TestMember.failure;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
@@ -15,32 +15,19 @@ import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchOptions;
+import io.balsa.kit.TempMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class StandardClientTest {
-  @TempDir private static Path directory;
-  private static TestMember member;
-
-  @BeforeAll
-  static void start() throws Exception {
-    member = new TestMember(directory);
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    member.close();
-  }
+  @TempMember(small = true)
+  private static MemberLinks member;
 
   private static Txn write(String key) {
     return new Txn().then(Operation.put(key, Buffer.buffer("1")));

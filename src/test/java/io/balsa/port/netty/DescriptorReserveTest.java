@@ -1,5 +1,6 @@
 package io.balsa.port.netty;
 
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.http.ApiServer;
@@ -79,7 +80,7 @@ class DescriptorReserveTest {
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)),
             Addresses.of(0xde5c),
             descriptors);
-    String deployment = ApiServer.await(ApiServer.VERTX.deployVerticle(api));
+    String deployment = await(ApiServer.VERTX.deployVerticle(api));
     int port = api.ports().get(0);
     try (Socket served = new Socket("127.0.0.1", port)) {
       assertThat(firstByteOfAnAnswer(served)).isEqualTo('H');
@@ -92,7 +93,7 @@ class DescriptorReserveTest {
       }
       assertThat(firstByteOfAnAnswer(served)).isEqualTo('H');
     } finally {
-      ApiServer.await(ApiServer.VERTX.undeploy(deployment));
+      await(ApiServer.VERTX.undeploy(deployment));
     }
   }
 

@@ -2,7 +2,7 @@ package io.balsa.verticle.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.TestAuthority;
+import io.balsa.kit.TestAuthority;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

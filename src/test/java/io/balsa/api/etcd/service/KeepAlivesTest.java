@@ -1,6 +1,6 @@
 package io.balsa.api.etcd.service;
 
-import static io.balsa.api.http.ApiServer.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.etcd.EtcdClient;

@@ -1,7 +1,8 @@
 package io.balsa.api.etcd.service;
 
 import static io.balsa.api.etcd.EtcdClient.bytes;
-import static io.balsa.api.http.ApiServer.await;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.etcd.EtcdClient;
@@ -14,8 +15,6 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,14 +64,6 @@ class WatchServiceTest {
   private void restart(int watchesMax, int idleMillis) {
     stop();
     start(watchesMax, idleMillis);
-  }
-
-  private static void until(BooleanSupplier probe) {
-    long deadline = System.nanoTime() + 20_000_000_000L;
-    while (!probe.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("not within 20 s").isLessThan(deadline);
-      LockSupport.parkNanos(5_000_000);
-    }
   }
 
   private int openWatches() {

@@ -1,7 +1,7 @@
 package io.balsa.api.etcd.transport;
 
-import static io.balsa.api.etcd.EtcdEndpoint.await;
-import static io.balsa.api.etcd.EtcdEndpoint.until;
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,14 +13,13 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
-import io.vertx.core.http.HttpClient;
+import io.balsa.kit.TempMember;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What etcd's own dashboard and alerts ask of gRPC calls. */
 class GrpcMetricsTest {
@@ -29,9 +28,7 @@ class GrpcMetricsTest {
   private static final String WATCH =
       "grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\",grpc_type=\"bidi_stream\"";
 
-  @RegisterExtension private final EtcdEndpoint etcd = new EtcdEndpoint();
-  // In a field: Vert.x closes a client that the collector finds, even during a request.
-  private final HttpClient http = etcd.vertx.createHttpClient();
+  @TempMember private EtcdEndpoint etcd;
 
   private static PutRequest put(String key, int bytes) {
     return PutRequest.newBuilder()
@@ -50,7 +47,8 @@ class GrpcMetricsTest {
   private String metrics() {
     try {
       return await(
-          http.request(HttpMethod.GET, etcd.port, "127.0.0.1", "/metrics")
+          etcd.http
+              .request(HttpMethod.GET, etcd.port, "127.0.0.1", "/metrics")
               .compose(request -> request.send())
               .compose(response -> response.body())
               .map(Object::toString));

@@ -1,7 +1,7 @@
 package io.balsa.api.etcd.transport;
 
 import static io.balsa.api.http.ApiServer.VERTX;
-import static io.balsa.api.http.ApiServer.await;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.etcd.EtcdClient;

@@ -1,4 +1,4 @@
-package io.balsa.cluster;
+package io.balsa.kit;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,8 +33,13 @@ public final class Ports {
     }
   }
 
+  /** The URL of a free port. */
+  public static String freeUrl() {
+    return "http://127.0.0.1:" + free();
+  }
+
   /** A port whose next one is free as well. */
-  static synchronized int freeWithNext() {
+  public static synchronized int freeWithNext() {
     while (true) {
       int port = free();
       if (!given.contains(port + 1) && isFree(port + 1)) {

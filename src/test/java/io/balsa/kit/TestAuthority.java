@@ -1,4 +1,4 @@
-package io.balsa;
+package io.balsa.kit;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.balsa;
+package io.balsa.kit;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,4 +1,4 @@
-package io.balsa;
+package io.balsa.kit;
 
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,4 +1,4 @@
-package io.balsa;
+package io.balsa.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

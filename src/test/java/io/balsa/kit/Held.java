@@ -1,4 +1,4 @@
-package io.balsa;
+package io.balsa.kit;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

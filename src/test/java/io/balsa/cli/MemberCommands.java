@@ -1,27 +1,18 @@
 package io.balsa.cli;
 
-import io.balsa.Balsa;
-import io.balsa.BalsaOptions;
-import io.balsa.cluster.Ports;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 
-/** One member in this process, for the commands of a whole test class. */
-final class TestMember implements AutoCloseable {
-  final String url = "http://127.0.0.1:" + Ports.free();
-  final Vertx vertx = Vertx.vertx();
+/** Runs commands against one member. */
+final class MemberCommands {
+  final String url;
+  final Vertx vertx;
 
-  TestMember(Path directory) {
-    Balsa.start(
-            vertx,
-            new BalsaOptions()
-                .setDataDir(directory.resolve("data").toString())
-                .setListenClientUrls(List.of(url))
-                .setListenPeerUrl("http://127.0.0.1:" + Ports.free()))
-        .await();
+  MemberCommands(TestMember member) {
+    url = member.url();
+    vertx = member.vertx();
   }
 
   /** Runs a command with this member. */
@@ -48,10 +39,5 @@ final class TestMember implements AutoCloseable {
       throw new AssertionError(console);
     }
     return new JsonObject(console.out()).getLong("revision");
-  }
-
-  @Override
-  public void close() {
-    vertx.close().await();
   }
 }

@@ -1,0 +1,22 @@
+package io.balsa.kit;
+
+import java.util.Random;
+
+/** The random choices of one test: all from one number, which is printed. */
+public final class Seed {
+  private Seed() {}
+
+  /** That of {@code -Dseed=} if it is given, otherwise a new one. */
+  public static long of(Class<?> test) {
+    long seed = Long.getLong("seed", new Random().nextInt(1_000_000));
+    String name = test.getSimpleName();
+    boolean needsJar = test.getPackageName().equals("io.balsa.cluster");
+    String run = needsJar ? "verify -Dit.test" : "test -Dtest";
+    System.out.printf("%s: seed %d; repeat: mvn %s=%s -Dseed=%d%n", name, seed, run, name, seed);
+    return seed;
+  }
+
+  public static Random random(Class<?> test) {
+    return new Random(of(test));
+  }
+}
