@@ -31,8 +31,8 @@ USER 10001:10001
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
     CMD ["/opt/balsa/probe.sh", "2379", "/livez"]
-# The other 40% of the memory are for buffers and threads. A value larger than half a region would take
-# whole regions, up to twice its size. Options in JAVA_OPTS or JDK_JAVA_OPTIONS win over these.
+# The other 40% of the memory is off-heap: buffers and threads. A value larger than half a G1 region takes
+# whole regions, up to twice its size. Options in JAVA_OPTS or JDK_JAVA_OPTIONS override these.
 ENV DEFAULT_JAVA_OPTS="-XX:MaxRAMPercentage=60 -XX:G1HeapRegionSize=16m -XX:+ExitOnOutOfMemoryError"
 ENTRYPOINT ["/opt/balsa/balsa"]
 CMD ["server"]

@@ -1,4 +1,4 @@
-# Three members that find each other by Hazelcast: docker compose -f deploy/docker/compose.yaml up
+# Three members with Hazelcast discovery: docker compose -f deploy/docker/compose.yaml up
 name: balsa
 
 x-member: &member
@@ -33,7 +33,7 @@ x-member: &member
 services:
   n1:
     <<: *member
-    # For all three: parallel builds of one tag can fail.
+    # Builds the image for all three: parallel builds of one tag can fail.
     build:
       context: ../..
       dockerfile: deploy/docker/Dockerfile

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Succeeds if a member on this machine answers with status 200: probe.sh CLIENT_PORT PATH
+# Succeeds if a member on this machine returns status 200: probe.sh CLIENT_PORT PATH
 # Needs only bash, because curl may be missing. Does not support https.
 set -euo pipefail
 

@@ -9,7 +9,7 @@ spec:
   serviceAccountName: balsa
   automountServiceAccountToken: false
   enableServiceLinks: false
-  # As the first process, sleep ignores SIGTERM.
+  # As PID 1, sleep ignores SIGTERM.
   terminationGracePeriodSeconds: 1
   securityContext:
     runAsNonRoot: true

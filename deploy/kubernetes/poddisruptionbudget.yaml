@@ -1,5 +1,5 @@
-# One member at a time, with three members and with five: of five another one may fail meanwhile. A
-# member that is not ready counts, so a drain waits until all others are back.
+# Evict one member at a time, even out of five, so that five still tolerate a failure meanwhile. A
+# member that is not ready counts as disrupted, so a drain waits until all others are back.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

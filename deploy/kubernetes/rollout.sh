@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Replaces the pods that lack the last change of the StatefulSet, and waits until all are ready.
+# Rolling update: replaces the StatefulSet's outdated pods, and waits until all are ready.
 # A pod is stopped only while all others are ready. After an error or Ctrl-C run it again.
 #
-# NAMESPACE       namespace of the StatefulSet; without, that of the context
-# WAIT_SECONDS    how long a pod may be down; 600
-# SETTLE_SECONDS  how long the others must have been ready, so that clients connect again; 10
+# NAMESPACE       namespace of the StatefulSet; default: that of the current context
+# WAIT_SECONDS    how long a pod may be down; default: 600
+# SETTLE_SECONDS  how long the others must have been ready, so that clients reconnect; default: 10
 set -euo pipefail
 
 readonly name=balsa
@@ -42,7 +42,7 @@ look() {
     elif [[ $ready == True ]]; then
       [[ $hash == "$revision" ]] || next=$name-$i
     elif [[ $hash != "$revision" && -z $outdated_down ]]; then
-      outdated_down=$name-$i # It goes first: the change may be its cure.
+      outdated_down=$name-$i # Replace it first: the change may fix it.
     else
       down+=("$name-$i")
     fi
@@ -54,7 +54,7 @@ look() {
   fi
 }
 
-# A member without a pod counts for the majority, and is down.
+# A member without a pod counts toward the quorum, and is down.
 refuse_members_without_pods() {
   local claims i
   claims=$(k get persistentvolumeclaims --output=name)

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Changes the number of members: scale.sh REPLICAS
-# One member after the other. Up: starts a pod and waits until its member votes. Down: removes the
-# member with the highest number from the cluster, then stops its pod and deletes its volume. After an
-# error or Ctrl-C run it again: it goes on where it was.
+# One member at a time. Up: starts a pod and waits until its member is a voter. Down: removes the
+# member with the highest ordinal from the cluster, then stops its pod and deletes its volume. After an
+# error or Ctrl-C run it again: it resumes where it stopped.
 #
-# NAMESPACE     namespace of the StatefulSet; without, that of the context
+# NAMESPACE     namespace of the StatefulSet; default: that of the current context
 # BALSA_SCHEME  https if the client port has TLS
 # CURL_OPTIONS  for curl, such as "--cacert ca.pem" or "--header @token.txt"
 set -euo pipefail
@@ -49,7 +49,7 @@ connect() {
   fail "cannot reach pod $name-0: $(cat "$log")"
 }
 
-# METHOD PATH: prints the answer and then, on a line of its own, the status.
+# METHOD PATH: prints the response and then, on a line of its own, the status.
 ask() {
   # shellcheck disable=SC2086 # Several options.
   curl --silent --show-error --max-time 15 ${CURL_OPTIONS:-} --request "$1" \
@@ -84,7 +84,7 @@ remove_member() {
   [[ $status == 200 || $status == 404 ]] || fail "$name-$1 was not removed: $answer"
 }
 
-# The highest number that a pod or a volume has.
+# The highest ordinal of any pod or volume.
 highest() {
   {
     echo $(($(replicas) - 1))
@@ -92,7 +92,7 @@ highest() {
   } | sort -n | tail -1
 }
 
-# The members that are there must be in order before any comes or goes.
+# The existing members must be healthy before any is added or removed.
 for ((i = 0; i < $(replicas) && i < wanted; i++)); do
   await_voter "$i"
 done

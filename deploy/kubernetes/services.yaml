@@ -1,4 +1,4 @@
-# Gives each member a DNS name. Members must find each other before any of them is ready.
+# The headless Service gives each member a DNS name. Members must find each other before any of them is ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -56,7 +56,7 @@ spec:
             - --initial-cluster-token=$(NAMESPACE)-balsa
             - --quota-backend-bytes=512MiB
             - --discovery=hazelcast
-            # Found the cluster at the first start. Replicas that are added later join it.
+            # These members bootstrap the cluster. Replicas that are added later join it.
             - --founders=balsa-0,balsa-1,balsa-2
             - --hazelcast-join=kubernetes
             - --hazelcast-service-dns=balsa-peers.$(NAMESPACE).svc
@@ -76,8 +76,8 @@ spec:
               containerPort: 2380
             - name: hazelcast
               containerPort: 5701
-          # The Service sends requests for some seconds after the stop of a pod begins. Only then the member
-          # hands leadership over and finishes its requests.
+          # The Service keeps routing to a terminating pod for a few seconds. After this delay the member
+          # transfers leadership and completes in-flight requests.
           lifecycle:
             preStop:
               exec:

@@ -125,7 +125,7 @@ logs: $data/n1.log $data/n2.log $data/n3.log
 stop: Ctrl-C
 END
 
-# If one ends, the others keep running: they are a majority.
+# If one exits, the others keep running: they still have quorum.
 while [[ ${#pids[@]} -gt 0 ]]; do
   wait -n || true
   for i in "${!pids[@]}"; do

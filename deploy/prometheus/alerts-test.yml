@@ -206,7 +206,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, instance: 10.0.0.1}
             exp_annotations:
-              summary: 10.0.0.1 knows no leader
+              summary: 10.0.0.1 has no leader
               description: If all members report this, writes fail. If one does, it cannot reach the others.
       - eval_time: 4m
         alertname: BalsaGone
@@ -253,7 +253,7 @@ tests:
           - exp_labels: {severity: warning, job: balsa, instance: n3}
             exp_annotations:
               summary: n3 cannot be scraped
-              description: The last line of its log has the reason.
+              description: Check the last line of its log for the cause.
       - eval_time: 4m
         alertname: BalsaNoMajority
         exp_alerts: []
@@ -262,8 +262,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa}
             exp_annotations:
-              summary: half of the members or more are down
-              description: Writes are refused until a majority is back. Start the members that are down.
+              summary: quorum is lost, at least half of the members are down
+              description: Writes are rejected until quorum is restored. Start the members that are down.
 
   # Sick: a3 falls behind, a2 is down, and the store nears its quota.
   - interval: 15s
@@ -288,14 +288,14 @@ tests:
             exp_annotations:
               summary: member a3 is 40k entries behind
               description: >-
-                Its disk or its network is slower than those of the others; "balsa status" shows its
+                Its disk or network is slower than its peers'; "balsa status" shows its
                 name.
       - eval_time: 10m
         alertname: BalsaMemberUnreachable
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, member: a2}
             exp_annotations:
-              summary: the leader does not hear from member a2
+              summary: the leader cannot reach member a2
               description: >-
                 It is down or disconnected; "balsa status" shows its name. Remove it from the cluster
                 if it does not come back.
@@ -308,7 +308,7 @@ tests:
           - exp_labels: {severity: warning, job: balsa, instance: n2}
             exp_annotations:
               summary: n2 has used more than 80% of its quota
-              description: Above the quota, puts are refused. Delete keys, or raise --quota-backend-bytes and the heap on all members.
+              description: Above the quota, puts are rejected. Delete keys, or raise --quota-backend-bytes and the heap on all members.
 
   # Sick: n2 has every warning from the third minute on, for two scrapes before that, and n3 sees its clock
   # too.
@@ -345,10 +345,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, instance: n2, warning: disk-full}
             exp_annotations:
-              summary: n2 refuses writes because its disk is full
+              summary: n2 rejects writes because its disk is full
               description: >-
-                Reads go on. Free or add space for the data directory, and the
-                member takes writes again.
+                Reads still work. Free or add space for the data directory, and the
+                member accepts writes again.
       - eval_time: 2m
         alertname: BalsaFsyncSlow
         exp_alerts: []
@@ -357,7 +357,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, instance: n2, warning: fsync-slow}
             exp_annotations:
-              summary: n2 takes more than 50 ms to force its log
+              summary: n2 has a WAL fsync latency above 50 ms
               description: >-
                 Every write waits for this. Use a faster or less busy disk for the
                 data directory.
@@ -369,7 +369,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, instance: n2, warning: over-quota}
             exp_annotations:
-              summary: n2 refuses puts because the quota is used up
+              summary: n2 rejects puts because the quota is exhausted
               description: >-
                 Delete keys, or raise --quota-backend-bytes and the heap on all
                 members.
@@ -389,7 +389,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, instance: n2, warning: heap-full}
             exp_annotations:
-              summary: n2 refuses puts because the index has reached its memory limit
+              summary: n2 rejects puts because the index has reached its memory limit
               description: >-
                 Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
       - eval_time: 10m
@@ -399,7 +399,7 @@ tests:
             exp_annotations:
               summary: the state of n2 differs from the majority's since index 41200345
               description: >-
-                It refuses clients. Remove it from the cluster, move its data directory aside and add it as a new
+                It rejects client requests. Remove it from the cluster, move its data directory aside and add it as a new
                 member; "balsa doctor" prints the commands.
       - eval_time: 10m
         alertname: BalsaHashesDiffer
@@ -408,7 +408,7 @@ tests:
             exp_annotations:
               summary: the members' state hashes differ, and no majority agrees on one
               description: >-
-                Clients may get different answers from different members. "balsa doctor" prints the steps.
+                Clients may get different results from different members. "balsa doctor" prints the steps.
       - eval_time: 2m
         alertname: BalsaCertificateEnds
         exp_alerts: []
@@ -417,10 +417,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa, instance: n2, warning: certificate-ends}
             exp_annotations:
-              summary: a certificate of n2 ends within two weeks
+              summary: a certificate of n2 expires within two weeks
               description: >-
                 balsa_certificate_expiry_seconds says which. Replace its files; the
-                member reads them again by itself.
+                member reloads them automatically.
       - eval_time: 2m
         alertname: BalsaCertificateEnded
         exp_alerts: []
@@ -429,10 +429,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa, instance: n2, warning: certificate-ended}
             exp_annotations:
-              summary: a certificate of n2 has ended
+              summary: a certificate of n2 has expired
               description: >-
                 Clients or other members cannot connect. Replace its files; the
-                member reads them again by itself.
+                member reloads them automatically.
       - eval_time: 2m
         alertname: BalsaClocksApart
         exp_alerts: []
@@ -441,10 +441,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa}
             exp_annotations:
-              summary: the clocks of two members differ by more than 5 seconds
+              summary: the clock skew between two members exceeds 5 seconds
               description: >-
-                Certificates and signed tokens may be refused, and the times in logs do not match. Check
-                the time service of the machines; balsa_clock_offset_seconds says how far each clock is
+                Certificates and signed tokens may be rejected, and log timestamps do not line up. Check
+                the NTP service on the hosts; balsa_clock_offset_seconds says how far each clock is
                 ahead.
 
   # One request in fifty fails; probes that say no do not count.
@@ -464,8 +464,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa}
             exp_annotations:
-              summary: more than 1% of the HTTP requests or of the gRPC calls end with a server error
-              description: Those answers say whether the request was refused or its outcome is unknown.
+              summary: more than 1% of the HTTP requests or of the gRPC calls fail with a server error
+              description: The responses say whether the request was refused or its outcome is unknown.
 
   # All clients use gRPC: one call in fifty fails, and all are slow.
   - interval: 15s
@@ -486,12 +486,12 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa}
             exp_annotations:
-              summary: more than 1% of the HTTP requests or of the gRPC calls end with a server error
-              description: Those answers say whether the request was refused or its outcome is unknown.
+              summary: more than 1% of the HTTP requests or of the gRPC calls fail with a server error
+              description: The responses say whether the request was refused or its outcome is unknown.
       - eval_time: 14m
         alertname: BalsaRequestsSlow
         exp_alerts:
           - exp_labels: {severity: warning, job: balsa}
             exp_annotations:
-              summary: one in a hundred requests takes longer than 4.975s
-              description: Compare with the time to force the log, and with the processor.
+              summary: the p99 request latency is 4.975s
+              description: Compare with the WAL fsync latency and CPU usage.

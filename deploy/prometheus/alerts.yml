@@ -17,8 +17,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: half of the members or more are down
-          description: Writes are refused until a majority is back. Start the members that are down.
+          summary: quorum is lost, at least half of the members are down
+          description: Writes are rejected until quorum is restored. Start the members that are down.
       - alert: BalsaMemberDown
         expr: up{job="balsa"} == 0
         for: 1m
@@ -26,14 +26,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped"
-          description: The last line of its log has the reason.
+          description: Check the last line of its log for the cause.
       - alert: BalsaMemberUnreachable
         expr: min by (job, member) (balsa_member_reachable) == 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "the leader does not hear from member {{ $labels.member }}"
+          summary: "the leader cannot reach member {{ $labels.member }}"
           description: >-
             It is down or disconnected; "balsa status" shows its name. Remove it from the cluster if it
             does not come back.
@@ -43,15 +43,15 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} serves HTTP, but its replica does not answer"
-          description: It is starting, overloaded or stuck. Look at its log and its processor.
+          summary: "{{ $labels.instance }} serves HTTP, but its replica does not respond"
+          description: It is starting, overloaded or stuck. Check its log and CPU usage.
       - alert: BalsaNoLeader
         expr: balsa_has_leader == 0
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} knows no leader"
+          summary: "{{ $labels.instance }} has no leader"
           description: If all members report this, writes fail. If one does, it cannot reach the others.
       - alert: BalsaTwoLeaders
         expr: sum by (job) (balsa_is_leader) > 1
@@ -59,9 +59,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: more than one member believes that it leads
+          summary: more than one member claims to be the leader
           description: >-
-            Members obey only the leader with the higher term, and the other steps down within an
+            Members follow only the leader with the higher term, and the other steps down within an
             election timeout. If it does not, two clusters are scraped as one job, or there is a bug.
       - alert: BalsaLeaderChangesOften
         expr: max by (job) (increase(balsa_leader_changes_total[15m])) > 4
@@ -69,7 +69,7 @@ groups:
           severity: warning
         annotations:
           summary: "the leader changed {{ $value | humanize }} times in 15 minutes"
-          description: Look for slow disks, busy processors and lost packets on the leader.
+          description: Check the leader for a slow disk, CPU saturation and packet loss.
       - alert: BalsaMemberNotReady
         # A learner is never ready, and may stay one.
         expr: balsa_ready == 0 unless balsa_is_learner == 1
@@ -96,7 +96,7 @@ groups:
         annotations:
           summary: "member {{ $labels.member }} is {{ $value | humanize }} entries behind"
           description: >-
-            Its disk or its network is slower than those of the others; "balsa status" shows its name.
+            Its disk or network is slower than its peers'; "balsa status" shows its name.
       - alert: BalsaMemberDiverged
         expr: balsa_hash_diverged_index > 0
         labels:
@@ -105,7 +105,7 @@ groups:
           summary: >-
             the state of {{ $labels.instance }} differs from the majority's since index {{ printf "%.0f" $value }}
           description: >-
-            It refuses clients. Remove it from the cluster, move its data directory aside and add it as a new
+            It rejects client requests. Remove it from the cluster, move its data directory aside and add it as a new
             member; "balsa doctor" prints the commands.
       - alert: BalsaHashesDiffer
         expr: max by (job) (balsa_hash_undecided) == 1
@@ -114,16 +114,16 @@ groups:
         annotations:
           summary: the members' state hashes differ, and no majority agrees on one
           description: >-
-            Clients may get different answers from different members. "balsa doctor" prints the steps.
+            Clients may get different results from different members. "balsa doctor" prints the steps.
       - alert: BalsaDiskFull
         expr: balsa_warning{warning="disk-full"} == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} refuses writes because its disk is full"
+          summary: "{{ $labels.instance }} rejects writes because its disk is full"
           description: >-
-            Reads go on. Free or add space for the data directory, and the member takes
+            Reads still work. Free or add space for the data directory, and the member accepts
             writes again.
       - alert: BalsaFsyncSlow
         expr: balsa_warning{warning="fsync-slow"} == 1
@@ -131,7 +131,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} takes more than 50 ms to force its log"
+          summary: "{{ $labels.instance }} has a WAL fsync latency above 50 ms"
           description: >-
             Every write waits for this. Use a faster or less busy disk for the data
             directory.
@@ -143,7 +143,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has used more than 80% of its quota"
           description: >-
-            Above the quota, puts are refused. Delete keys, or raise --quota-backend-bytes and the heap on
+            Above the quota, puts are rejected. Delete keys, or raise --quota-backend-bytes and the heap on
             all members.
       - alert: BalsaStoreFull
         expr: balsa_warning{warning="over-quota"} == 1
@@ -151,7 +151,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} refuses puts because the quota is used up"
+          summary: "{{ $labels.instance }} rejects puts because the quota is exhausted"
           description: >-
             Delete keys, or raise --quota-backend-bytes and the heap on all members.
       - alert: BalsaHeapSmall
@@ -169,7 +169,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} refuses puts because the index has reached its memory limit"
+          summary: "{{ $labels.instance }} rejects puts because the index has reached its memory limit"
           description: >-
             Delete keys and compact, or raise -Xmx, and --memory-budget-bytes where it is set, on all members.
       - alert: BalsaCertificateEnds
@@ -178,31 +178,31 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "a certificate of {{ $labels.instance }} ends within two weeks"
+          summary: "a certificate of {{ $labels.instance }} expires within two weeks"
           description: >-
             balsa_certificate_expiry_seconds says which. Replace its files; the member
-            reads them again by itself.
+            reloads them automatically.
       - alert: BalsaCertificateEnded
         expr: balsa_warning{warning="certificate-ended"} == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "a certificate of {{ $labels.instance }} has ended"
+          summary: "a certificate of {{ $labels.instance }} has expired"
           description: >-
-            Clients or other members cannot connect. Replace its files; the member reads
-            them again by itself.
+            Clients or other members cannot connect. Replace its files; the member reloads
+            them automatically.
       - alert: BalsaClocksApart
-        # Of two members both report it, and a third one too.
+        # Both members report the skew, and so may a third.
         expr: max by (job) (balsa_warning{warning="clocks-apart"}) == 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: the clocks of two members differ by more than 5 seconds
+          summary: the clock skew between two members exceeds 5 seconds
           description: >-
-            Certificates and signed tokens may be refused, and the times in logs do not match. Check the
-            time service of the machines; balsa_clock_offset_seconds says how far each clock is ahead.
+            Certificates and signed tokens may be rejected, and log timestamps do not line up. Check the
+            NTP service on the hosts; balsa_clock_offset_seconds says how far each clock is ahead.
       - alert: BalsaNoDiscovery
         expr: balsa_warning{warning="no-discovery"} == 1
         for: 10m
@@ -210,24 +210,24 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} runs without discovery"
-          description: New members may not find it. It keeps trying; its log says why Hazelcast fails.
+          description: New members may not find it. It keeps retrying; its log says why Hazelcast fails.
       - alert: BalsaProposalsPending
         expr: min_over_time(balsa_proposals_pending[2m]) > 1000
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has had more than 1000 writes undecided for 2 minutes"
-          description: Writes arrive faster than the majority stores them, or there is no majority.
+          summary: "{{ $labels.instance }} has had more than 1000 pending proposals for 2 minutes"
+          description: Writes arrive faster than a quorum can store them, or quorum is lost.
       - alert: BalsaProposalsFailed
         expr: rate(balsa_proposals_failed_total[5m]) > 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} refuses {{ $value | humanize }} writes per second"
-          description: Look for a missing leader, a full store or a full disk.
+          summary: "{{ $labels.instance }} rejects {{ $value | humanize }} writes per second"
+          description: Check for a missing leader, a full store or a full disk.
       - alert: BalsaServerErrors
-        # Of gRPC, not streams, locks and elections, which clients end by deadlines of their own.
+        # Excludes gRPC streams, locks and elections, which clients cancel with their own deadlines.
         expr: >-
           sum by (job) (rate(balsa_http_requests_seconds_count{status=~"5..",route!~"/livez|/readyz|/health"}[5m]))
           > 0.01 * sum by (job) (rate(balsa_http_requests_seconds_count[5m]))
@@ -237,8 +237,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: more than 1% of the HTTP requests or of the gRPC calls end with a server error
-          description: Those answers say whether the request was refused or its outcome is unknown.
+          summary: more than 1% of the HTTP requests or of the gRPC calls fail with a server error
+          description: The responses say whether the request was refused or its outcome is unknown.
       - alert: BalsaRequestsSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, le) (rate(balsa_http_requests_seconds_bucket{route=~"/v1/kv.*|/v1/txn"}[5m])))
@@ -249,14 +249,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "one in a hundred requests takes longer than {{ $value | humanizeDuration }}"
-          description: Compare with the time to force the log, and with the processor.
+          summary: "the p99 request latency is {{ $value | humanizeDuration }}"
+          description: Compare with the WAL fsync latency and CPU usage.
       - alert: BalsaWatchesCutOff
         expr: increase(balsa_watches_cut_off_total[10m]) > 0
         labels:
           severity: info
         annotations:
-          summary: "{{ $labels.instance }} ended {{ $value | humanize }} watches that read too slowly"
+          summary: "{{ $labels.instance }} cancelled {{ $value | humanize }} slow watches"
           description: They can resume from the last revision that they saw.
       - alert: BalsaSnapshotsInstalledOften
         expr: increase(balsa_snapshots_installed_total[1h]) > 3
@@ -264,4 +264,4 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} needed {{ $value | humanize }} snapshots within an hour"
-          description: It falls behind again and again. Look at its disk, its processor and its network.
+          description: It keeps falling behind. Check its disk, CPU and network.

@@ -6,7 +6,7 @@ rule_files:
   - alerts.yml
 
 scrape_configs:
-  # Alerts and dashboard choose the members by the job's name.
+  # The alerts and the dashboard select members by job name.
   - job_name: balsa
     static_configs:
       - targets:
