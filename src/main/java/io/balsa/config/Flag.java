@@ -15,172 +15,145 @@ import java.util.Optional;
  */
 public enum Flag {
   /** {@link MemberConfig#name}. */
-  NAME("default", "NAME", "Name of this member, unique in its cluster"),
+  NAME("default", "NAME", "Member name, unique within the cluster"),
   /** {@link MemberConfig#dataDir}. */
-  DATA_DIR("./balsa-data", "DIR", "Directory for all data of this member"),
+  DATA_DIR("./balsa-data", "DIR", "Data directory"),
   /** The YAML file, which cannot name another file. */
   CONFIG_FILE(
-      null, "FILE", "YAML file with these settings. Its keys are the flags without the dashes"),
+      null,
+      "FILE",
+      "YAML configuration file. Its keys are the flag names without the leading dashes"),
   /** {@link MemberConfig#listenClientUrls}. */
-  LISTEN_CLIENT_URLS("http://127.0.0.1:2379", "URLS", "URLs to serve clients on"),
+  LISTEN_CLIENT_URLS("http://127.0.0.1:2379", "URLS", "URLs to listen on for client traffic"),
   /** {@link MemberConfig#advertiseClientUrls}. */
-  ADVERTISE_CLIENT_URLS(
-      null, "URLS", "URLs at which clients reach this member. Default: --listen-client-urls"),
+  ADVERTISE_CLIENT_URLS(null, "URLS", "Client URLs to advertise. Default: --listen-client-urls"),
   /** {@link MemberConfig#listenMetricsUrls}. */
   LISTEN_METRICS_URLS(
-      null,
-      "URLS",
-      "More URLs (http) for /metrics, /health, /livez and /readyz alone, without certificates"),
+      null, "URLS", "Additional http URLs that serve only /metrics, /health, /livez and /readyz"),
   /** {@link MemberConfig#listenPeerUrl}. */
-  LISTEN_PEER_URLS("http://127.0.0.1:2380", "URLS", "URL to serve the other members on"),
+  LISTEN_PEER_URLS("http://127.0.0.1:2380", "URLS", "URL to listen on for peer traffic"),
   /** {@link MemberConfig#advertisePeerUrls}. */
   INITIAL_ADVERTISE_PEER_URLS(
       null,
       "URLS",
-      "URLs at which the other members reach this member, as in --initial-cluster. After member"
-          + " update they are ignored until they change. Default: --listen-peer-urls"),
+      "Peer URLs to advertise, as in --initial-cluster. After member update, ignored until"
+          + " changed. Default: --listen-peer-urls"),
   /** {@link MemberConfig#initialCluster}. */
   INITIAL_CLUSTER(
       null,
       "NAME=URL,...",
-      "Names and peer URLs of the founding members, the same on each of them. Default:"
-          + " only this member"),
+      "Names and peer URLs of the initial members, identical on all of them. Default: only this"
+          + " member"),
   /** {@link MemberConfig#isNew}. */
-  INITIAL_CLUSTER_STATE("new", "STATE", "new: found the cluster. existing: join it"),
+  INITIAL_CLUSTER_STATE("new", "STATE", "new: bootstrap a cluster. existing: join one"),
   /** {@link InitialCluster#token}. */
   INITIAL_CLUSTER_TOKEN(
       "balsa-cluster",
       "TOKEN",
       "Distinguishes clusters whose members have the same names and URLs"),
   /** {@link MemberConfig#hazelcast}. */
-  DISCOVERY(
-      "static", "WAY", "How members find each other: static (by --initial-cluster) or hazelcast"),
+  DISCOVERY("static", "METHOD", "Discovery method: static (--initial-cluster) or hazelcast"),
   /** {@link MemberConfig#initialCluster}. */
   FOUNDERS(
       null,
       "NAME,...",
-      "With hazelcast: names of the founding members, the same on all members. Other"
-          + " members join the cluster"),
+      "With hazelcast: names of the members that bootstrap the cluster, identical on all members"),
   /** {@link HazelcastOptions#join}. */
-  HAZELCAST_JOIN(
-      "tcp-ip", "WAY", "How Hazelcast members find each other: tcp-ip, multicast or kubernetes"),
+  HAZELCAST_JOIN("tcp-ip", "METHOD", "Hazelcast join method: tcp-ip, multicast or kubernetes"),
   /** {@link HazelcastOptions.TcpIp}. */
   HAZELCAST_MEMBERS(
       null, "HOST:PORT,...", "With tcp-ip: addresses of some or all Hazelcast members"),
   /** {@link HazelcastOptions.Kubernetes}. */
-  HAZELCAST_SERVICE_DNS(
-      null, "NAME", "With kubernetes: DNS name of the headless service of the members"),
+  HAZELCAST_SERVICE_DNS(null, "NAME", "With kubernetes: DNS name of the members' headless service"),
   /** {@link HazelcastOptions#port}. */
-  HAZELCAST_PORT("5701", "PORT", "Port of Hazelcast. No other port is tried"),
+  HAZELCAST_PORT("5701", "PORT", "Hazelcast port, without auto-increment"),
   /** {@link HazelcastOptions#listenAddress}. */
   HAZELCAST_INTERFACE(
-      null,
-      "ADDRESS",
-      "IP address on which Hazelcast listens. Default: that of --listen-peer-urls"),
+      null, "ADDRESS", "IP address that Hazelcast binds to. Default: that of --listen-peer-urls"),
   /** {@link HazelcastOptions#configFile}. */
   HAZELCAST_CONFIG(
-      null,
-      "FILE",
-      "Hazelcast's own configuration file (XML or YAML). Flags that are given override it"),
+      null, "FILE", "Hazelcast configuration file (XML or YAML). Explicit flags override it"),
   /** {@link MemberConfig.Timing#heartbeatMillis}. */
-  HEARTBEAT_INTERVAL("100", "MS", "Milliseconds between two heartbeats of the leader"),
+  HEARTBEAT_INTERVAL("100", "MS", "Heartbeat interval in milliseconds"),
   /** {@link MemberConfig.Timing#electionMillis}. */
   ELECTION_TIMEOUT(
-      "1000",
-      "MS",
-      "Milliseconds without a heartbeat before an election starts, at least 5 heartbeat"
-          + " intervals"),
+      "1000", "MS", "Election timeout in milliseconds, at least 5 heartbeat intervals"),
   /** {@link MemberConfig#preVote}. */
   PRE_VOTE(
       "true",
       "BOOL",
-      "Ask the other members before an election, so that a returning member does not"
-          + " disturb the leader"),
+      "Enable Raft PreVote, so that a rejoining member does not disrupt the leader"),
   /** {@link MemberConfig.Timing#requestMillis}. */
-  REQUEST_TIMEOUT("7s", "DURATION", "How long a request waits for a majority of the members"),
+  REQUEST_TIMEOUT("7s", "DURATION", "How long a request waits for a quorum"),
   /** {@link MemberConfig.Timing#watchProgressMillis}. */
   WATCH_PROGRESS_NOTIFY_INTERVAL(
       "10m",
       "DURATION",
-      "How long an etcd watch is quiet before its client is told the revision, if it asked for"
-          + " that. 0 means the default"),
+      "Interval of progress notifications on idle etcd watches. 0 means the default"),
   /** {@link MemberConfig.Timing#slowRequestMillis}. */
   WARNING_UNARY_REQUEST_DURATION(
-      "300ms",
-      "DURATION",
-      "Log requests that take longer, with where their time went. 0: log none"),
+      "300ms", "DURATION", "Log slower requests, with a latency breakdown. 0 disables this"),
   /** {@link MemberConfig.Limits#snapshotCount}. */
-  SNAPSHOT_COUNT("100000", "N", "Largest number of log entries between two snapshots"),
+  SNAPSHOT_COUNT(
+      "100000",
+      "N",
+      "Log entries that trigger a snapshot. Snapshots above 1 MiB are taken less often"),
   /** {@link MemberConfig.Limits#quotaBytes}. */
   QUOTA_BACKEND_BYTES(
-      "2GiB",
-      "BYTES",
-      "Size of all keys and their current values above which writes are refused. 0"
-          + " means the default"),
+      "2GiB", "BYTES", "Quota for all keys and their current values. 0 means the default"),
   /** {@link MemberConfig.Limits#requestBytesMax}. */
-  MAX_REQUEST_BYTES("1572864", "BYTES", "Largest size of a value or a transaction"),
+  MAX_REQUEST_BYTES("1572864", "BYTES", "Maximum size of a value or a transaction"),
   /** {@link MemberConfig.Limits#txnOpsMax}. */
-  MAX_TXN_OPS("128", "N", "Largest number of operations in a transaction"),
+  MAX_TXN_OPS("128", "N", "Maximum number of operations in a transaction"),
   /** {@link MemberConfig.Limits#streamsMax}. */
   MAX_CONCURRENT_STREAMS(
-      "4294967295", "N", "Largest number of calls at once on one HTTP/2 connection of a client"),
+      "4294967295", "N", "Maximum concurrent streams per HTTP/2 client connection"),
   /** {@link MemberConfig.Limits#historyBytes}. */
-  HISTORY_BYTES("256MiB", "BYTES", "Size of the old revisions to keep"),
+  HISTORY_BYTES("256MiB", "BYTES", "Size of the history to retain before compacting"),
   /** {@link MemberConfig#budget}. */
   MEMORY_BUDGET_BYTES(
       null,
       "BYTES",
-      "Heap that this member may use for keys, cache, log, requests and watches together. Default: the whole heap"),
+      "Heap budget for index, cache, log, requests and watches. Default: the whole heap"),
   /** {@link MemberConfig#autoCompaction}. */
   AUTO_COMPACTION_MODE(
-      "periodic", "MODE", "Keep old revisions by age (periodic) or by number (revision)"),
+      "periodic", "MODE", "Retain history by age (periodic) or by count (revision)"),
   /** {@link MemberConfig#autoCompaction}. */
   AUTO_COMPACTION_RETENTION(
       "0",
       "AMOUNT",
-      "Age or number of the old revisions to keep: 30m, a number of hours, or a number of"
-          + " revisions. 0: no automatic compaction"),
+      "History to retain: a duration such as 30m, a number of hours, or a number of revisions. 0"
+          + " disables auto-compaction"),
   /** {@link MemberConfig#clientTls}. */
   CERT_FILE(null, "FILE", "Certificate for https client URLs (PEM)"),
   /** {@link MemberConfig#clientTls}. */
   KEY_FILE(null, "FILE", "Private key of --cert-file (PEM)"),
   /** {@link MemberConfig#clientTls}. */
   TRUSTED_CA_FILE(
-      null, "FILE", "CA certificates (PEM). Clients must show a certificate signed by one of them"),
+      null, "FILE", "CA certificates (PEM) for client certificates. Enables mutual TLS"),
   /** {@link MemberConfig#clientTls}. */
   CLIENT_CERT_AUTH(
-      "false",
-      "BOOL",
-      "Require a certificate from clients. Needs --trusted-ca-file, which implies it"),
+      "false", "BOOL", "Require client certificates. Needs --trusted-ca-file, which implies it"),
   /** {@link MemberConfig#peerTls}. */
   PEER_CERT_FILE(null, "FILE", "Certificate for https peer URLs (PEM)"),
   /** {@link MemberConfig#peerTls}. */
   PEER_KEY_FILE(null, "FILE", "Private key of --peer-cert-file (PEM)"),
   /** {@link MemberConfig#peerTls}. */
   PEER_TRUSTED_CA_FILE(
-      null, "FILE", "CA certificates (PEM). Members must show a certificate signed by one of them"),
+      null, "FILE", "CA certificates (PEM) for peer certificates. Enables mutual TLS"),
   /** {@link MemberConfig#peerTls}. */
   PEER_CLIENT_CERT_AUTH(
-      "false",
-      "BOOL",
-      "Require a certificate from members. Needs --peer-trusted-ca-file, which implies it"),
+      "false", "BOOL", "Require peer certificates. Needs --peer-trusted-ca-file, which implies it"),
   /** {@link MemberConfig.PeerTls#allowedCommonNames}. */
-  PEER_CERT_ALLOWED_CN(
-      null, "NAME,...", "Common names, one of which the certificate of a member must have"),
+  PEER_CERT_ALLOWED_CN(null, "NAME,...", "Allowed common names (CN) in peer certificates"),
   /** {@link MemberConfig.PeerTls#allowedHostnames}. */
-  PEER_CERT_ALLOWED_HOSTNAME(
-      null, "NAME,...", "Host names, for one of which the certificate of a member must be valid"),
+  PEER_CERT_ALLOWED_HOSTNAME(null, "NAME,...", "Allowed host names in peer certificates"),
   /** {@link WebAccess#origins}. */
-  CORS(
-      null,
-      "ORIGIN,...",
-      "Origins of web pages that may send requests, or * for all. Default: only the"
-          + " origins of this member"),
+  CORS(null, "ORIGIN,...", "Allowed CORS origins, or * for all. Default: same origin only"),
   /** {@link WebAccess#hosts}. */
-  HOST_WHITELIST(
-      "*", "HOST,...", "Host names that HTTP requests may use for this member, or * for all"),
+  HOST_WHITELIST("*", "HOST,...", "Allowed host names in HTTP requests, or * for all"),
   /** {@link WebAccess#pageWrites}. */
-  PAGE_WRITES("false", "BOOL", "Let the live page at / change keys, as the user who is logged in"),
+  PAGE_WRITES("false", "BOOL", "Allow the live page at / to change keys, as the logged-in user"),
   /** {@link MemberConfig#eventBus}. */
   EVENT_BUS(
       "local",
@@ -189,19 +162,23 @@ public enum Flag {
           + " clustered (all nodes)"),
   /** {@link MemberConfig#signedTokens}. */
   AUTH_TOKEN(
-      "simple", "SPEC", "Login tokens: simple, or jwt,sign-method=RS256,priv-key=FILE,ttl=5m"),
+      "simple",
+      "SPEC",
+      "Authentication tokens: simple, or jwt,sign-method=RS256,priv-key=FILE,ttl=5m"),
   /** {@link ProcessConfig#logLevel}. */
   LOG_LEVEL("info", "LEVEL", "Least severe messages to log: debug, info, warn or error"),
   /** {@link ProcessConfig#logFormat}. */
-  LOG_FORMAT("text", "FORMAT", "Format of the log: text, or json (one object a line)"),
+  LOG_FORMAT("text", "FORMAT", "Log format: text, or json (one object per line)"),
   /** {@link ProcessConfig.Tracing#endpoint}. */
   TRACING_ENDPOINT(
       null,
       "URL",
-      "Collector for traces (OTLP over HTTP), such as http://127.0.0.1:4318. Default: no tracing"),
+      "OTLP/HTTP endpoint to export traces to, such as http://127.0.0.1:4318. Default: no tracing"),
   /** {@link ProcessConfig.Tracing#sampleRatio}. */
   TRACING_SAMPLE_RATIO(
-      "0", "RATIO", "Share of requests to trace, from 0 to 1, beside those that clients trace");
+      "0",
+      "RATIO",
+      "Fraction of requests to sample, from 0 to 1, in addition to those that clients trace");
 
   private static final String PREFIX = "BALSA_";
   private static final Map<String, Flag> BY_KEY = new HashMap<>();
@@ -281,8 +258,8 @@ public enum Flag {
       case HAZELCAST_JOIN -> "Hazelcast";
       case HEARTBEAT_INTERVAL -> "Elections and timeouts";
       case SNAPSHOT_COUNT -> "Limits and compaction";
-      case CERT_FILE -> "TLS for clients";
-      case PEER_CERT_FILE -> "TLS between members";
+      case CERT_FILE -> "Client TLS";
+      case PEER_CERT_FILE -> "Peer TLS";
       case CORS -> "Access";
       case LOG_LEVEL -> "Logging and tracing";
       default -> values()[ordinal() - 1].heading();

@@ -64,7 +64,7 @@ public record MemberConfig(
     ProcessConfig process) {
   private static final long BYTES_MIN = 1L << 10;
   private static final long STORE_BYTES_MAX = 1L << 40;
-  // An entry goes through memory, disk and wire in one piece: half of a WAL segment.
+  // An entry passes through memory, the WAL and the network in one piece.
   private static final long REQUEST_BYTES_MAX = 32L << 20;
   private static final long SNAPSHOT_COUNT_MAX = 1_000_000_000;
   private static final long TXN_OPS_MAX = 100_000;

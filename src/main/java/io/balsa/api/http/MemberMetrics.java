@@ -55,7 +55,7 @@ final class MemberMetrics {
    */
   static Buffer page(MemberStatus status, String version, PrometheusRegistry registry) {
     MemberMetrics page = new MemberMetrics();
-    page.gauge("balsa_answers", "Whether the replica answered this scrape", status != null);
+    page.gauge("balsa_answers", "Whether the replica responded to this scrape", status != null);
     if (status != null) {
       page.consensus(status, version);
       page.agreement(status);
@@ -111,7 +111,7 @@ final class MemberMetrics {
     gauge(
         "balsa_is_learner",
         "etcd_server_is_learner",
-        "Whether this member is a learner, without a vote",
+        "Whether this member is a non-voting learner",
         status.self().learner() ? 1 : 0);
     gauge("balsa_live", "Whether /livez succeeds", status.live().isEmpty());
     gauge("balsa_ready", "Whether /readyz succeeds", status.ready().isEmpty());
@@ -119,12 +119,12 @@ final class MemberMetrics {
     gauge(
         "balsa_commit_index",
         "etcd_server_proposals_committed_total",
-        "Last index known to be committed",
+        "Commit index",
         status.commitIndex());
     gauge(
         "balsa_applied_index",
         "etcd_server_proposals_applied_total",
-        "Last index applied",
+        "Applied index",
         status.appliedIndex());
     // Only the leader knows the progress of the members. So no index of one scrape is compared with
     // one of another.
@@ -151,12 +151,12 @@ final class MemberMetrics {
     gauge(
         "balsa_compact_revision",
         "etcd_debugging_mvcc_compact_revision",
-        "Lowest revision that can be read",
+        "Compaction revision, the oldest that can be read",
         status.compactRevision());
     gauge("balsa_store_keys", "etcd_debugging_mvcc_keys_total", "Live keys", status.store().keys());
     gauge(
         "balsa_store_revisions",
-        "Versions of keys in the store, with the history",
+        "Key versions in the store, including history",
         status.store().revisions());
     gauge(
         "balsa_store_bytes",
@@ -181,8 +181,7 @@ final class MemberMetrics {
         "balsa_disk_snapshot_bytes",
         "Bytes of the snapshots on disk",
         status.disk().snapshotBytes());
-    gauge(
-        "balsa_disk_free_bytes", "Bytes left on the disk for the data", status.disk().freeBytes());
+    gauge("balsa_disk_free_bytes", "Free bytes on the data disk", status.disk().freeBytes());
     gauge("balsa_disk_full", "Whether writes are refused for lack of space", status.disk().full());
   }
 
@@ -190,7 +189,7 @@ final class MemberMetrics {
     Agreement agreement = status.agreement();
     gauge(
         "balsa_cluster_version",
-        "Version that the members have agreed on through the log",
+        "Cluster version, agreed through the log",
         agreement.clusterVersion());
     gauge(
         "balsa_hash_agreed_index",
@@ -209,10 +208,13 @@ final class MemberMetrics {
   private void memory(Memory memory) {
     gauge(
         "balsa_memory_index_bytes",
-        "Heap bytes of the store without its values",
+        "Heap bytes of the index, excluding values",
         memory.indexBytes());
     gauge("balsa_memory_value_bytes", "Heap bytes of cached values", memory.valueBytes());
-    gauge("balsa_memory_budget_bytes", "Heap bytes that this member may use", memory.budgetBytes());
+    gauge(
+        "balsa_memory_budget_bytes",
+        "Memory budget of this member, in bytes",
+        memory.budgetBytes());
     gauge(
         "balsa_memory_index_limit_bytes",
         "Smallest index share among the members; beyond it puts are refused",
@@ -224,7 +226,7 @@ final class MemberMetrics {
     GaugeSnapshot.Builder uses =
         GaugeSnapshot.builder()
             .name("balsa_memory_share_used_bytes")
-            .help("Bytes in use of this share of the memory budget");
+            .help("Bytes used in this share of the memory budget");
     for (Share share : memory.shares()) {
       limits.dataPoint(point(share.limitBytes(), "share", share.name()));
       share.usedBytes().ifPresent(bytes -> uses.dataPoint(point(bytes, "share", share.name())));
@@ -237,13 +239,13 @@ final class MemberMetrics {
   }
 
   private void wal(Wal wal) {
-    counter("balsa_wal_fsyncs_total", "Times that the log was synced to disk", wal.fsyncs());
+    counter("balsa_wal_fsyncs_total", "WAL fsync calls", wal.fsyncs());
     counter("balsa_wal_entries_total", "Entries written to the log", wal.entries());
     counter("balsa_wal_bytes_total", "Bytes written to the log", wal.bytes());
     metrics.add(
         GaugeSnapshot.builder()
             .name("balsa_wal_fsync_seconds")
-            .help("Time to sync the log to disk, over all syncs since the start")
+            .help("WAL fsync latency since startup")
             .dataPoint(point(wal.fsyncMicrosP50() / MICROS_PER_SECOND, "quantile", "0.5"))
             .dataPoint(point(wal.fsyncMicrosP99() / MICROS_PER_SECOND, "quantile", "0.99"))
             .dataPoint(point(wal.fsyncMicrosMax() / MICROS_PER_SECOND, "quantile", "1"))
@@ -260,7 +262,7 @@ final class MemberMetrics {
     metrics.add(
         HistogramSnapshot.builder()
             .name("etcd_disk_wal_fsync_duration_seconds")
-            .help("Time to sync the log to disk")
+            .help("WAL fsync latency")
             .dataPoint(
                 HistogramDataPointSnapshot.builder()
                     .classicHistogramBuckets(buckets.build())
@@ -278,22 +280,22 @@ final class MemberMetrics {
     gauge(
         "balsa_proposals_pending",
         "etcd_server_proposals_pending",
-        "Proposals of this member that are neither applied nor refused yet",
+        "Pending proposals of this member",
         counters.proposalsPending());
     counter(
         "balsa_proposals_applied_total",
-        "Proposals of this member that were applied",
+        "Applied proposals of this member",
         counters.proposalsApplied());
     counter(
         "balsa_proposals_failed_total",
         "etcd_server_proposals_failed_total",
-        "Proposals of this member that were refused",
+        "Failed proposals of this member",
         counters.proposalsFailed());
     counter("balsa_reads_total", "Reads served", counters.readsServed());
     gauge("balsa_watches", "etcd_debugging_mvcc_watcher_total", "Open watches", counters.watches());
     counter(
         "balsa_watches_cut_off_total",
-        "Watches ended because their client was too slow",
+        "Watches cancelled because the client was too slow",
         counters.watchesCutOff());
     gauge("balsa_leases", "Leases", counters.leases());
     counter(
@@ -313,7 +315,7 @@ final class MemberMetrics {
     GaugeSnapshot.Builder warnings =
         GaugeSnapshot.builder()
             .name("balsa_warning")
-            .help("Whether the member has this warning; /v1/status says more about it");
+            .help("Whether this warning is active; see /v1/status for details");
     for (String name : Warning.NAMES) {
       boolean isGiven = status.warnings().stream().anyMatch(given -> given.name().equals(name));
       warnings.dataPoint(point(isGiven ? 1 : 0, "warning", name));
@@ -322,7 +324,7 @@ final class MemberMetrics {
     GaugeSnapshot.Builder certificates =
         GaugeSnapshot.builder()
             .name("balsa_certificate_expiry_seconds")
-            .help("When the certificate that the member shows at this port ends, in Unix time");
+            .help("Expiry of this port's certificate, in Unix time");
     for (Certificate certificate : status.surroundings().certificates()) {
       certificates.dataPoint(
           point(certificate.endsMillis() / MILLIS_PER_SECOND, "port", certificate.port()));
@@ -330,11 +332,11 @@ final class MemberMetrics {
     GaugeSnapshot.Builder clocks =
         GaugeSnapshot.builder()
             .name("balsa_clock_offset_seconds")
-            .help("How far the clock of the other member is ahead of this one");
+            .help("Clock skew: how far the peer's clock is ahead of this member's");
     GaugeSnapshot.Builder connections =
         GaugeSnapshot.builder()
             .name("balsa_peer_connected")
-            .help("Whether this member is connected to the other one");
+            .help("Whether this member is connected to the peer");
     for (Link link : status.surroundings().links()) {
       String member = HexId.format(link.member());
       clocks.dataPoint(point(link.clockAheadMillis() / MILLIS_PER_SECOND, "member", member));

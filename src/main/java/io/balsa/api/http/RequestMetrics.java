@@ -42,7 +42,7 @@ final class RequestMetrics {
 
   private Timer timer(Route route, String method, int status) {
     return Timer.builder("balsa.http.requests")
-        .description("Requests answered, and the time to the answer; of a watch, to its first byte")
+        .description("HTTP request count and latency; for a watch, time to first byte")
         .tag("route", route.template())
         .tag("method", method)
         .tag("status", Integer.toString(status))

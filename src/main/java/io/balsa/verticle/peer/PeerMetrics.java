@@ -21,36 +21,34 @@ public record PeerMetrics(Supplier<List<PeerStats>> stats) implements MultiColle
   public MetricSnapshots collect() {
     List<PeerStats> peers = stats.get();
     return MetricSnapshots.of(
-        counter("sent_bytes", "Bytes sent to the member", peers, PeerStats::bytesSent),
-        counter(
-            "received_bytes", "Bytes received from the member", peers, PeerStats::bytesReceived),
-        counter(
-            "sent_messages", "Raft messages sent to the member", peers, PeerStats::messagesSent),
+        counter("sent_bytes", "Bytes sent to the peer", peers, PeerStats::bytesSent),
+        counter("received_bytes", "Bytes received from the peer", peers, PeerStats::bytesReceived),
+        counter("sent_messages", "Raft messages sent to the peer", peers, PeerStats::messagesSent),
         counter(
             "received_messages",
-            "Raft messages received from the member",
+            "Raft messages received from the peer",
             peers,
             PeerStats::messagesReceived),
         counter(
             "dropped_messages",
-            "Raft messages to the member that were dropped before they were sent",
+            "Raft messages to the peer that were dropped before they were sent",
             peers,
             PeerStats::messagesDropped),
         counter(
             "etcd_network_peer_sent_bytes_total",
-            "Bytes sent to the member",
+            "Bytes sent to the peer",
             "To",
             peers,
             PeerStats::bytesSent),
         counter(
             "etcd_network_peer_received_bytes_total",
-            "Bytes received from the member",
+            "Bytes received from the peer",
             "From",
             peers,
             PeerStats::bytesReceived),
         counter(
             "etcd_network_peer_sent_failures_total",
-            "Raft messages to the member that were dropped before they were sent",
+            "Raft messages to the peer that were dropped before they were sent",
             "To",
             peers,
             PeerStats::messagesDropped),
@@ -62,7 +60,7 @@ public record PeerMetrics(Supplier<List<PeerStats>> stats) implements MultiColle
     GaugeSnapshot.Builder metric =
         GaugeSnapshot.builder()
             .name("etcd_network_snapshot_send_inflights_total")
-            .help("Snapshots that are being sent to the member");
+            .help("Snapshots that are being sent to the peer");
     for (PeerStats peer : peers) {
       metric.dataPoint(
           GaugeDataPointSnapshot.builder()
