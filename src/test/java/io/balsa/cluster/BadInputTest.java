@@ -3,12 +3,15 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.RawHttp;
+import io.balsa.kit.RawHttp.Answer;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -24,10 +27,12 @@ class BadInputTest {
   @RegisterExtension static final Servers servers = new Servers();
 
   private static ServerProcess server;
+  private static int port;
 
   @BeforeAll
   static void start() {
     server = servers.cluster(1).members().get(0);
+    port = server.endpoint().base().getPort();
     until(
         "the member's own addresses are in the log",
         () -> server.endpoint().get("/v1/members").text().contains("\"clientUrls\":[\"http"));
@@ -224,30 +229,24 @@ class BadInputTest {
   }
 
   @Test
-  void refusesConditionsThatAreNone() throws IOException {
+  void refusesConditionsThatAreNone() {
     for (String header :
         List.of("If-Match: 5", "If-Match: \"5", "If-Match:", "If-Match: \"x\" y")) {
-      Answer answer =
-          unchanged(
-              () -> RawHttp.send(server.endpoint(), "PUT", "/v1/kv/key", new byte[1], header));
+      Answer answer = unchanged(() -> RawHttp.once(port, "PUT", "/v1/kv/key", new byte[1], header));
       assertThat(answer.status()).as(header + " -> " + answer).isIn(400, 412);
       assertProblem(answer);
     }
     Answer weak =
-        unchanged(
-            () ->
-                RawHttp.send(
-                    server.endpoint(), "PUT", "/v1/kv/key", new byte[1], "If-Match: W/\"3\""));
+        unchanged(() -> RawHttp.once(port, "PUT", "/v1/kv/key", new byte[1], "If-Match: W/\"3\""));
     assertThat(weak.status()).isEqualTo(412);
     Answer id =
-        unchanged(
-            () -> RawHttp.send(server.endpoint(), "GET", "/v1/watch", null, "Last-Event-ID: last"));
+        unchanged(() -> RawHttp.once(port, "GET", "/v1/watch", null, "Last-Event-ID: last"));
     assertThat(id.status()).isEqualTo(400);
     assertThat(id.json().getString("detail")).contains("last");
   }
 
   @Test
-  void refusesWhatIsHardlyHttp() throws IOException {
+  void refusesWhatIsHardlyHttp() {
     for (String bytes :
         List.of(
             "\u0000\u0001\u0002x\r\n\r\n",
@@ -259,14 +258,11 @@ class BadInputTest {
             "PUT /v1/kv/key HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n")) {
       String state = state();
       try {
-        Answer answer =
-            RawHttp.exchange(server.endpoint(), bytes.getBytes(StandardCharsets.ISO_8859_1));
+        Answer answer = RawHttp.once(port, bytes.getBytes(StandardCharsets.ISO_8859_1));
         assertThat(answer.status()).as(answer.toString()).isBetween(400, 499);
         assertThat(answer.text()).doesNotContain("Exception");
-      } catch (SocketTimeoutException silence) {
-        throw silence;
-      } catch (IOException closedWithoutAnswer) {
-        // As good as a refusal.
+      } catch (UncheckedIOException closed) { // As good as a refusal; silence is not.
+        assertThat(closed.getCause()).isNotInstanceOf(SocketTimeoutException.class);
       }
       assertThat(state()).isEqualTo(state);
     }
@@ -274,24 +270,24 @@ class BadInputTest {
   }
 
   @Test
-  void refusesTooLargeBodyWithoutLength() throws IOException {
+  void refusesTooLargeBodyWithoutLength() {
     String chunk = "10000\r\n" + "x".repeat(65_536) + "\r\n";
     byte[] request =
         ("PUT /v1/kv/key HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
                 + chunk.repeat(VALUE_BYTES_MAX / 65_536 + 1)
                 + "0\r\n\r\n")
             .getBytes(StandardCharsets.ISO_8859_1);
-    Answer answer = unchanged(() -> RawHttp.exchange(server.endpoint(), request));
+    Answer answer = unchanged(() -> RawHttp.once(port, request));
     assertThat(answer.status()).isEqualTo(413);
     assertProblem(answer);
   }
 
   @Test
-  void acceptsTheLargestKeyAndValue() throws IOException {
+  void acceptsTheLargestKeyAndValue() {
     byte[] value = new byte[VALUE_BYTES_MAX];
     String target = "/v1/kv/" + "%FF".repeat(4_096);
-    assertThat(RawHttp.send(server.endpoint(), "PUT", target, value).status()).isEqualTo(200);
-    assertThat(RawHttp.send(server.endpoint(), "GET", target, null).body()).isEqualTo(value);
+    assertThat(RawHttp.once(port, "PUT", target, value).status()).isEqualTo(200);
+    assertThat(RawHttp.once(port, "GET", target, null).body()).isEqualTo(value);
   }
 
   private static List<Bad> bodiesThatAreNoObject(String method, String route) {
@@ -326,9 +322,8 @@ class BadInputTest {
     return text.length() > 100 ? text.substring(0, 100) + "... of " + text.length() : text.strip();
   }
 
-  private static void assertRefused(Bad row) throws IOException {
-    Answer answer =
-        unchanged(() -> RawHttp.send(server.endpoint(), row.method(), row.target(), row.body()));
+  private static void assertRefused(Bad row) {
+    Answer answer = unchanged(() -> RawHttp.once(port, row.method(), row.target(), row.body()));
     assertThat(answer.status()).as(answer.toString()).isEqualTo(row.status());
     assertProblem(answer);
     for (String named : row.named()) {
@@ -351,13 +346,9 @@ class BadInputTest {
         .doesNotContainPattern("Exception|\\bjava\\.|io\\.(vertx|netty|balsa)");
   }
 
-  private interface Exchange {
-    Answer run() throws IOException;
-  }
-
-  private static Answer unchanged(Exchange exchange) throws IOException {
+  private static Answer unchanged(Supplier<Answer> exchange) {
     String before = state();
-    Answer answer = exchange.run();
+    Answer answer = exchange.get();
     assertThat(state()).as("state after " + answer).isEqualTo(before);
     return answer;
   }

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import io.balsa.kit.RawHttp;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -93,5 +94,10 @@ public record ClientPort(URI base) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(interrupted);
     }
+  }
+
+  /** A connection for requests that no HTTP library would send; 0 is the default buffer. */
+  RawHttp connect(int receiveBufferBytes) {
+    return new RawHttp(base.getHost(), base.getPort(), receiveBufferBytes);
   }
 }

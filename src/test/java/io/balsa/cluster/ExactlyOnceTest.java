@@ -3,12 +3,9 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.RawHttp;
 import io.balsa.kit.Seed;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +28,6 @@ class ExactlyOnceTest {
   private static final int CLIENTS = 8;
   private static final int WRITES_EACH = 60;
   private static final int WRITES = CLIENTS * WRITES_EACH;
-  private static final int CONNECT_MILLIS = 2_000;
 
   @RegisterExtension final Servers servers = new Servers();
 
@@ -132,20 +128,11 @@ class ExactlyOnceTest {
     private void sendAndCut(byte[] txn, String key) {
       List<ClientPort> endpoints = cluster.endpoints();
       ClientPort endpoint = endpoints.get(random.nextInt(endpoints.size()));
-      String head =
-          "POST /v1/txn HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\nIdempotency-Key: %s\r\n\r\n"
-              .formatted(endpoint.base().getAuthority(), txn.length, key);
-      try (Socket socket = new Socket()) {
-        socket.connect(
-            new InetSocketAddress(endpoint.base().getHost(), endpoint.base().getPort()),
-            CONNECT_MILLIS);
-        socket.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
-        socket.getOutputStream().write(txn);
+      try (RawHttp connection = endpoint.connect(0)) {
         cut.incrementAndGet();
-      } catch (ConnectException | SocketTimeoutException notRunning) {
-        return; // The member that was killed.
-      } catch (IOException killedMeanwhile) {
-        cut.incrementAndGet();
+        connection.write("POST", "/v1/txn", txn, "Idempotency-Key: " + key);
+      } catch (UncheckedIOException killed) {
+        // The member is not running.
       }
     }
   }

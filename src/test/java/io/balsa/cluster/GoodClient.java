@@ -1,10 +1,14 @@
 package io.balsa.cluster;
 
-import java.io.IOException;
+import io.balsa.kit.RawHttp;
+import java.io.UncheckedIOException;
+import java.net.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * A client that behaves while others do not: it puts a key and gets it back, one request after the
@@ -61,24 +65,25 @@ final class GoodClient implements AutoCloseable {
       expect(timed(() -> endpoint.put(key, value)), "");
       expect(timed(() -> endpoint.get(ClientPort.kv(key))), value);
       if (i % NEW_CONNECTION_EVERY == 0) {
-        expect(timed(() -> RawHttp.send(endpoint, "GET", ClientPort.kv(key), null)), value);
+        expect(timed(this::getOverNewConnection), value);
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
   }
 
-  private interface Sending {
-    Answer send() throws IOException;
+  private Answer getOverNewConnection() {
+    try (RawHttp client = endpoint.connect(0)) {
+      RawHttp.Answer answer = client.send("GET", ClientPort.kv(key));
+      return Answer.of(
+          answer.status(), HttpHeaders.of(Map.of(), (name, value) -> true), answer.body());
+    } catch (UncheckedIOException e) {
+      return Answer.none(Outcome.UNKNOWN, e);
+    }
   }
 
-  private Answer timed(Sending sending) {
+  private Answer timed(Supplier<Answer> sending) {
     long start = System.nanoTime();
-    Answer answer;
-    try {
-      answer = sending.send();
-    } catch (IOException e) {
-      answer = Answer.none(Outcome.UNKNOWN, e);
-    }
+    Answer answer = sending.get();
     worstNanos = Math.max(worstNanos, System.nanoTime() - start);
     requests++;
     return answer;

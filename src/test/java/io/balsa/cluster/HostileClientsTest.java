@@ -1,12 +1,16 @@
 package io.balsa.cluster;
 
 import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Http2Frames.headers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Http2Frames;
+import io.balsa.kit.RawHttp;
 import io.balsa.kit.Seed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,6 +48,7 @@ class HostileClientsTest {
 
   private static ServerProcess server;
   private static ClientPort client;
+  private static int clientPort;
   private final Random random = Seed.random(HostileClientsTest.class);
   private GoodClient good;
   private long logLinesBefore;
@@ -51,6 +57,7 @@ class HostileClientsTest {
   static void start() {
     server = servers.cluster(1, List.of("-Xmx256m")).members().get(0);
     client = server.endpoint();
+    clientPort = client.base().getPort();
     byte[] value = new byte[VALUE_BYTES_MAX];
     for (int i = 0; i < 3; i++) {
       assertThat(client.send("PUT", "/v1/kv/long" + i, value).status()).isEqualTo(200);
@@ -130,12 +137,12 @@ class HostileClientsTest {
     random.nextBytes(noise);
     List<byte[]> broken =
         List.of(
-            Http2Bytes.connection().frame(random.nextInt(10), 0xff, 1, noise).toArray(),
-            Http2Bytes.connection().frame(Http2Bytes.HEADERS, 5, 1, 0xffffff, noise).toArray(),
-            Http2Bytes.connection().frame(Http2Bytes.HEADERS, 5, 1, noise).toArray(),
-            Http2Bytes.connection().frame(Http2Bytes.HEADERS, 5, 2, new byte[0]).toArray(),
-            Http2Bytes.connection().frame(Http2Bytes.DATA, 0, 7, noise).toArray(),
-            Http2Bytes.connection().frame(Http2Bytes.SETTINGS, 0, 0, new byte[5]).toArray());
+            new Http2Frames().frame(random.nextInt(10), 0xff, 1, noise).toArray(),
+            new Http2Frames().frame(Http2Frames.HEADERS, 5, 1, 0xffffff, noise).toArray(),
+            new Http2Frames().frame(Http2Frames.HEADERS, 5, 1, noise).toArray(),
+            new Http2Frames().frame(Http2Frames.HEADERS, 5, 2, new byte[0]).toArray(),
+            new Http2Frames().frame(Http2Frames.DATA, 0, 7, noise).toArray(),
+            new Http2Frames().frame(Http2Frames.SETTINGS, 0, 0, new byte[5]).toArray());
     for (String port : List.of(client.base().toString(), server.peerUrl())) {
       try (Crowd crowd = Crowd.open(port, 60)) {
         crowd.send(i -> broken.get(i % broken.size()));
@@ -149,24 +156,25 @@ class HostileClientsTest {
   /** Opened and reset at once; a block of headers without an end; pings and settings. */
   @Test
   void floodsOverHttp2() throws IOException {
-    Http2Bytes resets = Http2Bytes.connection();
+    Http2Frames resets = new Http2Frames();
     for (int stream = 1; stream < 10_000; stream += 2) {
-      resets.request(stream, true, "GET", "/v1/kv/long0");
-      resets.frame(Http2Bytes.RST_STREAM, 0, stream, new byte[] {0, 0, 0, 8});
+      resets.request(stream, headers("GET", "/v1/kv/long0", "text/plain"));
+      resets.cancel(stream);
     }
-    Http2Bytes headers = Http2Bytes.connection();
-    headers.frame(Http2Bytes.HEADERS, 0, 1, Http2Bytes.head("GET", "/v1/status"));
-    byte[] field = Arrays.copyOfRange(Http2Bytes.head("a", "b", "x", "y".repeat(1_000)), 40, 1_050);
+    Http2Frames headers = new Http2Frames();
+    headers.frame(
+        Http2Frames.HEADERS, 0, 1, Http2Frames.block(headers("GET", "/v1/status", "text/plain")));
+    byte[] field = Http2Frames.block("x", "y".repeat(1_000));
     for (int i = 0; i < 2_000; i++) {
-      headers.frame(Http2Bytes.CONTINUATION, 0, 1, field);
+      headers.frame(Http2Frames.CONTINUATION, 0, 1, field);
     }
-    Http2Bytes pings = Http2Bytes.connection();
+    Http2Frames pings = new Http2Frames();
     for (int i = 0; i < 50_000; i++) {
-      pings.frame(Http2Bytes.PING, 0, 0, new byte[8]);
-      pings.frame(Http2Bytes.SETTINGS, 0, 0, new byte[0]);
+      pings.frame(Http2Frames.PING, 0, 0, new byte[8]);
+      pings.frame(Http2Frames.SETTINGS, 0, 0, new byte[0]);
     }
     for (String port : List.of(client.base().toString(), server.peerUrl())) {
-      for (Http2Bytes flood : List.of(resets, headers, pings)) {
+      for (Http2Frames flood : List.of(resets, headers, pings)) {
         pour(port, flood.toArray());
       }
     }
@@ -178,19 +186,11 @@ class HostileClientsTest {
     for (byte[] prefix :
         new byte[][] {{0, -1, -1, -1, -1}, {0, 127, -1, -1, -1}, {1, 0, 0, 1, 0}}) {
       for (String method : List.of("Messages", "Snapshots", "Describe", "Enroll", "Enter")) {
-        Http2Bytes call = Http2Bytes.connection();
-        call.request(
-            1,
-            false,
-            "POST",
-            "/balsa.peer.v1.Peer/" + method,
-            "content-type",
-            "application/grpc",
-            "te",
-            "trailers");
-        call.frame(Http2Bytes.DATA, 0, 1, prefix);
+        Http2Frames call = new Http2Frames();
+        call.head(1, headers("POST", "/balsa.peer.v1.Peer/" + method, "application/grpc"));
+        call.frame(Http2Frames.DATA, 0, 1, prefix);
         for (int i = 0; i < 60; i++) {
-          call.frame(Http2Bytes.DATA, 0, 1, new byte[1_000]);
+          call.frame(Http2Frames.DATA, 0, 1, new byte[1_000]);
         }
         try (Crowd crowd = Crowd.open(server.peerUrl(), 5)) {
           crowd.send(i -> call.toArray());
@@ -291,10 +291,11 @@ class HostileClientsTest {
   @Test
   void giantHeads() throws IOException {
     String line = "/v1/kv/" + "k".repeat(17_000);
-    assertThat(RawHttp.send(client, "GET", line, null).status()).isEqualTo(414);
-    assertThat(RawHttp.send(client, "GET", "/v1/kv/a", null, "X: " + "x".repeat(17_000)).status())
+    assertThat(RawHttp.once(clientPort, "GET", line, null).status()).isEqualTo(414);
+    assertThat(
+            RawHttp.once(clientPort, "GET", "/v1/kv/a", null, "X: " + "x".repeat(17_000)).status())
         .isEqualTo(431);
-    assertThat(RawHttp.send(client, "GET", "/v1/kv/" + "k".repeat(4_097), null).status())
+    assertThat(RawHttp.once(clientPort, "GET", "/v1/kv/" + "k".repeat(4_097), null).status())
         .isEqualTo(400);
     byte[] endless = new byte[20 << 20];
     Arrays.fill(endless, (byte) 'x');
@@ -322,14 +323,14 @@ class HostileClientsTest {
         6,
         Collections.nCopies(6, "PUT"),
         put -> {
-          refusedOrCutOff(() -> RawHttp.send(client, put, "/v1/kv/a", above), 413, 429);
-          refusedOrCutOff(() -> RawHttp.send(client, put, "/v1/kv/a", far), 413, 429);
-          refusedOrCutOff(() -> RawHttp.exchange(client, chunked), 413, 429);
+          refusedOrCutOff(() -> RawHttp.once(clientPort, put, "/v1/kv/a", above), 413, 429);
+          refusedOrCutOff(() -> RawHttp.once(clientPort, put, "/v1/kv/a", far), 413, 429);
+          refusedOrCutOff(() -> RawHttp.once(clientPort, chunked), 413, 429);
         });
     byte[] endless =
         "PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\nfffffffffff\r\n"
             .getBytes(StandardCharsets.US_ASCII);
-    refusedOrCutOff(() -> RawHttp.exchange(client, endless), 400, 413);
+    refusedOrCutOff(() -> RawHttp.once(clientPort, endless), 400, 413);
   }
 
   @Test
@@ -361,7 +362,8 @@ class HostileClientsTest {
           8,
           Collections.nCopies(8, body),
           each ->
-              refusedOrCutOff(() -> RawHttp.send(client, "POST", "/v1/txn", each), 400, 413, 429));
+              refusedOrCutOff(
+                  () -> RawHttp.once(clientPort, "POST", "/v1/txn", each), 400, 413, 429));
     }
   }
 
@@ -373,9 +375,9 @@ class HostileClientsTest {
     try (Crowd crowd = Crowd.open(client.base().toString(), 3_000);
         Crowd streams = Crowd.open(client.base().toString(), 2)) {
       crowd.send("GET /v1/watch?key=good HTTP/1.1\r\nHost: x\r\n\r\n");
-      Http2Bytes watches = Http2Bytes.connection();
+      Http2Frames watches = new Http2Frames();
       for (int stream = 1; stream < 2 * 3_000; stream += 2) {
-        watches.request(stream, true, "GET", "/v1/watch?key=none");
+        watches.request(stream, headers("GET", "/v1/watch?key=none", "text/plain"));
       }
       streams.send(i -> watches.toArray());
       awaitServed(200);
@@ -468,17 +470,13 @@ class HostileClientsTest {
     }
   }
 
-  private interface Sending {
-    Answer send() throws IOException;
-  }
-
-  private static void refusedOrCutOff(Sending sending, Integer... statuses) {
+  private static void refusedOrCutOff(Supplier<RawHttp.Answer> sending, Integer... statuses) {
     try {
-      Answer answer = sending.send();
+      RawHttp.Answer answer = sending.get();
       assertThat(answer.status()).as(answer.toString()).isIn((Object[]) statuses);
       assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
       assertThat(answer.body()).hasSizeLessThan(1_000);
-    } catch (IOException cutOff) {
+    } catch (UncheckedIOException cutOff) {
       // It sent on after it was refused.
     }
   }

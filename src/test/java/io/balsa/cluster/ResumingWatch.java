@@ -2,9 +2,12 @@ package io.balsa.cluster;
 
 import static io.balsa.kit.Await.until;
 
-import io.balsa.cluster.ServerSentEvents.Event;
+import io.balsa.kit.EventStream;
+import io.balsa.kit.EventStream.Event;
+import io.balsa.kit.RawHttp;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +97,11 @@ final class ResumingWatch implements AutoCloseable {
     while (!closed) {
       int eventsLeft =
           breaks() < breaksWanted ? 1 + random.nextInt(eventsBetweenBreaksMax) : Integer.MAX_VALUE;
-      try (WatchStream stream = WatchStream.open(endpoints.get(member), "", lastId)) {
+      try (RawHttp connection = endpoints.get(member).connect(0)) {
+        EventStream stream = new EventStream(connection, "/v1/watch", "Last-Event-ID: " + lastId);
+        if (stream.head.status() != 200) {
+          throw new IOException("not an event stream: " + stream.head);
+        }
         Event event;
         while (eventsLeft > 0 && !closed && (event = stream.next()) != null) {
           if (event.id() != null) {
@@ -103,6 +110,8 @@ final class ResumingWatch implements AutoCloseable {
           if (event.type().equals("change")) {
             take(event, member);
             eventsLeft--;
+          } else if (event.type().equals("ended")) {
+            break; // The member stops or is cut off: clients resume at another one.
           } else if (!event.type().equals("progress")) {
             fail(new AssertionError("the watch was ended: " + event));
             return;
@@ -111,7 +120,7 @@ final class ResumingWatch implements AutoCloseable {
         if (eventsLeft == 0) {
           countBreak();
         }
-      } catch (IOException memberGone) {
+      } catch (IOException | UncheckedIOException memberGone) {
         LockSupport.parkNanos(10_000_000);
       } catch (RuntimeException e) {
         fail(new AssertionError("the watch gave something unreadable", e));
@@ -122,7 +131,7 @@ final class ResumingWatch implements AutoCloseable {
   }
 
   private synchronized void take(Event event, int member) {
-    JsonObject data = event.json();
+    JsonObject data = event.data();
     long revision = data.getLong("revision");
     if (!Long.toString(revision).equals(event.id()) || revision != lastRevision + 1) {
       failure =

@@ -3,10 +3,8 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cluster.ServerSentEvents.Event;
-import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.net.Socket;
+import io.balsa.kit.EventStream;
+import io.balsa.kit.EventStream.Event;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -46,9 +44,12 @@ class SlowWatcherTest {
             .members()
             .get(0);
     long start = server.status().orElseThrow().revision();
-    Socket resuming = servers.closeLater(WatchStream.openAndIgnore(server.endpoint(), ""));
-    Socket silent = servers.closeLater(WatchStream.openAndIgnore(server.endpoint(), ""));
-    WatchStream reading = servers.closeLater(WatchStream.open(server.endpoint(), "", null));
+    EventStream resuming =
+        servers.closeLater(new EventStream(server.endpoint().connect(8_192), "/v1/watch"));
+    EventStream silent =
+        servers.closeLater(new EventStream(server.endpoint().connect(8_192), "/v1/watch"));
+    EventStream reading =
+        servers.closeLater(new EventStream(server.endpoint().connect(0), "/v1/watch"));
     ExecutorService threads = Executors.newFixedThreadPool(1);
     servers.closeLater(threads::shutdownNow);
     Future<Long> read = threads.submit(() -> readAll(reading, start, start + PUTS));
@@ -57,7 +58,8 @@ class SlowWatcherTest {
     until("both are cut off", CUT_OFF_LIMIT, () -> server.watchesCutOff() == 2);
     long resumeFrom = cutOffAt(resuming, start);
     // What it missed is still there: it can go on as told.
-    try (WatchStream resumed = WatchStream.open(server.endpoint(), "?from=" + resumeFrom, null)) {
+    try (EventStream resumed =
+        new EventStream(server.endpoint().connect(0), "/v1/watch?from=" + resumeFrom)) {
       readAll(resumed, resumeFrom - 1, start + PUTS_FIRST);
     }
     put(server, PUTS_FIRST, PUTS);
@@ -77,7 +79,7 @@ class SlowWatcherTest {
   }
 
   /** Reads changes one by one up to {@code last}; returns how many they were. */
-  private static long readAll(WatchStream stream, long after, long last) throws IOException {
+  private static long readAll(EventStream stream, long after, long last) {
     long revision = after;
     while (revision < last) {
       Event event = stream.next();
@@ -96,19 +98,15 @@ class SlowWatcherTest {
    *
    * @return the revision to resume from
    */
-  private static long cutOffAt(Socket socket, long start) throws IOException {
+  private static long cutOffAt(EventStream stream, long start) {
     long revision = start;
-    try (WatchStream stream = WatchStream.answered(socket)) {
-      Event event;
-      while ((event = stream.next()).type().equals("change") || event.type().equals("progress")) {
-        if (event.type().equals("change")) {
-          assertThat(event.id()).isEqualTo(Long.toString(++revision));
-        }
-      }
-      assertThat(event.type()).isEqualTo("slow");
-      assertThat(new JsonObject(event.data()).getLong("resumeFrom")).isEqualTo(revision + 1);
-      assertThat(stream.next()).isNull();
+    Event event;
+    while ((event = stream.nextChange()).type().equals("change")) {
+      assertThat(event.id()).isEqualTo(Long.toString(++revision));
     }
+    assertThat(event.type()).isEqualTo("slow");
+    assertThat(event.data().getLong("resumeFrom")).isEqualTo(revision + 1);
+    assertThat(stream.next()).isNull();
     return revision + 1;
   }
 }

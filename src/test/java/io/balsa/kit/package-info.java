@@ -8,6 +8,8 @@
  *   <li>{@link io.balsa.kit.TempMember} gives it a real member in this JVM; {@link
  *       io.balsa.kit.TestMember} starts one with other options, or a cluster. Members in processes
  *       of their own are in {@code io.balsa.cluster}.
+ *   <li>{@link io.balsa.kit.RawHttp}, {@link io.balsa.kit.RawHttp2} and {@link
+ *       io.balsa.kit.EventStream} send and read exactly the bytes that a test wants.
  *   <li>{@link io.balsa.kit.Ports}, {@link io.balsa.kit.Seed}, {@link io.balsa.kit.TestKeys} and
  *       {@link io.balsa.kit.TestUsers} provide ports, random seeds, certificates and users.
  * </ul>

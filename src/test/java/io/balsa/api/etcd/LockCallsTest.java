@@ -3,7 +3,6 @@ package io.balsa.api.etcd;
 import static io.balsa.api.etcd.EtcdEndpoint.bytes;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
-import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +15,7 @@ import io.balsa.api.etcd.proto.v3lockpb.LockGrpcClient;
 import io.balsa.api.etcd.proto.v3lockpb.LockRequest;
 import io.balsa.api.etcd.proto.v3lockpb.LockResponse;
 import io.balsa.api.etcd.proto.v3lockpb.UnlockRequest;
+import io.balsa.kit.RawHttp;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -23,10 +23,10 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.net.NetSocket;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.common.GrpcStatus;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -178,12 +178,10 @@ class LockCallsTest {
     await(http.close());
     until("a closed connection of HTTP/1.1 to leave", () -> etcd.keys("q/").size() == 1);
 
-    NetSocket socket = await(held(etcd.vertx.createNetClient()).connect(etcd.port, "127.0.0.1"));
-    String body = "{\"name\":\"cQ==\",\"lease\":2}";
-    socket.write(
-        "POST /v3/lock/lock HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s"
-            .formatted(body.length(), body));
-    await(socket.close());
+    try (RawHttp gone = new RawHttp(etcd.port)) {
+      byte[] body = "{\"name\":\"cQ==\",\"lease\":2}".getBytes(StandardCharsets.UTF_8);
+      gone.write("POST", "/v3/lock/lock", body);
+    }
 
     Future<Answer<LockResponse>> last = enter("q", 3, 2).answer();
     unlock(owner);

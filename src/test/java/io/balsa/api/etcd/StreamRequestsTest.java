@@ -10,6 +10,7 @@ import io.balsa.api.etcd.service.KeepAlives;
 import io.balsa.api.etcd.service.Snapshots;
 import io.balsa.api.etcd.service.WatchService;
 import io.balsa.api.http.ApiServer;
+import io.balsa.kit.RawHttp;
 import io.balsa.port.ApiOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -21,10 +22,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.StreamResetException;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.common.ServiceMethod;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.Socket;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -73,20 +70,16 @@ class StreamRequestsTest {
         "/v3/maintenance/snapshot"
       })
   void whoAsksBeforeSendingTheBodyIsToldToGoOn(String path) throws Exception {
-    try (Socket socket = ask(path)) {
-      BufferedReader answer = new BufferedReader(new InputStreamReader(socket.getInputStream()));
-      assertThat(answer.readLine()).isEqualTo("HTTP/1.1 100 Continue");
+    try (RawHttp client = ask(path)) {
+      assertThat(client.read(true).status()).isEqualTo(100);
     }
     invited(post(path));
   }
 
-  private Socket ask(String path) throws IOException {
-    Socket socket = new Socket("127.0.0.1", server.port);
-    socket.setSoTimeout(20_000);
-    String head =
-        "POST %s HTTP/1.1\r\nHost: h\r\nContent-Length: 32\r\nExpect: 100-Continue\r\n\r\n";
-    socket.getOutputStream().write(head.formatted(path).getBytes());
-    return socket;
+  private RawHttp ask(String path) {
+    RawHttp client = server.client();
+    client.write("POST", path, null, "Content-Length: 32", "Expect: 100-Continue");
+    return client;
   }
 
   @ParameterizedTest
@@ -115,9 +108,11 @@ class StreamRequestsTest {
             o ->
                 o.withFlightLimits(
                     0, o.inFlight().maxHeldBytes(), 0, o.inFlight().watchWindowBytes()));
-    try (Socket socket = ask(path)) {
-      String answer = new String(socket.getInputStream().readAllBytes());
-      assertThat(answer).startsWith("HTTP/1.1 429 ").containsIgnoringCase("connection: close");
+    try (RawHttp client = ask(path)) {
+      RawHttp.Answer answer = client.read(true);
+      assertThat(answer.status()).isEqualTo(429);
+      assertThat(answer.header("connection")).isEqualTo("close");
+      assertThat(client.isClosedByServer()).isTrue();
     }
   }
 

@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.await;
 
 import io.balsa.bus.Addresses;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.RawHttp;
 import io.balsa.port.ApiOptions;
 import io.balsa.verticle.ApiVerticle;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -56,8 +57,9 @@ public final class ApiServer implements AutoCloseable {
     return new ApiServer(change);
   }
 
-  RawClient client() {
-    return new RawClient(port);
+  /** A new connection. */
+  public RawHttp client() {
+    return new RawHttp(port);
   }
 
   /** Stops the API, not its replica. */

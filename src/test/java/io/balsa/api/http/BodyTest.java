@@ -5,6 +5,7 @@ import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.request.Request;
+import io.balsa.kit.RawHttp;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +17,7 @@ class BodyTest {
   private static final int LIMIT = 1_000;
 
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeEach
   void start() {
@@ -41,9 +42,7 @@ class BodyTest {
 
   @Test
   void refusesByTheDeclaredLengthBeforeTheBodyComes() {
-    client.write(
-        "PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1001\r\n\r\n"
-            .getBytes(StandardCharsets.US_ASCII));
+    client.write("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1001\r\n\r\n");
 
     assertProblem(client.read(false), 413, null);
 
@@ -54,9 +53,7 @@ class BodyTest {
 
   @Test
   void refusesAnAbsurdDeclaredLength() {
-    client.write(
-        "PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 9223372036854775807\r\n\r\n"
-            .getBytes(StandardCharsets.US_ASCII));
+    client.write("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 9223372036854775807\r\n\r\n");
 
     assertProblem(client.read(false), 413, null);
   }
@@ -75,7 +72,7 @@ class BodyTest {
   void invitesNoBodyThatIsTooLarge() {
     client.write("PUT", "/v1/kv/a", null, "Content-Length: 1001", "Expect: 100-continue");
 
-    RawClient.Answer answer = client.read(false);
+    RawHttp.Answer answer = client.read(false);
 
     assertProblem(answer, 413, null);
     assertThat(answer.header("connection")).isEqualTo("close");
@@ -93,8 +90,8 @@ class BodyTest {
   @Test
   void answersAClientThatSendsBeforeItReads() {
     // More than the socket buffers hold: the server must go on reading or both would hang.
-    RawClient.Answer answer = client.send("PUT", "/v1/kv/a", new byte[3 * LIMIT]);
-    RawClient.Answer chunked = putChunked("a", LIMIT, LIMIT, LIMIT);
+    RawHttp.Answer answer = client.send("PUT", "/v1/kv/a", new byte[3 * LIMIT]);
+    RawHttp.Answer chunked = putChunked("a", LIMIT, LIMIT, LIMIT);
 
     assertProblem(answer, 413, null);
     assertProblem(chunked, 413, null);
@@ -122,7 +119,7 @@ class BodyTest {
     client.write(new byte[9]);
     client.close();
 
-    try (RawClient other = server.client()) {
+    try (RawHttp other = server.client()) {
       assertThat(other.send("GET", "/v1/kv/a").status()).isEqualTo(404);
     }
     assertThat(server.replica.requests).noneMatch(request -> request instanceof Request.Write);
@@ -142,12 +139,12 @@ class BodyTest {
     assertThat(client.read(false).status()).isEqualTo(404);
   }
 
-  private RawClient.Answer putChunked(String key, int... sizes) {
+  private RawHttp.Answer putChunked(String key, int... sizes) {
     client.write("PUT", "/v1/kv/" + key, null, "Transfer-Encoding: chunked");
     for (int size : sizes) {
       client.write(chunk(size));
     }
-    client.write("0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    client.write("0\r\n\r\n");
     return client.read(false);
   }
 

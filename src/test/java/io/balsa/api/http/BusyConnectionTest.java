@@ -2,9 +2,12 @@ package io.balsa.api.http;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Http2Frames.headers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kit.RawHttp;
+import io.balsa.kit.RawHttp2;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.netty.OpenStreams;
 import io.vertx.core.http.Http2Settings;
@@ -28,7 +31,7 @@ class BusyConnectionTest {
   private static final int CALLS = 1_000;
   private static final int SHARE = 100;
   private static final long HOUR_MILLIS = 3_600_000;
-  private static final String[] GET = OverloadTest.head("GET", "/v1/kv/a", "text/plain");
+  private static final String[] GET = headers("GET", "/v1/kv/a", "text/plain");
   private static final byte[] KEY_MESSAGE = {0x0a, 1, 'a'};
 
   private ApiServer server;
@@ -50,12 +53,12 @@ class BusyConnectionTest {
           busy.call(2 * i + 1, "/etcdserverpb.KV/Put", KEY_MESSAGE);
           busy.end(2 * i + 1);
         } else {
-          busy.request(2 * i + 1, OverloadTest.head("DELETE", "/v1/kv/a", "text/plain"));
+          busy.request(2 * i + 1, headers("DELETE", "/v1/kv/a", "text/plain"));
         }
       }
       busy.flush();
       until(() -> server.replica.requests.size() >= SHARE);
-      try (RawClient other = server.client()) {
+      try (RawHttp other = server.client()) {
         for (int turn = 0; turn < 100; turn++) { // In each, the loop could read the busy one.
           assertThat(other.send("GET", "/version").status()).isEqualTo(200);
         }
@@ -76,7 +79,7 @@ class BusyConnectionTest {
     startWithShare(requestMillis);
     try (RawHttp2 busy = new RawHttp2(server.port)) {
       for (int i = 0; i < CALLS; i++) {
-        busy.request(2 * i + 1, OverloadTest.head(method, "/v1/kv/a", "text/plain"));
+        busy.request(2 * i + 1, headers(method, "/v1/kv/a", "text/plain"));
       }
       busy.flush();
 
@@ -87,7 +90,7 @@ class BusyConnectionTest {
   private void startWithShare(long requestMillis) {
     server = ApiServer.start(options -> options.withTimeouts(requestMillis, 2 * HOUR_MILLIS));
     server.replica.writeShare = SHARE;
-    try (RawClient first = server.client()) {
+    try (RawHttp first = server.client()) {
       first.send("GET", "/v1/kv/a");
     }
     server.replica.requests.clear();
@@ -104,9 +107,9 @@ class BusyConnectionTest {
   void refusedCallsWithoutABodyAreEndedBeyondABound(String path, String type) throws IOException {
     startWithRoomForTenUnfinished();
     try (RawHttp2 busy = new RawHttp2(server.port)) {
-      busy.widen(1 << 30);
+      busy.widen(0, 1 << 30);
       for (int i = 0; i < CALLS; i++) {
-        busy.head(2 * i + 1, 0, OverloadTest.head("POST", path, type));
+        busy.head(2 * i + 1, headers("POST", path, type));
       }
       List<Integer> answered = new ArrayList<>();
       for (int ended = 0; ended < CALLS - 10; ) {
@@ -132,7 +135,7 @@ class BusyConnectionTest {
     startWithRoomForTenUnfinished();
     try (RawHttp2 busy = new RawHttp2(server.port)) {
       for (int stream = 1; stream < 100; stream += 4) {
-        busy.head(stream, 0, OverloadTest.head("POST", "/v1/txn", "application/json"));
+        busy.head(stream, headers("POST", "/v1/txn", "application/json"));
         busy.next(frame -> frame.type() == RawHttp2.HEADERS);
 
         assertThat(resetsBeforeNextAnswer(busy, stream + 2)).isEmpty();
@@ -165,7 +168,7 @@ class BusyConnectionTest {
   void answersThatWereTakenDoNotCount() throws IOException {
     startWithValue(15_000);
     try (RawHttp2 busy = new RawHttp2(server.port)) {
-      busy.widen(1 << 30);
+      busy.widen(0, 1 << 30);
       for (int i = 0; i < CALLS; i++) {
         busy.request(2 * i + 1, GET);
         busy.next(2 * i + 1);
@@ -182,7 +185,7 @@ class BusyConnectionTest {
     byte[] delete = {0x0a, 1, 'a', 0x18, 1}; // With the previous value.
     try (RawHttp2 slow = new RawHttp2(server.port);
         RawHttp2 writer = new RawHttp2(server.port);
-        RawClient json = server.client()) {
+        RawHttp json = server.client()) {
       slow.call(1, "/etcdserverpb.KV/Txn", range);
       slow.end(1);
       slow.next(frame -> frame.type() == RawHttp2.DATA);
@@ -205,7 +208,7 @@ class BusyConnectionTest {
                 options
                     .withRequestLimits(200_000, 128, 7_000)
                     .withFlightLimits(1_000, 400_000, 10, 1 << 16));
-    try (RawClient setter = server.client()) {
+    try (RawHttp setter = server.client()) {
       assertThat(setter.send("PUT", "/v1/kv/a", new byte[bytes]).status()).isEqualTo(200);
     }
   }
@@ -259,7 +262,7 @@ class BusyConnectionTest {
                     .withRequestLimits(1_000, 128, 7_000)
                     .withFlightLimits(1, 160 << 10, 10, 1 << 16));
     server.replica.silent = true;
-    try (RawClient holder = server.client()) {
+    try (RawHttp holder = server.client()) {
       holder.write("GET", "/v1/kv/a", null);
       until(() -> server.replica.requests.size() == 1);
     }
@@ -268,7 +271,7 @@ class BusyConnectionTest {
   /** The streams that are reset until another request on the connection is answered. */
   private static List<Integer> resetsBeforeNextAnswer(RawHttp2 busy, int stream)
       throws IOException {
-    busy.request(stream, OverloadTest.head("GET", "/version", "text/plain"));
+    busy.request(stream, headers("GET", "/version", "text/plain"));
     List<Integer> reset = new ArrayList<>();
     while (true) {
       RawHttp2.Frame frame = busy.next(any -> true);

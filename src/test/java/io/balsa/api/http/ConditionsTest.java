@@ -4,6 +4,7 @@ import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.RawHttp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** RFC 9110 §13, with the key "a" at mod revision 3, and "b" missing. */
 class ConditionsTest {
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeEach
   void start() {
@@ -59,7 +60,7 @@ class ConditionsTest {
   void makesAPutConditional(String key, String header, int status) {
     long before = await(server.replica.stateHash());
 
-    RawClient.Answer put = client.send("PUT", "/v1/kv/" + key, new byte[] {9}, header);
+    RawHttp.Answer put = client.send("PUT", "/v1/kv/" + key, new byte[] {9}, header);
 
     assertThat(put.status()).as(put.text()).isEqualTo(status);
     if (status == 200) {
@@ -119,8 +120,8 @@ class ConditionsTest {
         "b | If-Match: *                    | 404",
       })
   void makesAReadConditional(String key, String header, int status) {
-    RawClient.Answer get = client.send("GET", "/v1/kv/" + key, header);
-    RawClient.Answer head = client.send("HEAD", "/v1/kv/" + key, header);
+    RawHttp.Answer get = client.send("GET", "/v1/kv/" + key, header);
+    RawHttp.Answer head = client.send("HEAD", "/v1/kv/" + key, header);
 
     assertThat(get.status()).isEqualTo(status);
     assertThat(head.status()).isEqualTo(status);
@@ -143,7 +144,7 @@ class ConditionsTest {
         "If-None-Match: 3"
       })
   void refusesWhatAreNoEntityTags(String header) {
-    RawClient.Answer put = client.send("PUT", "/v1/kv/a", new byte[] {9}, header);
+    RawHttp.Answer put = client.send("PUT", "/v1/kv/a", new byte[] {9}, header);
 
     assertProblem(put, 400, null);
     assertThat(put.json().getString("detail"))

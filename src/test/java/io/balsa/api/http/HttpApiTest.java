@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.RawHttp;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** All routes but those of keys, transactions and watches; and what holds for all. */
 class HttpApiTest {
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeEach
   void start() {
@@ -35,7 +36,7 @@ class HttpApiTest {
 
   @Test
   void grantsShowsRenewsAndRevokesALease() {
-    RawClient.Answer granted = post("/v1/leases", "{\"ttlSeconds\":10}");
+    RawHttp.Answer granted = post("/v1/leases", "{\"ttlSeconds\":10}");
     client.send("PUT", "/v1/kv/a?lease=7000", new byte[] {1});
     client.send("PUT", "/v1/kv/%ff?lease=7000", new byte[] {1});
 
@@ -250,7 +251,7 @@ class HttpApiTest {
 
     server.replica.notReady = List.of("no leader is known", "the member is not a voter");
 
-    RawClient.Answer all = client.send("GET", "/readyz?verbose=");
+    RawHttp.Answer all = client.send("GET", "/readyz?verbose=");
     assertThat(all.status()).isEqualTo(503);
     assertThat(all.text())
         .isEqualTo(
@@ -270,7 +271,7 @@ class HttpApiTest {
   void probesAnswerThoughTheReplicaDoesNot() {
     server.replica.silent = true;
 
-    RawClient.Answer live = client.send("GET", "/livez");
+    RawHttp.Answer live = client.send("GET", "/livez");
 
     assertThat(live.status()).isEqualTo(503);
     assertThat(live.text())
@@ -298,7 +299,7 @@ class HttpApiTest {
     client.send("BREW", "/v1/kv/a");
     client.send("GET", "/nowhere");
 
-    RawClient.Answer metrics = client.send("GET", "/metrics");
+    RawHttp.Answer metrics = client.send("GET", "/metrics");
 
     assertThat(metrics.header("content-type"))
         .isEqualTo("text/plain; version=0.0.4; charset=utf-8");
@@ -365,7 +366,7 @@ class HttpApiTest {
   void answersEachRefusalAsItsProblem(Refusal refusal, int status, String title) {
     server.replica.override = request -> new Reply.Refused(refusal, false, "why \"so\"");
 
-    RawClient.Answer answer = client.send("PUT", "/v1/kv/a", new byte[] {1});
+    RawHttp.Answer answer = client.send("PUT", "/v1/kv/a", new byte[] {1});
 
     assertProblem(answer, status, "why \"so\"");
     assertThat(answer.json().getString("title")).isEqualTo(title);
@@ -378,7 +379,7 @@ class HttpApiTest {
   void saysWhenTheOutcomeIsUnknown() {
     server.replica.override = request -> new Reply.Refused(Refusal.NO_LEADER, true, "lost it");
 
-    RawClient.Answer answer = client.send("PUT", "/v1/kv/a", new byte[] {1});
+    RawHttp.Answer answer = client.send("PUT", "/v1/kv/a", new byte[] {1});
 
     assertThat(answer.status()).isEqualTo(503);
     assertThat(answer.text())
@@ -393,7 +394,7 @@ class HttpApiTest {
     server.replica.override =
         request -> request instanceof Request.Write ? new Reply.BackupClosed() : null;
 
-    RawClient.Answer answer = client.send("PUT", "/v1/kv/a", new byte[] {1});
+    RawHttp.Answer answer = client.send("PUT", "/v1/kv/a", new byte[] {1});
 
     assertThat(answer.status()).isEqualTo(503);
     assertThat(answer.json().getString("outcome")).isEqualTo("unknown");
@@ -448,7 +449,7 @@ class HttpApiTest {
     "POST, /version, 'GET, HEAD'"
   })
   void namesTheMethodsAllowed(String method, String path, String allowed) {
-    RawClient.Answer answer =
+    RawHttp.Answer answer =
         client.send(method, path, method.equals("HEAD") ? null : new byte[] {1});
 
     assertThat(answer.status()).isEqualTo(405);
@@ -546,7 +547,7 @@ class HttpApiTest {
             + " number from 1 to 9223372036854775807",
       })
   void refusesBadInputByNameAndRule(String method, String target, String body, String detail) {
-    RawClient.Answer answer =
+    RawHttp.Answer answer =
         client.send(method, target, body == null ? null : body.getBytes(StandardCharsets.UTF_8));
 
     assertProblem(answer, 400, detail);
@@ -564,14 +565,14 @@ class HttpApiTest {
 
   @Test
   void refusesWhatTheHttpDecoderCannotTake() {
-    try (RawClient long1 = server.client()) {
+    try (RawHttp long1 = server.client()) {
       assertProblem(long1.send("GET", "/v1/kv/" + "k".repeat(17_000)), 414, null);
     }
-    try (RawClient long2 = server.client()) {
+    try (RawHttp long2 = server.client()) {
       assertProblem(long2.send("GET", "/v1/kv/a", "X: " + "x".repeat(17_000)), 431, null);
     }
-    try (RawClient junk = server.client()) {
-      junk.write("junk\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    try (RawHttp junk = server.client()) {
+      junk.write("junk\r\n\r\n");
       assertProblem(junk.read(false), 400, "request: malformed HTTP");
       assertThat(junk.isClosedByServer()).isTrue();
     }
@@ -581,10 +582,8 @@ class HttpApiTest {
   @ParameterizedTest
   @ValueSource(strings = {"%41", "a%2fb", "%zz:80"})
   void refusesAHostThatIsNone(String host) {
-    try (RawClient odd = server.client()) {
-      odd.write(
-          ("GET /version HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
-              .getBytes(StandardCharsets.US_ASCII));
+    try (RawHttp odd = server.client()) {
+      odd.write("GET /version HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
 
       assertProblem(odd.read(false), 400, "host: not well-formed");
       assertThat(odd.send("GET", "/version").status()).isEqualTo(200);
@@ -593,13 +592,13 @@ class HttpApiTest {
 
   @Test
   void answersEvenALongValueOfAClientBounded() {
-    RawClient.Answer answer = client.send("GET", "/v1/kv/a?revision=" + "9".repeat(5_000));
+    RawHttp.Answer answer = client.send("GET", "/v1/kv/a?revision=" + "9".repeat(5_000));
 
     assertProblem(answer, 400, null);
     assertThat(answer.body().length).isLessThan(500);
   }
 
-  private RawClient.Answer post(String path, String json) {
+  private RawHttp.Answer post(String path, String json) {
     return client.send("POST", path, json == null ? null : json.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -3,6 +3,7 @@ package io.balsa.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.fuzz.Fuzzer;
+import io.balsa.kit.RawHttp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +36,7 @@ class HttpFuzzTest {
 
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeEach
   void start() {
@@ -173,7 +174,7 @@ class HttpFuzzTest {
 
   private int exchange(String method, String target, byte[] body, String... headers)
       throws RefusedException {
-    RawClient.Answer answer;
+    RawHttp.Answer answer;
     try {
       answer = client.send(method, target, body, headers);
       while (answer.status() == 100) {

@@ -2,6 +2,7 @@ package io.balsa.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.RawHttp;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,7 +31,7 @@ class HttpUpgradeTest {
   };
 
   private static ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeAll
   static void start() {
@@ -87,7 +88,7 @@ class HttpUpgradeTest {
   void invitesTheBodyInsteadOfSwitching() {
     client.write("PUT", "/v1/kv/asks", null, offer("Expect: 100-continue", "Content-Length: 10"));
     assertThat(client.read(false).status()).isEqualTo(100);
-    client.write("good: also".getBytes(StandardCharsets.US_ASCII));
+    client.write("good: also");
 
     assertThat(client.read(false).status()).isEqualTo(200);
     assertThat(client.send("GET", "/v1/kv/asks").text()).isEqualTo("good: also");
@@ -98,19 +99,17 @@ class HttpUpgradeTest {
   @ValueSource(strings = {"Content-Length: 10", "Transfer-Encoding: chunked"})
   void doesNotSwitchBeforeABodyHasCome(String header) {
     client.write("PUT", "/v1/kv/a", null, offer(header));
-    client.write(
-        (header.contains("chunked") ? "a\r\ngood: also\r\n0\r\n\r\n" : "good: also")
-            .getBytes(StandardCharsets.US_ASCII));
+    client.write(header.contains("chunked") ? "a\r\ngood: also\r\n0\r\n\r\n" : "good: also");
 
     assertThat(client.read(false).status()).isEqualTo(200);
     assertThat(client.send("GET", "/v1/kv/a").text()).isEqualTo("good: also");
   }
 
   @Test
-  void switchesWhereThereIsNoBody() throws Exception {
+  void switchesWhereThereIsNoBody() {
     client.write("GET", "/version", null, OFFER);
 
-    assertThat(client.readHead().status()).isEqualTo(101);
+    assertThat(client.read(true).status()).isEqualTo(101);
   }
 
   /** A proxy may pass on the one header and keep the others, which are for itself. */

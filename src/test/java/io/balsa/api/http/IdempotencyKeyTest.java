@@ -4,6 +4,7 @@ import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.request.Request;
+import io.balsa.kit.RawHttp;
 import io.balsa.mvcc.command.Once;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
@@ -16,13 +17,13 @@ class IdempotencyKeyTest {
   private static final String LEASE = "7000"; // The first that the replica grants.
 
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeEach
   void start() {
     server = ApiServer.start();
     client = server.client();
-    RawClient.Answer lease = client.send("POST", "/v1/leases", bytes("{\"ttlSeconds\":60}"));
+    RawHttp.Answer lease = client.send("POST", "/v1/leases", bytes("{\"ttlSeconds\":60}"));
     assertThat(lease.json().getString("id")).isEqualTo(LEASE);
   }
 
@@ -34,7 +35,7 @@ class IdempotencyKeyTest {
 
   @Test
   void aRepeatedPutIsAnsweredAsTheFirstTimeAndNotApplied() {
-    RawClient.Answer first = client.send("PUT", "/v1/kv/a", bytes("1"), key(1));
+    RawHttp.Answer first = client.send("PUT", "/v1/kv/a", bytes("1"), key(1));
     client.send("PUT", "/v1/kv/a", bytes("2"), key(2));
 
     assertRepeats(first, client.send("PUT", "/v1/kv/a", bytes("1"), key(1)));
@@ -48,9 +49,9 @@ class IdempotencyKeyTest {
   @Test
   void aRepeatedDeletionIsAnsweredAsTheFirstTimeAndNotApplied() {
     client.send("PUT", "/v1/kv/a", bytes("1"));
-    RawClient.Answer one = client.send("DELETE", "/v1/kv/a", key(1));
+    RawHttp.Answer one = client.send("DELETE", "/v1/kv/a", key(1));
     client.send("PUT", "/v1/kv/a", bytes("2"));
-    RawClient.Answer all = client.send("DELETE", "/v1/kv?prefix=a", key(2));
+    RawHttp.Answer all = client.send("DELETE", "/v1/kv?prefix=a", key(2));
     client.send("PUT", "/v1/kv/a", bytes("3"));
 
     assertRepeats(one, client.send("DELETE", "/v1/kv/a", key(1)));
@@ -68,7 +69,7 @@ class IdempotencyKeyTest {
             + "\"then\":[{\"get\":{\"key\":\"a\"}},{\"put\":{\"key\":\"a\",\"value\":\"1\"}},"
             + "{\"txn\":{\"then\":[{\"get\":{\"key\":\"a\"}}]}}],"
             + "\"else\":[{\"delete\":{\"key\":\"a\"}}]}";
-    RawClient.Answer first = client.send("POST", "/v1/txn", bytes(txn), key(1));
+    RawHttp.Answer first = client.send("POST", "/v1/txn", bytes(txn), key(1));
 
     assertRepeats(first, client.send("POST", "/v1/txn", bytes(txn), key(1)));
 
@@ -81,10 +82,10 @@ class IdempotencyKeyTest {
   @Test
   void aConditionThatFailedFailsAgainThoughItWouldHoldNow() {
     client.send("PUT", "/v1/kv/a", bytes("1"));
-    RawClient.Answer put = client.send("PUT", "/v1/kv/a", bytes("x"), "If-None-Match: *", key(1));
-    RawClient.Answer many =
+    RawHttp.Answer put = client.send("PUT", "/v1/kv/a", bytes("x"), "If-None-Match: *", key(1));
+    RawHttp.Answer many =
         client.send("PUT", "/v1/kv/b", bytes("x"), "If-Match: \"7\", \"8\"", key(2));
-    RawClient.Answer delete = client.send("DELETE", "/v1/kv/b", "If-Match: *", key(3));
+    RawHttp.Answer delete = client.send("DELETE", "/v1/kv/b", "If-Match: *", key(3));
     client.send("DELETE", "/v1/kv/a");
     client.send("PUT", "/v1/kv/b", bytes("2"));
 
@@ -102,7 +103,7 @@ class IdempotencyKeyTest {
 
   @Test
   void aConditionThatHeldHoldsAgainThoughItWouldFailNow() {
-    RawClient.Answer first = client.send("PUT", "/v1/kv/a", bytes("1"), "If-None-Match: *", key(1));
+    RawHttp.Answer first = client.send("PUT", "/v1/kv/a", bytes("1"), "If-None-Match: *", key(1));
 
     assertRepeats(first, client.send("PUT", "/v1/kv/a", bytes("1"), "If-None-Match: *", key(1)));
     assertThat(first.status()).isEqualTo(200);
@@ -147,7 +148,7 @@ class IdempotencyKeyTest {
       })
   void aMalformedKeyIsRefusedByNameWithTheRule(String header, String detail) {
     String line = "Idempotency-Key: " + header;
-    RawClient.Answer answer = client.send("PUT", "/v1/kv/a", bytes("1"), line);
+    RawHttp.Answer answer = client.send("PUT", "/v1/kv/a", bytes("1"), line);
 
     assertProblem(answer, 400, "Idempotency-Key: " + detail);
     assertThat(server.replica.requests).noneMatch(Request.Write.class::isInstance);
@@ -185,7 +186,7 @@ class IdempotencyKeyTest {
   void isRefusedWhereItHasNoEffect(String method, String target) {
     int before = server.replica.requests.size();
 
-    RawClient.Answer answer =
+    RawHttp.Answer answer =
         client.send(method, target, method.equals("POST") ? bytes("{}") : null, key(1));
 
     assertThat(answer.status()).isEqualTo(400);
@@ -207,7 +208,7 @@ class IdempotencyKeyTest {
   void whatIsTooOldOrOfNoSessionIsRefused() {
     client.send("PUT", "/v1/kv/a", bytes("1"), key(500));
 
-    RawClient.Answer old = client.send("PUT", "/v1/kv/a", bytes("2"), key(1));
+    RawHttp.Answer old = client.send("PUT", "/v1/kv/a", bytes("2"), key(1));
     assertProblem(
         old,
         409,
@@ -228,8 +229,8 @@ class IdempotencyKeyTest {
     client.send("PUT", "/v1/kv/a", bytes("1"), key(1));
     client.send("POST", "/v1/txn", bytes("{\"else\":[{\"delete\":{\"key\":\"b\"}}]}"), key(2));
 
-    for (RawClient.Answer answer :
-        new RawClient.Answer[] {
+    for (RawHttp.Answer answer :
+        new RawHttp.Answer[] {
           client.send("DELETE", "/v1/kv/a", key(1)),
           client.send("DELETE", "/v1/kv?prefix=a", key(1)),
           client.send("POST", "/v1/txn", bytes("{\"then\":[{\"delete\":{\"key\":\"a\"}}]}"), key(1))
@@ -244,7 +245,7 @@ class IdempotencyKeyTest {
     assertThat(client.send("GET", "/v1/kv/a").status()).isEqualTo(200);
   }
 
-  private static void assertRepeats(RawClient.Answer first, RawClient.Answer repeated) {
+  private static void assertRepeats(RawHttp.Answer first, RawHttp.Answer repeated) {
     assertThat(repeated.status()).isEqualTo(first.status());
     assertThat(repeated.headers()).isEqualTo(first.headers());
     assertThat(repeated.text()).isEqualTo(first.text());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.RawHttp;
 import io.balsa.mvcc.command.Op;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,10 +14,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyResourceTest {
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeEach
   void start() {
@@ -34,8 +36,8 @@ class KeyResourceTest {
   void putsAndGetsAnyBytes() {
     byte[] value = {0, 1, (byte) 0xff, '\n'};
 
-    RawClient.Answer put = client.send("PUT", "/v1/kv/a/b", value);
-    RawClient.Answer get = client.send("GET", "/v1/kv/a/b");
+    RawHttp.Answer put = client.send("PUT", "/v1/kv/a/b", value);
+    RawHttp.Answer get = client.send("GET", "/v1/kv/a/b");
 
     assertThat(put.status()).isEqualTo(200);
     assertThat(put.text()).isEqualTo("{\"revision\":2,\"version\":1}");
@@ -53,8 +55,8 @@ class KeyResourceTest {
 
   @Test
   void putsAnEmptyValueOnlyWhereTheClientSaysSo() {
-    RawClient.Answer declared = client.send("PUT", "/v1/kv/a", new byte[0]);
-    RawClient.Answer undeclared = client.send("PUT", "/v1/kv/a");
+    RawHttp.Answer declared = client.send("PUT", "/v1/kv/a", new byte[0]);
+    RawHttp.Answer undeclared = client.send("PUT", "/v1/kv/a");
 
     assertThat(declared.status()).isEqualTo(200);
     assertThat(client.send("GET", "/v1/kv/a").body()).isEmpty();
@@ -65,8 +67,8 @@ class KeyResourceTest {
   void headAnswersAsGetWithoutTheBody() {
     client.send("PUT", "/v1/kv/a", "value".getBytes(StandardCharsets.UTF_8));
 
-    RawClient.Answer head = client.send("HEAD", "/v1/kv/a");
-    RawClient.Answer missing = client.send("HEAD", "/v1/kv/b");
+    RawHttp.Answer head = client.send("HEAD", "/v1/kv/a");
+    RawHttp.Answer missing = client.send("HEAD", "/v1/kv/b");
 
     assertThat(head.status()).isEqualTo(200);
     assertThat(head.header("content-length")).isEqualTo("5");
@@ -105,8 +107,8 @@ class KeyResourceTest {
   void deletesOneKey() {
     put("a", "one");
 
-    RawClient.Answer first = client.send("DELETE", "/v1/kv/a");
-    RawClient.Answer second = client.send("DELETE", "/v1/kv/a");
+    RawHttp.Answer first = client.send("DELETE", "/v1/kv/a");
+    RawHttp.Answer second = client.send("DELETE", "/v1/kv/a");
 
     assertThat(first.text()).isEqualTo("{\"revision\":3,\"deleted\":1}");
     assertThat(second.text()).isEqualTo("{\"revision\":3,\"deleted\":0}");
@@ -121,7 +123,7 @@ class KeyResourceTest {
             .json()
             .getString("id");
 
-    RawClient.Answer put = client.send("PUT", "/v1/kv/a?lease=" + id, new byte[] {1});
+    RawHttp.Answer put = client.send("PUT", "/v1/kv/a?lease=" + id, new byte[] {1});
 
     assertThat(put.status()).isEqualTo(200);
     assertThat(client.send("GET", "/v1/kv/a").header("balsa-lease")).isEqualTo(id);
@@ -132,6 +134,9 @@ class KeyResourceTest {
   @CsvSource({
     "a/../b, a/../b",
     "./a, ./a",
+    "../txn, ../txn",
+    "a/, a/",
+    "a#b, a#b",
     "a//b, a//b",
     "/, /",
     "a+b, a+b",
@@ -166,11 +171,23 @@ class KeyResourceTest {
 
   @Test
   void takesBytesThatAreNotEscapedThoughTheyShouldBe() {
-    client.write("GET /v1/kv/\u00e4 HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+    // The second byte, 0x85, is a line terminator to a regular expression.
+    client.write("GET /v1/kv/\u00c5 HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.UTF_8));
     client.read(false);
 
     Op.Range range = (Op.Range) ((Request.Read) server.replica.requests.get(0)).op();
-    assertThat(range.keys().key()).isEqualTo(Bytes.utf8("ä"));
+    assertThat(range.keys().key()).isEqualTo(Bytes.utf8("Å"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "Host: a:b:c\r\n"})
+  void needsNoValidHost(String host) {
+    put("a#b", "one");
+    put("a#b", "two");
+
+    client.write("GET /v1/kv/a#b?revision=2 HTTP/1.1\r\n" + host + "\r\n");
+
+    assertThat(client.read(false).text()).isEqualTo("one");
   }
 
   @Test
@@ -222,7 +239,7 @@ class KeyResourceTest {
   void refusesBadInputByNameAndRule(String method, String target, String detail) {
     long before = await(server.replica.stateHash());
 
-    RawClient.Answer answer =
+    RawHttp.Answer answer =
         client.send(method, target, method.equals("PUT") ? new byte[] {1} : null);
 
     assertProblem(answer, 400, detail);
@@ -233,12 +250,14 @@ class KeyResourceTest {
   @ParameterizedTest
   @CsvSource({
     "POST, /v1/kv/a, 'GET, HEAD, PUT, DELETE'",
+    "POST, /v1/kv/../txn, 'GET, HEAD, PUT, DELETE'",
+    "POST, /v1/kv/, 'GET, HEAD, PUT, DELETE'",
     "PATCH, /v1/kv/a, 'GET, HEAD, PUT, DELETE'",
     "BREW, /v1/kv/a, 'GET, HEAD, PUT, DELETE'",
     "PUT, /v1/kv, 'GET, HEAD, DELETE'"
   })
   void namesTheMethodsAllowed(String method, String path, String allowed) {
-    RawClient.Answer answer = client.send(method, path, new byte[] {1});
+    RawHttp.Answer answer = client.send(method, path, new byte[] {1});
 
     assertProblem(answer, 405, null);
     assertThat(answer.header("allow")).isEqualTo(allowed);
@@ -263,7 +282,7 @@ class KeyResourceTest {
         .isEqualTo(200);
   }
 
-  static void assertProblem(RawClient.Answer answer, int status, String detail) {
+  static void assertProblem(RawHttp.Answer answer, int status, String detail) {
     assertThat(answer.status()).as(answer.text()).isEqualTo(status);
     assertThat(answer.header("content-type")).isEqualTo("application/problem+json");
     assertThat(answer.json().fieldNames())

@@ -4,6 +4,7 @@ import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.RawHttp;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class KeysResourceTest {
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeEach
   void start() {
@@ -163,7 +164,7 @@ class KeysResourceTest {
     put("a", "1");
     long before = await(server.replica.stateHash());
 
-    RawClient.Answer answer = client.send(method, "/v1/kv?" + (query == null ? "" : query));
+    RawHttp.Answer answer = client.send(method, "/v1/kv?" + (query == null ? "" : query));
 
     assertProblem(answer, 400, detail);
     assertThat(await(server.replica.stateHash())).isEqualTo(before);

@@ -2,6 +2,7 @@ package io.balsa.api.http;
 
 import static io.balsa.api.http.ApiServer.VERTX;
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Http2Frames.headers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
@@ -12,6 +13,8 @@ import io.balsa.client.RangeResult;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
 import io.balsa.kit.Ports;
+import io.balsa.kit.RawHttp;
+import io.balsa.kit.RawHttp2;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -68,15 +71,15 @@ class LongPagesTest {
         .collect(Collectors.joining(",", "\"items\":[", "]"));
   }
 
-  private static void assertBody(RawClient.Answer answer, String expected) {
+  private static void assertBody(RawHttp.Answer answer, String expected) {
     assertThat(answer.status()).as(answer::text).isEqualTo(200);
     assertThat(answer.text().replace(VALUE, "V")).isEqualTo(expected.replace(VALUE, "V"));
   }
 
   @Test
   void pagesComeWholeAndLeadToEachOther() {
-    try (RawClient client = new RawClient(port)) {
-      RawClient.Answer first = client.send("GET", "/v1/kv?prefix=a&limit=50&revision=81");
+    try (RawHttp client = new RawHttp(port)) {
+      RawHttp.Answer first = client.send("GET", "/v1/kv?prefix=a&limit=50&revision=81");
       String next = new JsonObject(first.text()).getString("next");
 
       assertBody(
@@ -97,9 +100,8 @@ class LongPagesTest {
         {"then":[{"get":{"key":"none"}},{"put":{"key":"mark","value":""}},{"get":{"prefix":"a"}},
           {"txn":{"then":[{"delete":{"key":"none"}},{"get":{"prefix":"a","limit":3}}]}},
           {"get":{"key":"none"}}]}""";
-    try (RawClient client = new RawClient(port)) {
-      RawClient.Answer answer =
-          client.send("POST", "/v1/txn", txn.getBytes(StandardCharsets.UTF_8));
+    try (RawHttp client = new RawHttp(port)) {
+      RawHttp.Answer answer = client.send("POST", "/v1/txn", txn.getBytes(StandardCharsets.UTF_8));
 
       assertBody(
           answer,
@@ -116,8 +118,8 @@ class LongPagesTest {
 
   @Test
   void longValuesWaitForRoomInsteadOfBeingRefused() throws Exception {
-    String[] get = OverloadTest.head("GET", "/v1/kv/large", "text/plain");
-    try (RawClient reader = new RawClient(port)) {
+    String[] get = headers("GET", "/v1/kv/large", "text/plain");
+    try (RawHttp reader = new RawHttp(port)) {
       try (RawHttp2 stalled = new RawHttp2(port)) { // Its window takes 64 KiB.
         stalled.request(1, get);
         stalled.next(1);
@@ -128,7 +130,7 @@ class LongPagesTest {
         reader.write("GET", "/v1/kv/large", null);
         await(member.client().get("large")); // Lets the member see these first.
       }
-      RawClient.Answer answer = reader.read(false);
+      RawHttp.Answer answer = reader.read(false);
 
       assertBody(answer, LARGE);
       assertThat(answer.header("content-length")).isEqualTo("1400000");

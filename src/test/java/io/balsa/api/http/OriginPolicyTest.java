@@ -3,6 +3,7 @@ package io.balsa.api.http;
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.RawHttp;
 import io.balsa.port.WebAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -19,7 +20,7 @@ class OriginPolicyTest {
       "{\"key\":\"YQ==\",\"value\":\"MQ==\"}".getBytes(StandardCharsets.US_ASCII);
 
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   private void start(WebAccess web) {
     server = ApiServer.start(options -> options.withWebAccess(web));
@@ -126,7 +127,7 @@ class OriginPolicyTest {
     start(new WebAccess(List.of(allowed), List.of("*")));
     String origin = "Origin: https://console.example:8443";
 
-    RawClient.Answer preflight =
+    RawHttp.Answer preflight =
         client.send(
             "OPTIONS",
             "/v3/kv/put",
@@ -134,8 +135,8 @@ class OriginPolicyTest {
             "Access-Control-Request-Method: POST",
             "Access-Control-Request-Headers: authorization,content-type",
             "Access-Control-Request-Private-Network: true");
-    RawClient.Answer put = client.send("PUT", "/v1/kv/a", new byte[1], origin);
-    RawClient.Answer json = client.send("POST", "/v3/kv/put", PUT, origin);
+    RawHttp.Answer put = client.send("PUT", "/v1/kv/a", new byte[1], origin);
+    RawHttp.Answer json = client.send("POST", "/v3/kv/put", PUT, origin);
 
     assertThat(preflight.status()).isEqualTo(200);
     assertThat(preflight.header("access-control-allow-methods"))
@@ -143,7 +144,7 @@ class OriginPolicyTest {
     assertThat(preflight.header("access-control-allow-headers"))
         .isEqualTo("authorization,content-type");
     assertThat(preflight.header("access-control-allow-private-network")).isEqualTo("true");
-    for (RawClient.Answer answer : List.of(preflight, put, json)) {
+    for (RawHttp.Answer answer : List.of(preflight, put, json)) {
       assertThat(answer.status()).isEqualTo(200);
       assertThat(answer.header("access-control-allow-origin"))
           .isEqualTo("https://console.example:8443");
@@ -170,23 +171,23 @@ class OriginPolicyTest {
   @Test
   void answersTheCheckOfAProxy() {
     start(WebAccess.OWN_PAGES);
-    client.write("OPTIONS / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    client.write("OPTIONS / HTTP/1.0\r\n\r\n");
 
     assertThat(client.read(true).status()).isEqualTo(200);
     assertThat(client.isClosedByServer()).isTrue();
     for (String path : List.of("*", "/health", "/v3/kv/range", "/v1/kv/a")) {
-      try (RawClient other = server.client()) {
+      try (RawHttp other = server.client()) {
         assertThat(other.send("OPTIONS", path).status()).as(path).isEqualTo(200);
       }
     }
   }
 
-  private RawClient.Answer send(String method, String target, String host, String... headers) {
+  private RawHttp.Answer send(String method, String target, String host, String... headers) {
     String head = method + " " + target + " HTTP/1.1\r\nHost: " + host + "\r\n";
     for (String header : headers) {
       head += header + "\r\n";
     }
-    client.write((head + "\r\n").getBytes(StandardCharsets.US_ASCII));
+    client.write(head + "\r\n");
     return client.read(false);
   }
 }

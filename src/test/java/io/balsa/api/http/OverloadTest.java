@@ -2,10 +2,13 @@ package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static io.balsa.kit.Await.until;
+import static io.balsa.kit.Http2Frames.headers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
+import io.balsa.kit.RawHttp;
+import io.balsa.kit.RawHttp2;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,12 +19,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OverloadTest {
-  private final List<RawClient> clients = new ArrayList<>();
+  private final List<RawHttp> clients = new ArrayList<>();
   private ApiServer server;
 
   @AfterEach
   void stop() {
-    clients.forEach(RawClient::close);
+    clients.forEach(RawHttp::close);
     server.close();
   }
 
@@ -34,8 +37,8 @@ class OverloadTest {
     }
     until(() -> server.replica.requests.size() == 3);
 
-    RawClient other = client();
-    RawClient.Answer refused = other.send("GET", "/v1/kv/a");
+    RawHttp other = client();
+    RawHttp.Answer refused = other.send("GET", "/v1/kv/a");
 
     assertProblem(refused, 429, "3 requests are in flight, the limit is 3");
     assertThat(refused.header("retry-after")).isEqualTo("1");
@@ -48,10 +51,7 @@ class OverloadTest {
     server.replica.silent = true;
     try (RawHttp2 busy = new RawHttp2(server.port)) {
       for (int stream = 1; stream <= 9; stream += 2) {
-        String[] head = {
-          ":method", "GET", ":scheme", "http", ":path", "/v1/kv/a", ":authority", "a"
-        };
-        busy.request(stream, head);
+        busy.request(stream, headers("GET", "/v1/kv/a", "text/plain"));
       }
       busy.next(9);
       assertThat(busy.next(9).text())
@@ -77,14 +77,14 @@ class OverloadTest {
     client().write("GET", "/v1/kv/a", null);
     until(() -> server.replica.requests.size() == 1);
     try (RawHttp2 busy = new RawHttp2(server.port)) {
-      busy.widen(1 << 30);
+      busy.widen(0, 1 << 30);
       int stream = 1;
       int overtaken = 0;
       for (int round = 0; round < 100 && overtaken == 0; round++) {
         for (int i = 0; i < 500; i++, stream += 2) {
-          busy.request(stream, head("POST", path, type));
+          busy.request(stream, headers("POST", path, type));
         }
-        busy.request(stream, head("GET", "/version", "text/plain"));
+        busy.request(stream, headers("GET", "/version", "text/plain"));
         List<Integer> answered = new ArrayList<>();
         while (answered.size() <= 500) {
           answered.add(busy.next(frame -> frame.type() == RawHttp2.HEADERS).stream());
@@ -103,7 +103,7 @@ class OverloadTest {
   void aConnectionWithManyOpenCallsIsReadInSmallParts() throws IOException {
     server = ApiServer.start();
     server.replica.silent = true;
-    String[] head = head("GET", "/v1/kv/" + "a".repeat(100), "text/plain");
+    String[] head = headers("GET", "/v1/kv/" + "a".repeat(100), "text/plain");
     try (RawHttp2 busy = new RawHttp2(server.port)) {
       for (int sent = 1; sent <= 2_000; sent++) {
         busy.request(2 * sent - 1, head);
@@ -119,18 +119,12 @@ class OverloadTest {
     assertThat(server.replica.largestBatch).isLessThanOrEqualTo(100); // Each has 190 bytes.
   }
 
-  static String[] head(String method, String path, String type) {
-    return new String[] {
-      ":method", method, ":scheme", "http", ":path", path, ":authority", "a", "content-type", type
-    };
-  }
-
   @Test
   void connectionsAreClientsThatTakeTurns() {
     server = ApiServer.start();
     byte[] put = "{\"key\":\"YQ==\"}".getBytes(StandardCharsets.UTF_8);
-    RawClient one = client();
-    RawClient other = client();
+    RawHttp one = client();
+    RawHttp other = client();
 
     one.send("PUT", "/v1/kv/a", new byte[1]);
     other.send("PUT", "/v1/kv/a", new byte[1]);
@@ -146,7 +140,7 @@ class OverloadTest {
   @Test
   void takesRequestsAgainWhenOthersAreDone() {
     server = ApiServer.start(options -> options.withFlightLimits(1, 1 << 24, 10, 1 << 16));
-    RawClient client = client();
+    RawHttp client = client();
 
     // Each kind of end must give back what was taken.
     for (int i = 0; i < 3; i++) {
@@ -156,7 +150,7 @@ class OverloadTest {
       assertThat(client.send("PUT", "/v1/kv/a", new byte[2 << 20]).status()).isEqualTo(413);
       assertThat(client.send("GET", "/v1/kv?prefix=").status()).isEqualTo(200);
       assertThat(client.send("POST", "/v1/txn", new byte[] {'{'}).status()).isEqualTo(400);
-      RawClient leaver = client();
+      RawHttp leaver = client();
       leaver.write("PUT", "/v1/kv/a", null, "Content-Length: 10", "Expect: 100-continue");
       assertThat(leaver.read(false).status()).as("it has come").isEqualTo(100);
       assertThat(client.send("GET", "/v1/kv/a").status()).isEqualTo(429);
@@ -194,11 +188,11 @@ class OverloadTest {
                 options
                     .withRequestLimits(20_000, 128, 7_000)
                     .withFlightLimits(100, 60_000, 10, 1 << 16));
-    RawClient slow = client();
+    RawHttp slow = client();
     slow.write("PUT", "/v1/kv/a", null, "Content-Length: 20000");
     slow.write(new byte[19_999]);
 
-    RawClient chunked = client();
+    RawHttp chunked = client();
     until(() -> putChunked(chunked, 15_000).status() == 429);
     assertThat(putChunked(chunked, 15_000).text())
         .contains("bytes of bodies are on their way, the limit is 30000, wanted");
@@ -211,7 +205,7 @@ class OverloadTest {
     assertThat(putChunked(chunked, 15_000).status()).isEqualTo(200);
   }
 
-  private static RawClient.Answer putChunked(RawClient client, int size) {
+  private static RawHttp.Answer putChunked(RawHttp client, int size) {
     client.write("PUT", "/v1/kv/a", null, "Transfer-Encoding: chunked");
     String chunk = Integer.toHexString(size) + "\r\n" + "x".repeat(size) + "\r\n0\r\n\r\n";
     client.write(chunk.getBytes(StandardCharsets.US_ASCII));
@@ -223,19 +217,19 @@ class OverloadTest {
     server = ApiServer.start(options -> options.withFlightLimits(1, 1 << 24, 10, 1 << 16));
     server.replica.override = request -> new Reply.Refused(Refusal.NO_LEADER, false, "none");
     for (int i = 0; i < 20; i++) {
-      RawClient leaver = client();
+      RawHttp leaver = client();
       leaver.write("GET", "/v1/kv/a", null);
       leaver.close();
     }
 
-    RawClient client = client();
+    RawHttp client = client();
     until(() -> client.send("GET", "/v1/kv/a").status() == 503);
   }
 
   @Test
   void aClientThatSendsWithoutReadingIsServedNoFasterThanItReads() throws Exception {
     server = ApiServer.start();
-    try (RawClient setter = server.client()) {
+    try (RawHttp setter = server.client()) {
       setter.send("PUT", "/v1/kv/short", new byte[4_000]);
       setter.send("PUT", "/v1/kv/long", new byte[200_000]);
     }
@@ -247,7 +241,7 @@ class OverloadTest {
   /** How many of so many gets are served before the first answer is read; then reads them all. */
   private int servedWithoutReading(String key, int gets) throws Exception {
     server.replica.requests.clear();
-    RawClient greedy = client();
+    RawHttp greedy = client();
     Thread sender =
         new Thread(
             () -> {
@@ -286,7 +280,7 @@ class OverloadTest {
                 options
                     .withRequestLimits(20_000, 128, 7_000)
                     .withFlightLimits(100, 40_000, 10, 1 << 16));
-    RawClient client = client();
+    RawHttp client = client();
     client.send("PUT", "/v1/kv/long", new byte[20_000]); // 120,000 as JSON.
     String half = "x".repeat(10_000);
     client.send("PUT", "/v1/kv/half", half.getBytes(StandardCharsets.UTF_8));
@@ -294,9 +288,9 @@ class OverloadTest {
         "{\"get\":{\"key\":\"half\"}},{\"get\":{\"key\":\"half\"}},{\"get\":{\"key\":\"half\"}}";
     String put = "{\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"1\"}},";
 
-    RawClient.Answer bounded =
+    RawHttp.Answer bounded =
         client.send("POST", "/v1/txn", (put + gets + "]}").getBytes(StandardCharsets.UTF_8));
-    RawClient.Answer inParts =
+    RawHttp.Answer inParts =
         client.send(
             "POST",
             "/v1/txn",
@@ -308,8 +302,8 @@ class OverloadTest {
     assertThat(inParts.body()).hasSizeGreaterThan(100_000);
   }
 
-  private RawClient client() {
-    RawClient client = server.client();
+  private RawHttp client() {
+    RawHttp client = server.client();
     clients.add(client);
     return client;
   }

@@ -2,6 +2,7 @@ package io.balsa.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.RawHttp;
 import io.balsa.port.WebAccess;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -14,10 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PageResourceTest {
   private static final Pattern FILE = Pattern.compile("(?:src|href|from)=?\\s?\"([^\"#]+)\"");
 
-  private static RawClient.Answer get(boolean writes, String path) {
+  private static RawHttp.Answer get(boolean writes, String path) {
     WebAccess web = new WebAccess(List.of(), List.of("*"), List.of(), writes);
     try (ApiServer server = ApiServer.start(options -> options.withWebAccess(web));
-        RawClient client = server.client()) {
+        RawHttp client = server.client()) {
       return client.send("GET", path);
     }
   }
@@ -31,7 +32,7 @@ class PageResourceTest {
     "/page/uplot.js, text/javascript"
   })
   void filesLoadNothingFromElsewhere(String path, String type) {
-    RawClient.Answer answer = get(false, path);
+    RawHttp.Answer answer = get(false, path);
 
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.header("content-type")).startsWith(type);
@@ -44,7 +45,7 @@ class PageResourceTest {
   @Test
   void everyFileThatIsNamedIsThere() {
     try (ApiServer server = ApiServer.start();
-        RawClient client = server.client()) {
+        RawHttp client = server.client()) {
       for (String file : new String[] {"/", "/page/main.js", "/page/keys.js", "/page/cluster.js"}) {
         String text = client.send("GET", file).text();
         assertThat(FILE.matcher(text).results().map(each -> each.group(1)))

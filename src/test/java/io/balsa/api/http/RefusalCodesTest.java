@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
+import io.balsa.kit.RawHttp;
 import io.balsa.protocol.RefusalCodes;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterAll;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What a client without a library sees of each refusal, by both APIs of the client port. */
 class RefusalCodesTest {
   private static ApiServer server;
-  private static RawClient client;
+  private static RawHttp client;
 
   @BeforeAll
   static void start() {
@@ -35,14 +36,14 @@ class RefusalCodesTest {
         request -> new Reply.Refused(refusal, false, "found this, expected that");
     RefusalCodes codes = RefusalCodes.of(refusal);
 
-    RawClient.Answer http = client.send("PUT", "/v1/kv/k", new byte[] {1});
+    RawHttp.Answer http = client.send("PUT", "/v1/kv/k", new byte[] {1});
     assertThat(http.status()).isEqualTo(codes.http());
     assertThat(http.json().getString("type")).isEqualTo("urn:balsa:problem:" + codes.kind());
     assertThat(http.json().getString("title")).isEqualTo(codes.title());
     assertThat(http.json().getString("detail")).isEqualTo("found this, expected that");
 
     byte[] put = "{\"key\":\"aw==\"}".getBytes(StandardCharsets.UTF_8);
-    RawClient.Answer etcd = client.send("POST", "/v3/kv/put", put);
+    RawHttp.Answer etcd = client.send("POST", "/v3/kv/put", put);
     assertThat(etcd.json().getInteger("code")).isEqualTo(codes.grpc().number());
     assertThat(etcd.json().getString("message"))
         .isEqualTo(

@@ -11,6 +11,8 @@ import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.RawHttp;
+import io.balsa.kit.RawHttp2;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
@@ -22,7 +24,6 @@ import io.vertx.core.http.HttpVersion;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,7 +39,7 @@ class SlowClientTimeoutsTest {
   private static final int LIMIT_MILLIS = 1_500;
   private static final byte[] BYTE = {'x'};
 
-  private final List<RawClient> clients = new ArrayList<>();
+  private final List<RawHttp> clients = new ArrayList<>();
   private ApiServer server;
 
   @BeforeEach
@@ -48,7 +49,7 @@ class SlowClientTimeoutsTest {
 
   @AfterEach
   void stop() {
-    clients.forEach(RawClient::close);
+    clients.forEach(RawHttp::close);
     server.close();
   }
 
@@ -58,29 +59,29 @@ class SlowClientTimeoutsTest {
 
   @Test
   void closesAConnectionThatNeverEndsItsHead() {
-    RawClient client = client();
-    client.write("GET /version HTTP/1.1\r\nX: ".getBytes(StandardCharsets.US_ASCII));
+    RawHttp client = client();
+    client.write("GET /version HTTP/1.1\r\nX: ");
 
     assertCutOffWhileItDrips(client);
   }
 
   @Test
   void closesAConnectionThatNeverEndsItsSecondHead() {
-    RawClient client = client();
+    RawHttp client = client();
     assertThat(client.send("GET", "/version").status()).isEqualTo(200);
-    client.write("GET /version HTTP/1.1\r\nX: ".getBytes(StandardCharsets.US_ASCII));
+    client.write("GET /version HTTP/1.1\r\nX: ");
 
     assertCutOffWhileItDrips(client);
   }
 
   @Test
   void refusesABodyThatNeverEnds() {
-    RawClient client = client();
+    RawHttp client = client();
     client.write("PUT", "/v1/kv/a", null, "Content-Length: 1000000");
     Thread dripping = new Thread(() -> assertCutOffWhileItDrips(client));
     dripping.start();
 
-    RawClient.Answer answer = client.read(false);
+    RawHttp.Answer answer = client.read(false);
 
     assertProblem(answer, 408, "body: not complete within 1500 ms");
     assertThat(answer.header("connection")).isEqualTo("close");
@@ -90,7 +91,7 @@ class SlowClientTimeoutsTest {
 
   @Test
   void keepsAConnectionOnWhichRequestsAreMade() {
-    RawClient client = client();
+    RawHttp client = client();
     long end = System.nanoTime() + 2 * LIMIT_MILLIS * 1_000_000L;
     while (System.nanoTime() - end < 0) {
       assertThat(client.send("PUT", "/v1/kv/a", BYTE).status()).isEqualTo(200);
@@ -138,10 +139,10 @@ class SlowClientTimeoutsTest {
 
   @Test
   void keepsAWatchForAsLongAsThereAreEvents() {
-    RawClient watch = client();
+    RawHttp watch = client();
     watch.write("GET", "/v1/watch", null);
-    assertThat(head(watch).status()).isEqualTo(200);
-    RawClient writer = client();
+    assertThat(watch.read(true).status()).isEqualTo(200);
+    RawHttp writer = client();
     long end = System.nanoTime() + 2 * LIMIT_MILLIS * 1_000_000L;
     while (System.nanoTime() - end < 0) {
       assertThat(writer.send("PUT", "/v1/kv/a", BYTE).status()).isEqualTo(200);
@@ -201,7 +202,7 @@ class SlowClientTimeoutsTest {
   }
 
   /** Sends a byte now and then until it is cut off: too few for a head that is too large. */
-  private static void assertCutOffWhileItDrips(RawClient client) {
+  private static void assertCutOffWhileItDrips(RawHttp client) {
     long[] last = {System.nanoTime()};
     until(
         () -> {
@@ -217,16 +218,8 @@ class SlowClientTimeoutsTest {
         });
   }
 
-  private static RawClient.Answer head(RawClient client) {
-    try {
-      return client.readHead();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private RawClient client() {
-    RawClient client = server.client();
+  private RawHttp client() {
+    RawHttp client = server.client();
     clients.add(client);
     return client;
   }

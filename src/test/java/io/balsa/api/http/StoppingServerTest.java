@@ -1,8 +1,11 @@
 package io.balsa.api.http;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Http2Frames.headers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.RawHttp;
+import io.balsa.kit.RawHttp2;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,13 +15,13 @@ class StoppingServerTest {
   @Test
   void answersRequestsThatWereOnTheirWayAndThenEndsTheConnection() throws IOException {
     try (ApiServer server = ApiServer.start();
-        RawClient busy = server.client();
-        RawClient idle = server.client()) {
+        RawHttp busy = server.client();
+        RawHttp idle = server.client()) {
       assertThat(busy.send("GET", "/version").header("connection")).isNull();
       assertThat(idle.send("GET", "/version").status()).isEqualTo(200);
 
       Future<Void> stopped = server.undeploy();
-      RawClient.Answer answer;
+      RawHttp.Answer answer;
       do { // A connection that ends without having said so fails here.
         answer = busy.send("GET", "/version");
         assertThat(answer.status()).isEqualTo(200);
@@ -33,9 +36,7 @@ class StoppingServerTest {
 
   @Test
   void announcesItsEndOverHttp2BeforeItRefusesAStream() throws IOException {
-    String[] version = {
-      ":method", "GET", ":scheme", "http", ":path", "/version", ":authority", "127.0.0.1"
-    };
+    String[] version = headers("GET", "/version", "text/plain");
     try (ApiServer server = ApiServer.start();
         RawHttp2 client = new RawHttp2(server.port)) {
       client.request(1, version);

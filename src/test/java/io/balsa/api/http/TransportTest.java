@@ -7,6 +7,9 @@ import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Endpoint;
+import io.balsa.kit.EventStream;
+import io.balsa.kit.RawHttp;
+import io.balsa.kit.RawHttp2;
 import io.balsa.kit.TestKeys;
 import io.balsa.port.ApiOptions;
 import io.vertx.core.Future;
@@ -187,7 +190,6 @@ class TransportTest {
     try (RawHttp2 client = new RawHttp2(server.port)) {
       client.head(
           1,
-          0,
           ":method",
           method,
           ":scheme",
@@ -283,7 +285,7 @@ class TransportTest {
 
     await(Future.all(puts));
 
-    try (RawClient raw = server.client()) {
+    try (RawHttp raw = server.client()) {
       assertThat(raw.send("GET", "/v1/kv?limit=1").json().getLong("count")).isEqualTo(500);
     }
     client.close();
@@ -291,9 +293,9 @@ class TransportTest {
 
   @Test
   void stoppingEndsWatchesAndLetsRequestsFinish() {
-    EventStream watch = new EventStream(server, "/v1/watch");
+    EventStream watch = new EventStream(server.client(), "/v1/watch");
     watch.next();
-    RawClient client = server.client();
+    RawHttp client = server.client();
     client.write("PUT", "/v1/kv/a", null, "Content-Length: 2", "Expect: 100-continue");
     // Only now the server surely has a request to wait for.
     assertThat(client.read(false).status()).isEqualTo(100);
@@ -319,7 +321,7 @@ class TransportTest {
     assertThat(send(http2, HttpMethod.POST, "/v1/kv/a", Buffer.buffer("x")).statusCode())
         .isEqualTo(405);
     assertThat(send(http2, HttpMethod.GET, "/v1/kv", null).statusCode()).isEqualTo(200);
-    try (RawClient raw = server.client()) {
+    try (RawHttp raw = server.client()) {
       assertProblem(raw.send("GET", "/v1/kv/a"), 404, null);
     }
     await(http2.close());
@@ -338,7 +340,7 @@ class TransportTest {
                     new ServerSSLOptions().setKeyCertOptions(key),
                     "1.2.3",
                     options.registry()));
-    try (RawClient cleartext = new RawClient(server.ports.get(1))) {
+    try (RawHttp cleartext = new RawHttp(server.ports.get(1))) {
       assertThat(cleartext.send("GET", "/version").status()).isEqualTo(200);
     }
 

@@ -5,6 +5,7 @@ import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.request.Request;
+import io.balsa.kit.RawHttp;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TxnResourceTest {
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeEach
   void start() {
@@ -174,7 +175,7 @@ class TxnResourceTest {
   void refusesBadInputByPlaceAndRule(String body, String detail) {
     long before = await(server.replica.stateHash());
 
-    RawClient.Answer answer = post(body == null ? "" : body);
+    RawHttp.Answer answer = post(body == null ? "" : body);
 
     assertProblem(answer, 400, detail);
     assertThat(server.replica.requests).isEmpty();
@@ -183,7 +184,7 @@ class TxnResourceTest {
 
   @Test
   void refusesAKeyWrittenTwiceOnOnePath() {
-    RawClient.Answer answer =
+    RawHttp.Answer answer =
         post("{'then':[{'put':{'key':'a','value':'1'}},{'put':{'key':'a','value':'2'}}]}");
 
     assertProblem(answer, 400, "key a is written twice on one path of the transaction");
@@ -244,7 +245,7 @@ class TxnResourceTest {
     assertProblem(client.send("POST", "/v1/txn"), 400, "body: missing, expected a JSON document");
   }
 
-  private RawClient.Answer post(String json) {
+  private RawHttp.Answer post(String json) {
     return client.send("POST", "/v1/txn", json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -5,6 +5,8 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.EventStream;
+import io.balsa.kit.RawHttp;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +19,7 @@ class WatchTest {
   private static final int WINDOW_BYTES = 64 << 10;
 
   private ApiServer server;
-  private RawClient client;
+  private RawHttp client;
 
   @BeforeEach
   void start() {
@@ -34,7 +36,7 @@ class WatchTest {
   @Test
   void beginsWithHeadersAndProgress() {
     put("a", "1");
-    try (EventStream stream = new EventStream(server, "/v1/watch")) {
+    try (EventStream stream = new EventStream(server.client(), "/v1/watch")) {
       assertThat(stream.head.status()).isEqualTo(200);
       assertThat(stream.head.header("content-type")).isEqualTo("text/event-stream");
       assertThat(stream.head.header("cache-control")).isEqualTo("no-store");
@@ -45,7 +47,7 @@ class WatchTest {
 
   @Test
   void tellsEachRevisionInOneEvent() {
-    try (EventStream stream = new EventStream(server, "/v1/watch")) {
+    try (EventStream stream = new EventStream(server.client(), "/v1/watch")) {
       stream.next();
       put("a", "ä\n");
       client.send(
@@ -70,7 +72,7 @@ class WatchTest {
   @Test
   void addsTheItemBeforeWhereAsked() {
     put("a", "1");
-    try (EventStream stream = new EventStream(server, "/v1/watch?key=a&previous=true")) {
+    try (EventStream stream = new EventStream(server.client(), "/v1/watch?key=a&previous=true")) {
       stream.next();
       put("a", "2");
       client.send("DELETE", "/v1/kv/a");
@@ -86,8 +88,8 @@ class WatchTest {
 
   @Test
   void tellsOnlyOfTheKeysWanted() {
-    try (EventStream prefix = new EventStream(server, "/v1/watch?prefix=a/");
-        EventStream key = new EventStream(server, "/v1/watch?key=%ff")) {
+    try (EventStream prefix = new EventStream(server.client(), "/v1/watch?prefix=a/");
+        EventStream key = new EventStream(server.client(), "/v1/watch?key=%ff")) {
       prefix.next();
       key.next();
       put("b", "no");
@@ -107,7 +109,8 @@ class WatchTest {
     String last = "1";
     long expected = 2;
     while (expected <= 31) {
-      try (EventStream stream = new EventStream(server, "/v1/watch", "Last-Event-ID: " + last)) {
+      try (EventStream stream =
+          new EventStream(server.client(), "/v1/watch", "Last-Event-ID: " + last)) {
         for (int i = 0; i < 7 && expected <= 31; i++, expected++) {
           EventStream.Event event = stream.nextChange();
           assertThat(event.data().getLong("revision")).isEqualTo(expected);
@@ -123,8 +126,9 @@ class WatchTest {
     put("a", "2");
     put("a", "3");
 
-    try (EventStream from = new EventStream(server, "/v1/watch?from=3");
-        EventStream resumed = new EventStream(server, "/v1/watch?from=2", "Last-Event-ID: 3")) {
+    try (EventStream from = new EventStream(server.client(), "/v1/watch?from=3");
+        EventStream resumed =
+            new EventStream(server.client(), "/v1/watch?from=2", "Last-Event-ID: 3")) {
       assertThat(from.nextChange().id()).isEqualTo("3");
       assertThat(resumed.nextChange().id()).isEqualTo("4");
     }
@@ -135,9 +139,9 @@ class WatchTest {
     put("a", "1");
 
     // Behind: revision 2 is still to come. Ahead: resuming from 2 would bring 3 to 8.
-    try (EventStream behind = new EventStream(server, "/v1/watch?from=2");
-        EventStream ahead = new EventStream(server, "/v1/watch?from=9");
-        EventStream next = new EventStream(server, "/v1/watch?from=3")) {
+    try (EventStream behind = new EventStream(server.client(), "/v1/watch?from=2");
+        EventStream ahead = new EventStream(server.client(), "/v1/watch?from=9");
+        EventStream next = new EventStream(server.client(), "/v1/watch?from=3")) {
       assertThat(behind.next().raw()).isEqualTo("event: progress\ndata: {\"revision\":2}\n\n");
       assertThat(ahead.next().raw()).isEqualTo("event: progress\ndata: {\"revision\":2}\n\n");
       assertThat(next.next().id()).isEqualTo("2");
@@ -151,7 +155,7 @@ class WatchTest {
     put("a", "3");
     client.send("POST", "/v1/compact", "{\"revision\":3}".getBytes(StandardCharsets.UTF_8));
 
-    try (EventStream stream = new EventStream(server, "/v1/watch?from=2")) {
+    try (EventStream stream = new EventStream(server.client(), "/v1/watch?from=2")) {
       assertThat(stream.nextChange().raw())
           .isEqualTo("event: compacted\ndata: {\"compactRevision\":3}\n\n");
       assertThat(stream.next()).isNull();
@@ -174,7 +178,7 @@ class WatchTest {
         "                 | 9223372036854775807 | Last-Event-ID: found '9223372036854775807', expected a whole number from 0 to 9223372036854775806",
       })
   void refusesBadInputByNameAndRule(String query, String lastEventId, String detail) {
-    RawClient.Answer answer =
+    RawHttp.Answer answer =
         lastEventId == null
             ? client.send("GET", "/v1/watch?" + query)
             : client.send("GET", "/v1/watch", "Last-Event-ID: " + lastEventId);
@@ -185,7 +189,7 @@ class WatchTest {
 
   @Test
   void closesItsWatchWhenTheClientLeaves() {
-    EventStream stream = new EventStream(server, "/v1/watch");
+    EventStream stream = new EventStream(server.client(), "/v1/watch");
     stream.next();
     assertThat(await(server.replica.openWatches())).isEqualTo(1);
 
@@ -196,7 +200,7 @@ class WatchTest {
 
   @Test
   void saysWhyTheReplicaEndsIt() {
-    try (EventStream stream = new EventStream(server, "/v1/watch")) {
+    try (EventStream stream = new EventStream(server.client(), "/v1/watch")) {
       stream.next();
       await(server.replica.endWatches());
 
@@ -208,7 +212,8 @@ class WatchTest {
   @Test
   void givesSignsOfLifeToAClientThatAsksForThem() {
     String alive = "event: alive\ndata: {\"intervalMs\":250}\n\n";
-    try (EventStream stream = new EventStream(server, "/v1/watch", "Balsa-Alive-Ms: 250")) {
+    try (EventStream stream =
+        new EventStream(server.client(), "/v1/watch", "Balsa-Alive-Ms: 250")) {
       assertThat(stream.next().raw()).isEqualTo(alive);
       assertThat(stream.next().type()).isEqualTo("progress");
       assertThat(stream.next().raw()).isEqualTo(alive);
@@ -217,14 +222,14 @@ class WatchTest {
 
   @Test
   void refusesMoreWatchesThanItsLimit() {
-    try (EventStream one = new EventStream(server, "/v1/watch");
-        EventStream two = new EventStream(server, "/v1/watch");
-        EventStream three = new EventStream(server, "/v1/watch")) {
+    try (EventStream one = new EventStream(server.client(), "/v1/watch");
+        EventStream two = new EventStream(server.client(), "/v1/watch");
+        EventStream three = new EventStream(server.client(), "/v1/watch")) {
       assertThat(List.of(one.next(), two.next(), three.next())).hasSize(3);
       assertProblem(client.send("GET", "/v1/watch"), 429, "3 watches are open, the limit is 3");
     }
     until(() -> await(server.replica.openWatches()) == 0);
-    try (EventStream again = new EventStream(server, "/v1/watch")) {
+    try (EventStream again = new EventStream(server.client(), "/v1/watch")) {
       assertThat(again.next()).isNotNull();
     }
   }
@@ -232,7 +237,7 @@ class WatchTest {
   @Test
   void deliversFarMoreThanTheWindowToAClientThatReads() {
     String value = "x".repeat(10_000);
-    try (EventStream stream = new EventStream(server, "/v1/watch")) {
+    try (EventStream stream = new EventStream(server.client(), "/v1/watch")) {
       for (int i = 0; i < 200; i++) {
         put("k", value + i);
       }
@@ -250,7 +255,7 @@ class WatchTest {
     for (int i = 0; i < 500; i++) {
       put("k" + (1_000 + i), "x".repeat(1_000));
     }
-    try (EventStream stream = new EventStream(server, "/v1/watch?previous=true")) {
+    try (EventStream stream = new EventStream(server.client(), "/v1/watch?previous=true")) {
       stream.next();
       client.send("DELETE", "/v1/kv?prefix=k");
       put("after", "1");
@@ -265,7 +270,7 @@ class WatchTest {
   @Test
   void aClientThatDoesNotReadHoldsUpOneWindowAndIsCutOffWithThePlaceToResume() {
     byte[] value = new byte[10_000]; // 60,000 of text, as each zero byte is six characters.
-    EventStream slow = new EventStream(server, "/v1/watch");
+    EventStream slow = new EventStream(server.client(), "/v1/watch");
     slow.next();
     int puts = 400; // 24 MB of text: more than all socket buffers and the window together.
     for (int i = 0; i < puts; i++) {
@@ -286,7 +291,7 @@ class WatchTest {
     assertThat(expected).isLessThan(2 + puts);
     assertThat(slow.next()).isNull();
     slow.close();
-    try (EventStream resumed = new EventStream(server, "/v1/watch?from=" + expected)) {
+    try (EventStream resumed = new EventStream(server.client(), "/v1/watch?from=" + expected)) {
       for (; expected < 2 + puts; expected++) {
         assertThat(resumed.nextChange().id()).isEqualTo(Long.toString(expected));
       }

@@ -6,13 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.http.ApiServer;
 import io.balsa.bus.Addresses;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.RawHttp;
 import io.balsa.port.ApiOptions;
 import io.balsa.verticle.ApiVerticle;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.io.IOException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -82,8 +81,8 @@ class DescriptorReserveTest {
             descriptors);
     String deployment = await(ApiServer.VERTX.deployVerticle(api));
     int port = api.ports().get(0);
-    try (Socket served = new Socket("127.0.0.1", port)) {
-      assertThat(firstByteOfAnAnswer(served)).isEqualTo('H');
+    try (RawHttp served = new RawHttp(port)) {
+      assertThat(served.send("GET", "/version").status()).isEqualTo(200);
       open.set(151);
       nanos.addAndGet(SECOND);
 
@@ -91,21 +90,9 @@ class DescriptorReserveTest {
         silent.setSoTimeout(20_000);
         assertThat(silent.getInputStream().read()).isEqualTo(-1);
       }
-      assertThat(firstByteOfAnAnswer(served)).isEqualTo('H');
+      assertThat(served.send("GET", "/version").status()).isEqualTo(200);
     } finally {
       await(ApiServer.VERTX.undeploy(deployment));
     }
-  }
-
-  private static int firstByteOfAnAnswer(Socket socket) throws IOException {
-    socket
-        .getOutputStream()
-        .write("GET /version HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-    int first = socket.getInputStream().read();
-    int last = first;
-    while (last != '}' && last >= 0) { // The end of its body.
-      last = socket.getInputStream().read();
-    }
-    return first;
   }
 }
