@@ -25,6 +25,7 @@ import java.util.Timer;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 
@@ -67,18 +68,16 @@ class LayeringTest {
               "engine.backup",
               List.of("data", "raft.message", "mvcc..", "storage.bolt", "storage.file")),
           entry(
-              "engine.replica..",
-              List.of(
-                  "engine.replica..",
-                  "data",
-                  "raft.message",
-                  "raft.confchange",
-                  "mvcc..",
-                  "storage..",
-                  "engine",
-                  "engine.backup",
-                  "engine.disk",
-                  "engine.request")),
+              "engine.replica.replication",
+              List.of("data", "raft.message", "raft.confchange", "engine", "engine.request")),
+          entry("engine.replica.state", replica("replication")),
+          entry("engine.replica.cluster", replica("replication", "state")),
+          entry("engine.replica.store", replica("replication", "state", "cluster")),
+          entry("engine.replica.snapshot", replica("replication", "state", "store")),
+          entry("engine.replica.status", replica("replication", "state", "cluster", "store")),
+          entry(
+              "engine.replica",
+              replica("replication", "state", "cluster", "store", "snapshot", "status")),
           entry("protocol", List.of("data", "engine.request", "mvcc.command")),
           entry("wire..", List.of("data", "raft.message", "wire..")),
           entry(
@@ -150,7 +149,6 @@ class LayeringTest {
                   "port..",
                   "api..",
                   "protocol",
-                  "config",
                   "discovery",
                   "verticle..")),
           entry(
@@ -411,6 +409,21 @@ class LayeringTest {
     return new ClassFileImporter()
         .withImportOption(file -> !file.contains("/proto/"))
         .importUrl(type.getProtectionDomain().getCodeSource().getLocation());
+  }
+
+  /** What a part of the replica may import: the layers below it, and these of its folders. */
+  private static List<String> replica(String... folders) {
+    Stream<String> below =
+        Stream.of(
+            "data",
+            "raft.message",
+            "mvcc..",
+            "storage..",
+            "engine",
+            "engine.backup",
+            "engine.disk",
+            "engine.request");
+    return Stream.concat(below, Stream.of(folders).map(name -> "engine.replica." + name)).toList();
   }
 
   private static DescribedPredicate<JavaClass> isNot(Class<?> type) {

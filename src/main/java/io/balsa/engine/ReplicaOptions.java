@@ -27,7 +27,7 @@ public final class ReplicaOptions {
   public AutoCompaction autoCompaction = AutoCompaction.NONE;
   public int txnOpsMax = 128; // Conditions, and operations of a branch, in one transaction.
 
-  // After so much log the next snapshot is taken. A large one waits for a log twice as long.
+  // After so much log the next snapshot is taken. A large one waits for a log three times as long.
   public long snapshotEntries = 100_000;
   public long snapshotLogBytes = 64L << 20;
   public int applyEntriesMax = 512; // In one step.
@@ -93,12 +93,6 @@ public final class ReplicaOptions {
     this.electionMillis = electionMillis;
     this.leaseTtlSecondsMin = (electionMillis * 3 + 1999) / 2000;
     this.autoCompaction = autoCompaction;
-    return this;
-  }
-
-  /** Keeps the cluster at its first version, so that no upgrade is proposed or logged. */
-  public ReplicaOptions withoutUpgrade() {
-    release = ClusterVersion.FIRST;
     return this;
   }
 

@@ -61,7 +61,6 @@ public final class Member {
   private final Vertx vertx;
   private final MemberConfig config;
   private final Discovery discovery; // Null if the configuration lists the members.
-  private final Future<?> warmedUp;
   // Not the context of a verticle, whose thread may end before the last verticle has stopped.
   private final Context context;
   private final Promise<Void> started = Promise.promise(); // Succeeds after a failed start too.
@@ -77,11 +76,10 @@ public final class Member {
   private volatile MemberVerticles verticles;
   private Future<Void> stopped;
 
-  private Member(Vertx vertx, MemberConfig config, Discovery discovery, Future<?> warmedUp) {
+  private Member(Vertx vertx, MemberConfig config, Discovery discovery) {
     this.vertx = vertx;
     this.config = config;
     this.discovery = discovery;
-    this.warmedUp = warmedUp;
     this.context = vertx.getOrCreateContext();
   }
 
@@ -93,20 +91,12 @@ public final class Member {
    *     with a message for people, and then everything is closed
    */
   public static Future<Member> start(Vertx vertx, MemberConfig config) {
-    return start(vertx, config, Future.succeededFuture());
-  }
-
-  /**
-   * The same while a {@link WarmUp} still runs: the member reads its files meanwhile, but does not
-   * connect to other members until {@code warmedUp} completes.
-   */
-  public static Future<Member> start(Vertx vertx, MemberConfig config, Future<?> warmedUp) {
-    return start(new Member(vertx, config, null, warmedUp));
+    return start(new Member(vertx, config, null));
   }
 
   /** The same where the others are discovered. */
   public static Future<Member> start(Vertx vertx, MemberConfig config, Discovery discovery) {
-    return start(new Member(vertx, config, discovery, Future.succeededFuture()));
+    return start(new Member(vertx, config, discovery));
   }
 
   /**
@@ -192,8 +182,7 @@ public final class Member {
               return open()
                   .compose(
                       data ->
-                          warmedUp
-                              .compose(done -> deploy(data))
+                          failingOnThrow(() -> deploy(data))
                               .recover(failure -> undo(data, failure)))
                   .onFailure(failure -> tls.close());
             })
@@ -309,7 +298,7 @@ public final class Member {
 
   private Future<Identity> identity(Optional<Identity> stored) {
     if (stored.isEmpty()) {
-      return awaitOthers(warmedUp.compose(done -> joining.identity()));
+      return awaitOthers(failingOnThrow(joining::identity));
     }
     if (!stored.get().name().equals(config.name())) {
       return Future.failedFuture(
@@ -394,7 +383,6 @@ public final class Member {
             vertx,
             identity.memberId(),
             config.timing().heartbeatMillis(),
-            LoggerFactory::getLogger,
             this::removed,
             this::fail);
     return verticles

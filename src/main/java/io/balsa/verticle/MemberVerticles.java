@@ -15,7 +15,6 @@ import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.port.ApiOptions;
 import io.balsa.storage.MemberStore;
 import io.balsa.verticle.peer.PeerOptions;
-import io.balsa.verticle.peer.PeerTransport;
 import io.balsa.verticle.trace.TracedOutbox;
 import io.balsa.verticle.trace.Traces;
 import io.vertx.core.Deployable;
@@ -33,8 +32,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import org.slf4j.Logger;
 
 /**
  * Makes and deploys the verticles of one member. Each must be deployed after those that it sends
@@ -48,7 +45,6 @@ public final class MemberVerticles {
   private final Vertx vertx;
   private final Addresses addresses;
   private final long tickMillis;
-  private final Function<Class<?>, Logger> loggers;
   private final Handler<Throwable> failed;
   private final Traces traces; // Null if this Vert.x has no tracer.
   private final BusOutbox bus;
@@ -63,21 +59,15 @@ public final class MemberVerticles {
   /**
    * The verticles of a member.
    *
-   * @param loggers for raft and peers
    * @param removed called when the member was removed from its cluster
    * @param failed called when a verticle cannot go on
    */
   public MemberVerticles(
-      Vertx vertx,
-      long member,
-      long tickMillis,
-      Function<Class<?>, Logger> loggers,
-      Runnable removed,
-      Handler<Throwable> failed) {
+      Vertx vertx, long member, long tickMillis, Runnable removed, Handler<Throwable> failed) {
+
     this.vertx = vertx;
     this.addresses = Addresses.of(member);
     this.tickMillis = tickMillis;
-    this.loggers = loggers;
     this.failed = failed;
     this.traces = Traces.of(vertx, member);
     this.bus = new BusOutbox(vertx, addresses, removed);
@@ -121,8 +111,7 @@ public final class MemberVerticles {
    * @param grants present if members are discovered
    */
   public Future<Void> deployPeers(PeerOptions options, Optional<JoinGrants> grants) {
-    peers =
-        new PeerVerticle(options, addresses, grants, traces, loggers.apply(PeerTransport.class));
+    peers = new PeerVerticle(options, addresses, grants, traces);
     return deployOnLoop(peers);
   }
 
@@ -142,12 +131,7 @@ public final class MemberVerticles {
                 deployOnLoop(
                     new RaftVerticle(
                         new RaftLoop(
-                            raft,
-                            recovery.recovered(),
-                            recovery.replayed(),
-                            random.split(),
-                            out,
-                            loggers.apply(RaftLoop.class)),
+                            raft, recovery.recovered(), recovery.replayed(), random.split(), out),
                         addresses,
                         tickMillis,
                         failed)));

@@ -14,8 +14,6 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.ReplyException;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The transport to the other members: gRPC streams over HTTP/2. It takes {@link PeerInput}, and
@@ -27,38 +25,31 @@ public final class PeerVerticle extends VerticleBase {
   private final Addresses addresses;
   private final Optional<JoinGrants> grants;
   private final Traces traces;
-  private final Logger log;
   private PeerTransport transport;
 
   /** Listens and connects once deployed. */
   public PeerVerticle(PeerOptions options, Addresses addresses) {
-    this(options, addresses, Optional.empty(), null, LoggerFactory.getLogger(PeerTransport.class));
+    this(options, addresses, Optional.empty(), null);
   }
 
   /**
-   * The same where members are discovered, or with another logger.
+   * The same where members are discovered or traced.
    *
    * @param grants the answers to processes that asked to join; present if members are discovered
    * @param traces null if nothing is traced
-   * @param log of the port and of streams that open and close
    */
   PeerVerticle(
-      PeerOptions options,
-      Addresses addresses,
-      Optional<JoinGrants> grants,
-      Traces traces,
-      Logger log) {
+      PeerOptions options, Addresses addresses, Optional<JoinGrants> grants, Traces traces) {
     this.options = options;
     this.addresses = addresses;
     this.grants = grants;
     this.traces = traces;
-    this.log = log;
   }
 
   @Override
   public Future<?> start() {
     PassThroughCodec.register(vertx);
-    transport = new PeerTransport(vertx, options, addresses, grants, traces, log);
+    transport = new PeerTransport(vertx, options, addresses, grants, traces);
     vertx
         .eventBus()
         .<PeerInput>localConsumer(addresses.peer(), message -> transport.handle(message.body()));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * cluster is {@code -Dhazelcast.repeat=20}, once by default.
  */
 class HazelcastTest {
-  // Hazelcast and three JVMs start on two cores, each with a warm-up of its own.
+  // Hazelcast and three JVMs start on two cores.
   private static final Duration LIMIT = Duration.ofSeconds(150);
   private static final Duration LATE = Duration.ofSeconds(3);
   private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");

@@ -138,7 +138,7 @@ final class Oracle {
       Violation.unless(revision() == before + 1, "an entry made two revisions: %s", entry);
       take(before);
     }
-    if (applied.result() == null && applied.number() != 0 && entry.type() == EntryType.NORMAL) {
+    if (applied.isSkipped() && entry.type() == EntryType.NORMAL) {
       world.coverage.count(Rare.PROPOSAL_SKIPPED);
     }
     lease(applied, leasesBefore);

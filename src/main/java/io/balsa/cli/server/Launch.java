@@ -7,10 +7,7 @@ import io.balsa.config.ProcessConfig;
 import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.logging.ServerLog;
 import io.balsa.member.Member;
-import io.balsa.member.WarmUp;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -19,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -100,8 +96,8 @@ public final class Launch {
         TraceExport.start(
             configs.get(0).process().tracing(), configs.size() == 1 ? configs.get(0).name() : null);
     Vertx vertx = Vertx.vertx(traces.applyTo(vertxOptions())).exceptionHandler(lostThread::caught);
-    Future<?> warmedUp = warmUp(vertx);
-    Launch launch = new Launch((own, config) -> member(own, config, warmedUp, traces), vertx, log);
+
+    Launch launch = new Launch((own, config) -> member(own, config, traces), vertx, log);
     Thread hook =
         new Thread(
             () -> {
@@ -185,37 +181,10 @@ public final class Launch {
     return false;
   }
 
-  /** Warms the JVM up on a thread of its own, while the members read their files. */
-  private static Future<?> warmUp(Vertx vertx) {
-    Promise<Void> warmedUp = Promise.promise();
-    Context context = vertx.getOrCreateContext();
-    Thread thread =
-        new Thread(
-            () -> {
-              Future<?> outcome =
-                  Future.succeededFuture()
-                      .map(
-                          none -> {
-                            WarmUp.run();
-                            return null;
-                          });
-              try {
-                context.runOnContext(none -> outcome.<Void>mapEmpty().onComplete(warmedUp));
-              } catch (RejectedExecutionException e) {
-                // No member could start, and Vert.x is closed.
-              }
-            },
-            "balsa-warm-up");
-    thread.setDaemon(true);
-    thread.start();
-    return warmedUp.future();
-  }
-
-  private static Future<Running> member(
-      Vertx vertx, MemberConfig config, Future<?> warmedUp, TraceExport traces) {
+  private static Future<Running> member(Vertx vertx, MemberConfig config, TraceExport traces) {
     return config.hazelcast().isPresent()
-        ? warmedUp.compose(none -> discoveredMember(vertx, config, traces))
-        : Member.start(vertx, config, warmedUp).map(Running::of);
+        ? discoveredMember(vertx, config, traces)
+        : Member.start(vertx, config).map(Running::of);
   }
 
   private static Future<Running> discoveredMember(

@@ -7,9 +7,13 @@ import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
+import io.balsa.engine.replica.status.SampleHistory;
+import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.AnswerQueue;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.LeaderDuties;
+import io.balsa.engine.replica.store.Quota;
+import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.replica.store.StateReader;
 import io.balsa.engine.replica.store.Tokens;
 import io.balsa.engine.request.Reply;
@@ -30,13 +34,17 @@ import java.util.List;
  * Applies committed entries in order, and answers the clients that wait for them. It works in short
  * steps, because a member that starts or was cut off has a long log to apply.
  */
-final class Applier {
+final class Applier implements StateMachine.Listener {
   // Some hundred puts, also in transactions: a JVM that has just started needs 30 ms for them.
   private static final long STEP_BYTES_MAX = 64 << 10;
 
   private final long self;
   private final int stepEntriesMax;
   private final ReplicaState state;
+  private final AnswerBatches answers;
+  private final SlowRequests slow;
+  private final SampleHistory history;
+  private final Quota quota;
   private final Proposals proposals;
   private final LeaderDuties duties;
   private final Tokens tokens;
@@ -60,11 +68,17 @@ final class Applier {
   private List<ConfChange> changes = List.of(); // Of the batch that is being applied.
   private int done; // Entries of it.
 
+  private Entry current; // The one that the state machine is applying.
+  private ConfChange inForce; // What it has changed in the configuration; null for nothing.
   private boolean membersChanged = true;
   private boolean removed;
 
   Applier(
       ReplicaState state,
+      AnswerBatches answers,
+      SlowRequests slow,
+      SampleHistory history,
+      Quota quota,
       Proposals proposals,
       LeaderDuties duties,
       Tokens tokens,
@@ -73,9 +87,13 @@ final class Applier {
       Notices notices) {
     this.unanswered = unanswered;
     this.notices = notices;
-    this.self = state.options.self.id();
-    this.stepEntriesMax = state.options.applyEntriesMax;
+    this.self = state.self();
+    this.stepEntriesMax = state.options().applyEntriesMax;
     this.state = state;
+    this.answers = answers;
+    this.slow = slow;
+    this.history = history;
+    this.quota = quota;
     this.proposals = proposals;
     this.duties = duties;
     this.tokens = tokens;
@@ -83,7 +101,7 @@ final class Applier {
   }
 
   void add(Message.StorageApply batch) {
-    batches.add(new Batch(batch, state.nowNanos));
+    batches.add(new Batch(batch, state.nowNanos()));
   }
 
   boolean hasWork() {
@@ -95,12 +113,12 @@ final class Applier {
    * this state would remove log entries that the loop still reads.
    */
   boolean isWithinBatch() {
-    return done > 0 || state.machine.store().isChanging();
+    return done > 0 || state.store().isChanging();
   }
 
   /** Whether the next entry needs a value that was missing. */
   boolean isWaiting() {
-    return state.machine.store().isWaiting();
+    return state.store().isWaiting();
   }
 
   /**
@@ -110,7 +128,7 @@ final class Applier {
   void step() {
     int entries = 0;
     long bytes = 0;
-    Effort effort = state.options.applyEffort.get();
+    Effort effort = state.options().applyEffort.get();
     while (!batches.isEmpty()) {
       Message.StorageApply batch = batches.element().apply();
       while (done < batch.entries().size()) {
@@ -118,7 +136,7 @@ final class Applier {
           return;
         }
         Entry entry = batch.entries().get(done);
-        boolean wasChanging = state.machine.store().isChanging();
+        boolean wasChanging = state.store().isChanging();
         if (!apply(entry, effort)) {
           return;
         }
@@ -128,7 +146,7 @@ final class Applier {
         bytes += entry.data().length();
       }
       batches.remove();
-      state.out.toRaft(new RaftInput.Applied(batch, changes));
+      state.out().toRaft(new RaftInput.Applied(batch, changes));
       changes = List.of();
       done = 0;
     }
@@ -136,95 +154,98 @@ final class Applier {
 
   /** Returns false if the entry needs more steps. */
   private boolean apply(Entry entry, Effort effort) {
-    StateMachine.Outcome outcome = null;
-    if (entry.index() > state.machine.applied().index()) { // Or an installed snapshot has it.
-      outcome = state.machine.apply(entry, effort);
-      if (outcome == null) {
+    current = entry;
+    inForce = null;
+    if (entry.index() > state.applied().index()) { // Or an installed snapshot has it.
+      proposals.termApplied(entry.term());
+      if (!state.machine().apply(entry, effort, this)) {
         return false;
       }
-      state.quota.seen(entry.data().length());
-      took(entry, outcome);
+      quota.seen(entry.data().length());
     }
     if (entry.type() != EntryType.NORMAL) {
       changes = changes.isEmpty() ? new ArrayList<>() : changes;
-      changes.add(inForce(entry, outcome));
+      changes.add(inForce != null ? inForce : StateMachine.cancelled(entry));
     }
+    current = null;
     return true;
   }
 
-  private static ConfChange inForce(Entry entry, StateMachine.Outcome outcome) {
-    if (outcome instanceof StateMachine.Outcome.Reconfigured reconfigured) {
-      return reconfigured.change();
+  @Override
+  public void commandApplied(Envelope proposal, Command command, Result result) {
+    state.counts().proposalsApplied++;
+    follow(command, result);
+    Proposals.Pending pending = waitingFor(proposal);
+    if (pending != null) {
+      history.written(state.nowNanos() - pending.sinceNanos());
+      slow.applied(pending, batches.element().sinceNanos(), state.nowNanos());
+      answer(pending, result);
     }
-    if (outcome instanceof StateMachine.Outcome.ChangeRefused refused) {
-      return refused.cancelled();
-    }
-    return StateMachine.cancelled(entry);
   }
 
-  /** Answers the client of an applied entry, and updates leases, tokens and members. */
-  private void took(Entry entry, StateMachine.Outcome outcome) {
-    proposals.termApplied(entry.term());
-    if (outcome instanceof StateMachine.Outcome.Applied applied) {
-      state.counts.proposalsApplied++;
-      follow(applied.command(), applied.result());
-      Proposals.Pending pending = waitingFor(entry, outcome);
-      if (pending != null) {
-        state.history.written(state.nowNanos - pending.sinceNanos());
-        state.slow.applied(pending, batches.element().sinceNanos(), state.nowNanos);
-        answer(pending, applied.result());
-      }
-    } else if (outcome instanceof StateMachine.Outcome.Noticed noticed) {
-      waitingFor(entry, outcome);
-      notices.applied(noticed.origin(), noticed.notice());
-    } else if (outcome instanceof StateMachine.Outcome.AuthApplied applied) {
-      state.counts.proposalsApplied++;
-      if (applied.answer() instanceof AuthAnswer.Token token) {
-        tokens.add(token, state.nowNanos);
-      }
-      Proposals.Pending pending = waitingFor(entry, outcome);
-      if (pending != null) {
-        state.answers.answer(pending.caller(), StateReader.auth(applied.answer()));
-      }
-    } else if (outcome instanceof StateMachine.Outcome.Nothing
-        || (outcome instanceof StateMachine.Outcome.ChangeRefused refused
-            && refused.refusal() == null)) {
-      if (outcome.origin() == self) {
-        proposals.skipped(outcome.number());
-      }
-    } else {
-      answerMembers(waitingFor(entry, outcome), outcome);
+  @Override
+  public void authChanged(Envelope proposal, AuthAnswer answer) {
+    state.counts().proposalsApplied++;
+    if (answer instanceof AuthAnswer.Token token) {
+      tokens.add(token, state.nowNanos());
+    }
+    reply(proposal, StateReader.auth(answer));
+  }
+
+  @Override
+  public void noticed(Envelope proposal, Envelope.Notice notice) {
+    waitingFor(proposal);
+    notices.applied(proposal.origin(), notice);
+  }
+
+  @Override
+  public void published(Envelope proposal) {
+    waitingFor(proposal);
+    tookMembers();
+  }
+
+  @Override
+  public void reconfigured(Envelope proposal, ConfChange change, long member) {
+    inForce = change;
+    tookMembers();
+    if (proposal != null) {
+      reply(proposal, reader.members(member));
+    }
+  }
+
+  @Override
+  public void changeRefused(Envelope proposal, Reply.Refused refusal) {
+    reply(proposal, refusal);
+  }
+
+  @Override
+  public void skipped(Envelope proposal) {
+    if (proposal.origin() == self) {
+      proposals.skipped(proposal.number());
+    }
+  }
+
+  private void reply(Envelope proposal, Reply reply) {
+    Proposals.Pending pending = waitingFor(proposal);
+    if (pending != null) {
+      answers.answer(pending.caller(), reply);
     }
   }
 
   private void answer(Proposals.Pending pending, Result result) {
     if (result instanceof Result.Unread unread) {
       unanswered.add(
-          ClientRequest.applied(pending, state.nowNanos), reader.begin(unread, pending.kind()));
+          ClientRequest.applied(pending, state.nowNanos()), reader.begin(unread, pending.kind()));
     } else {
-      state.answers.answer(pending.caller(), reader.applied(result, pending.kind()));
+      answers.answer(pending.caller(), reader.applied(result, pending.kind()));
     }
   }
 
-  private Proposals.Pending waitingFor(Entry entry, StateMachine.Outcome outcome) {
-    return outcome.origin() == self
-        ? proposals.applied(outcome.number(), entry.data(), state.nowNanos)
+  /** Marks a proposal as applied; returns null unless a client of this member waits for it. */
+  private Proposals.Pending waitingFor(Envelope proposal) {
+    return proposal.origin() == self
+        ? proposals.applied(proposal.number(), current.data(), state.nowNanos())
         : null;
-  }
-
-  private void answerMembers(Proposals.Pending pending, StateMachine.Outcome outcome) {
-    Reply reply = null;
-    if (outcome instanceof StateMachine.Outcome.ChangeRefused refused) {
-      reply = new Reply.Refused(refused.refusal());
-    } else {
-      tookMembers();
-      if (outcome instanceof StateMachine.Outcome.Reconfigured reconfigured) {
-        reply = reader.members(reconfigured.about() == null ? 0 : reconfigured.about().id());
-      }
-    }
-    if (pending != null && reply != null) {
-      state.answers.answer(pending.caller(), reply);
-    }
   }
 
   /** Keeps the clocks of leases in step with the state. */
@@ -235,37 +256,39 @@ final class Applier {
     if (command instanceof Command.LeaseCheckpoint checkpoint) {
       for (Command.Remaining left : checkpoint.leases()) {
         state
-            .machine
             .store()
             .lease(left.id())
-            .ifPresent(lease -> duties.leases().recorded(lease, state.nowNanos));
+            .ifPresent(lease -> duties.leases().recorded(lease, state.nowNanos()));
       }
       return;
     }
     if (result instanceof Result.Lease lease) {
       if (!(command instanceof Command.LeaseExpire)) { // Then it came too late.
-        duties.renewed(state.machine.store().lease(lease.id()).orElseThrow(), state.nowNanos);
+        duties.renewed(state.store().lease(lease.id()).orElseThrow(), state.nowNanos());
       }
     } else if (result instanceof Result.LeaseEnded leaseEnded) {
       duties.leases().ended(leaseEnded.id());
       if (command instanceof Command.LeaseExpire) {
-        state.counts.leasesExpired++;
+        state.counts().leasesExpired++;
       }
     }
   }
 
   void tookMembers() {
     membersChanged = true;
-    removed |= state.machine.membership().removed().contains(self);
+    removed |= state.membership().removed().contains(self);
   }
 
   /** Tells the peer transport the members, if they changed. */
   void tellPeers() {
-    Membership membership = state.machine.membership();
+    Membership membership = state.membership();
     // A joining member has an empty state, which must not look as if all members were removed.
     if (membersChanged && !membership.members().isEmpty()) {
-      state.out.toPeers(
-          new PeerInput.Members(List.copyOf(membership.members().values()), membership.removed()));
+      state
+          .out()
+          .toPeers(
+              new PeerInput.Members(
+                  List.copyOf(membership.members().values()), membership.removed()));
     }
     membersChanged = false;
   }
@@ -274,7 +297,7 @@ final class Applier {
   void tellRemoved() {
     if (removed) {
       removed = false;
-      state.out.removed();
+      state.out().removed();
     }
   }
 }

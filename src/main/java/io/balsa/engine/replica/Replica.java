@@ -11,6 +11,7 @@ import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.replica.cluster.ClusterDuties;
+import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.cluster.LeaderContact;
 import io.balsa.engine.replica.cluster.Publication;
 import io.balsa.engine.replica.replication.Membership;
@@ -21,14 +22,19 @@ import io.balsa.engine.replica.snapshot.StateFiles;
 import io.balsa.engine.replica.state.Counts;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
+import io.balsa.engine.replica.status.SampleHistory;
 import io.balsa.engine.replica.status.StatusReport;
 import io.balsa.engine.replica.store.Admission;
 import io.balsa.engine.replica.store.AnswerBatches;
+import io.balsa.engine.replica.store.AnswerMemory;
 import io.balsa.engine.replica.store.AnswerQueue;
 import io.balsa.engine.replica.store.Backups;
+import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.Hashes;
+import io.balsa.engine.replica.store.IndexQuota;
 import io.balsa.engine.replica.store.LeaderDuties;
-import io.balsa.engine.replica.store.OpenAnswers;
+import io.balsa.engine.replica.store.Quota;
+import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.replica.store.StateReader;
 import io.balsa.engine.replica.store.Tokens;
 import io.balsa.engine.replica.store.WatchDesk;
@@ -61,10 +67,13 @@ public final class Replica {
   private final Outbox out;
   private final ReplicaState state;
   private final Counts counts;
-  private final AnswerBatches answers;
+  private final AnswerBatches answers = new AnswerBatches();
+  private final SampleHistory history = new SampleHistory();
+  private final SlowRequests slow;
+  private final HashChecks checks;
   private final Proposals proposals;
   private final RequestHandler requests;
-  private final Reads reads;
+  private final Reads<ClientRequest> reads;
   private final LeaderContact contact;
   private final WatchDesk watches;
   private final LeaderDuties duties;
@@ -103,47 +112,66 @@ public final class Replica {
     this.self = options.self.id();
     this.out = out;
     this.state = new ReplicaState(options, recovery.state(), out, nowNanos);
-    this.counts = state.counts;
-    this.answers = state.answers;
+    this.counts = state.counts();
     this.hashes = new Hashes(answers);
     this.values = recovery.values();
     values.handOver(out::toValues);
-
-    OpenAnswers open = new OpenAnswers(state.answerMemory);
-    this.unanswered = new AnswerQueue(state, values, open);
+    this.slow = new SlowRequests(self, options.slowRequestNanos, nowNanos);
+    Quota quota = new Quota(state);
+    IndexQuota index = new IndexQuota(state);
+    AnswerMemory memory = new AnswerMemory(options.budget);
+    this.unanswered = new AnswerQueue(state, answers, slow, index, memory, values);
+    this.checks = new HashChecks(state);
     this.cluster = new ClusterDuties(state, random);
     this.publication = new Publication(state);
     long proposedBytes = LogMemory.of(options.budget.logBytes()).proposedBytes();
     long keptBytes = values.options().keptBytesMax();
     this.proposals = new Proposals(self, firstNumber, proposedBytes, keptBytes, random);
-    this.reads = new Reads(random.nextLong());
+    this.reads = new Reads<>(random.nextLong());
     this.contact = new LeaderContact(state);
-    this.watches = new WatchDesk(state.machine.store(), options, answers, contact);
-    this.duties = new LeaderDuties(state, recovery.leases());
-    this.reader = new StateReader(state, duties::leases);
+    this.watches = new WatchDesk(state.store(), options, answers, contact);
+    this.duties = new LeaderDuties(state, index, recovery.leases());
+    this.reader = new StateReader(state, memory, duties::leases);
     Tokens tokens = new Tokens();
-    this.applier = new Applier(state, proposals, duties, tokens, reader, unanswered, this::noticed);
+    this.applier =
+        new Applier(
+            state,
+            answers,
+            slow,
+            history,
+            quota,
+            proposals,
+            duties,
+            tokens,
+            reader,
+            unanswered,
+            this::noticed);
     this.files = new StateFiles(state, values, this::installed);
-    this.status = new StatusReport(state, values);
-    this.backups = new Backups(state);
+    this.status =
+        new StatusReport(
+            state, proposals, answers, memory, watches, quota, index, checks, history, values);
+    this.backups = new Backups(state, index);
     this.requests =
         new RequestHandler(
             state,
+            answers,
+            slow,
+            checks,
+            history,
             reader,
-            new Admission(state, proposals, keptBytes, random),
+            new Admission(state, quota, index, proposals, keptBytes, random),
             tokens,
             watches,
             this::status,
             hashes,
             backups,
-            open,
             reads,
             unanswered);
   }
 
   /** Takes one input. */
   public void handle(ReplicaInput input, long nowNanos) {
-    state.nowNanos = nowNanos;
+    state.setTime(nowNanos);
     if (input instanceof ReplicaInput.Calls calls) {
       for (Call call : calls.calls()) {
         requests.take(calls, call, stopped);
@@ -160,9 +188,9 @@ public final class Replica {
     } else if (input instanceof ReplicaInput.Refused refused) {
       refused(refused);
     } else if (input instanceof ReplicaInput.DiskWaited waited) {
-      state.slow.diskWaited(waited.nanos(), nowNanos);
+      slow.diskWaited(waited.nanos(), nowNanos);
     } else if (input instanceof ReplicaInput.Looked looked) {
-      state.surroundings = looked.surroundings();
+      state.setSurroundings(looked.surroundings());
     } else if (input instanceof ReplicaInput.ClientGone gone) {
       watches.closeAll(gone.answerTo());
       backups.closeAll(gone.answerTo());
@@ -189,14 +217,14 @@ public final class Replica {
       }
       propose();
     }
-    if (!applier.isWithinBatch() && !state.machine.cluster().awaitsHistory()) {
+    if (!applier.isWithinBatch() && !state.cluster().awaitsHistory()) {
       files.maybeTakeSnapshot();
     }
-    sweeping = state.machine.store().compactStep(SWEEP_VERSIONS);
+    sweeping = state.store().compactStep(SWEEP_VERSIONS);
     judgeWatches();
     hashes.step();
 
-    watches.poll(state.machine.store().revision());
+    watches.poll(state.store().revision());
     applier.tellPeers();
     answers.send(header(), proposals.writeShare(), out);
     unanswered.sent();
@@ -217,19 +245,19 @@ public final class Replica {
 
   /** Whoever may still read values has begun at this revision or later. */
   private long oldestRevisionRead() {
-    Store store = state.machine.store();
+    Store store = state.store();
     long oldest = Math.min(watches.nextRevision(), unanswered.oldestRevision());
     oldest = Math.min(oldest, Math.min(hashes.oldestRevision(), backups.oldestRevision()));
     return store.isApplying() ? Math.min(oldest, store.revision()) : oldest;
   }
 
   private void noticed(long origin, Envelope.Notice notice) {
-    cluster.applied(origin, state.machine.applied().term(), notice);
-    state.checks.applied(origin, notice);
+    cluster.applied(origin, state.applied().term(), notice);
+    checks.applied(origin, notice);
     if (notice instanceof Envelope.NewHistory) {
       requests.endReaders(
           new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again"));
-      watches.moveTo(state.machine.store());
+      watches.moveTo(state.store());
       out.leadership(leadership());
     }
     followVerdict();
@@ -240,10 +268,10 @@ public final class Replica {
    * agrees.
    */
   private void followVerdict() {
-    if (state.checks.divergedSince() != 0) {
+    if (checks.divergedSince() != 0) {
       endRequests(requests.diverged());
     }
-    if (state.checks.hasDiverged() && !diverged) {
+    if (checks.hasDiverged() && !diverged) {
       diverged = true;
       out.toRaft(new RaftInput.Diverged());
     }
@@ -251,15 +279,15 @@ public final class Replica {
 
   /** Judges open watches after a change of users, before they deliver later changes. */
   private void judgeWatches() {
-    if (authJudged != state.machine.auth().stateHash()) {
-      authJudged = state.machine.auth().stateHash();
-      watches.judge(state.machine.access());
+    if (authJudged != state.auth().stateHash()) {
+      authJudged = state.auth().stateHash();
+      watches.judge(state.machine().access());
     }
   }
 
   private Answers.Header header() {
     return new Answers.Header(
-        state.clusterId(), self, state.machine.store().revision(), state.view.term());
+        state.clusterId(), self, state.store().revision(), state.view().term());
   }
 
   /** Whether {@link #flush} should be called again without a new input. */
@@ -286,22 +314,22 @@ public final class Replica {
 
   /** The index of the last entry applied. */
   public long appliedIndex() {
-    return state.machine.applied().index();
+    return state.applied().index();
   }
 
   private Reply.MemberStatus status() {
-    return status.of(proposals, watches, files.isInstalling(), stopped);
+    return status.of(files.isInstalling(), stopped);
   }
 
   // ---- Consensus
 
   /** Sends the leader what waits for it. */
   private void propose() {
-    RaftView view = state.view;
+    RaftView view = state.view();
     if (state.knowsLeader() && !view.transferring()) {
-      boolean takesClients = !state.machine.cluster().awaitsHistory();
+      boolean takesClients = !state.cluster().awaitsHistory();
       if (proposals.canSend(takesClients)) {
-        List<Entry> entries = proposals.send(view.term(), takesClients, state.nowNanos);
+        List<Entry> entries = proposals.send(view.term(), takesClients, state.nowNanos());
         out.toRaft(new RaftInput.Propose(view.term(), entries, proposals.takeTraces()));
       }
     } else {
@@ -318,8 +346,8 @@ public final class Replica {
   }
 
   private void raftChanged(RaftView newer) {
-    RaftView older = state.view;
-    state.view = newer;
+    RaftView older = state.view();
+    state.setView(newer);
     if (newer.leader() != older.leader() && state.knowsLeader()) {
       counts.leaderChanges++;
     }
@@ -331,22 +359,22 @@ public final class Replica {
     if (newer.leader() != older.leader() || newer.term() != older.term()) {
       out.leadership(leadership());
     }
-    duties.leading(newer.isLeader() ? newer.term() : 0, state.nowNanos);
+    duties.leading(newer.isLeader() ? newer.term() : 0, state.nowNanos());
     requests.leaderChanged(newer.leader());
   }
 
   private Leadership leadership() {
-    long leader = state.view.leader();
+    long leader = state.view().leader();
     return new Leadership(
         state.clusterId(),
         member(self),
         leader == Message.NOBODY ? null : member(leader),
-        state.view.term());
+        state.view().term());
   }
 
   /** Has no name if this member has not applied it yet. */
   private Reply.Member member(long id) {
-    Membership membership = state.machine.membership();
+    Membership membership = state.membership();
     MemberInfo unknown = id == self ? options.self : new MemberInfo(id, "", List.of(), List.of());
     return membership.toReply(membership.members().getOrDefault(id, unknown));
   }
@@ -354,7 +382,7 @@ public final class Replica {
   private void refused(ReplicaInput.Refused refused) {
     Refusal refusal = refusal(refused.code());
     if (refusal == Refusal.NO_LEADER) {
-      proposals.refusedForNow(refused.proposals(), state.view.term());
+      proposals.refusedForNow(refused.proposals(), state.view().term());
       return;
     }
     for (Proposals.Pending pending : proposals.refused(refused.proposals())) {
@@ -369,10 +397,10 @@ public final class Replica {
   private void installed(StateMachine restored) {
 
     counts.snapshotsInstalled++;
-    state.checks.restart();
-    state.machine = restored;
+    checks.restart();
+    state.install(restored);
     watches.moveTo(restored.store());
-    duties.restart(restored.store(), state.nowNanos);
+    duties.restart(restored.store(), state.nowNanos());
     for (Proposals.Pending overtaken : proposals.overtaken(restored.lastNumber(self))) {
       counts.proposalsFailed++;
       answers.answer(
@@ -393,13 +421,13 @@ public final class Replica {
   // ---- Time
 
   private void tick() {
-    long now = state.nowNanos;
+    long now = state.nowNanos();
     proposals.tick(now);
     files.tick();
-    state.history.tick(now, this::status);
+    history.tick(now, this::status);
     for (Proposals.Pending late : proposals.takeIf(pending -> pending.isLate(now))) {
       counts.proposalsFailed++;
-      state.slow.timedOut(late, now);
+      slow.timedOut(late, now);
       answers.answer(
           late.caller(),
           late.isSent()
@@ -408,19 +436,19 @@ public final class Replica {
               : new Reply.Refused(Refusal.NO_LEADER, noLeader()));
     }
     requests.tick(noLeader());
-    state.slow.tick(now);
+    slow.tick(now);
     if (contact.tick(canApply(), watches.needsLeader()) && !stopped) {
       out.toRaft(new RaftInput.ReadIndex(reads.probe()));
     }
     watches.tick(now);
     if (!stopped) {
-      for (Command command : duties.due(state.machine.store(), now)) {
+      for (Command command : duties.due(state.store(), now)) {
         proposeOwn(new Envelope.KeyValueCommand(command));
       }
       publication.propose(this::proposeOwn);
       if (state.knowsLeader()) {
         cluster.propose(this::proposeOwn);
-        state.checks.propose(this::proposeOwn);
+        checks.propose(this::proposeOwn);
       }
     }
   }

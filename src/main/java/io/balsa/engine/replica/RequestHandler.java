@@ -4,19 +4,23 @@ import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.replication.Caller;
 import io.balsa.engine.replica.replication.Client;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.Reads;
 import io.balsa.engine.replica.replication.Transfers;
 import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.status.SampleHistory;
 import io.balsa.engine.replica.store.Admission;
+import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.AnswerQueue;
 import io.balsa.engine.replica.store.Backups;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.Hashes;
-import io.balsa.engine.replica.store.OpenAnswers;
-import io.balsa.engine.replica.store.RequestAccess;
+import io.balsa.engine.replica.store.RequestPolicy;
+import io.balsa.engine.replica.store.RequestPolicy.Path;
+import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.replica.store.StateReader;
 import io.balsa.engine.replica.store.Tokens;
 import io.balsa.engine.replica.store.WatchDesk;
@@ -26,7 +30,6 @@ import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.AuthQuery;
 import io.balsa.mvcc.auth.Credentials;
-import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Ops;
 import io.balsa.raft.message.Message;
@@ -49,6 +52,10 @@ final class RequestHandler {
   private static final long OTHER_HISTORY_REVISIONS = 1_000_000;
 
   private final ReplicaState state;
+  private final AnswerBatches answers;
+  private final SlowRequests slow;
+  private final HashChecks checks;
+  private final SampleHistory history;
   private final StateReader reader;
   private final Admission admission;
   private final Tokens tokens;
@@ -56,8 +63,8 @@ final class RequestHandler {
   private final Supplier<Reply.MemberStatus> status;
   private final Hashes hashes;
   private final Backups backups;
-  private final OpenAnswers open;
-  private final Reads reads;
+
+  private final Reads<ClientRequest> reads;
   private final AnswerQueue unanswered;
   // They look at more than keys, and wait for the end of an entry that is applied in steps.
   private final List<ClientRequest> deferred = new ArrayList<>();
@@ -65,6 +72,10 @@ final class RequestHandler {
 
   RequestHandler(
       ReplicaState state,
+      AnswerBatches answers,
+      SlowRequests slow,
+      HashChecks checks,
+      SampleHistory history,
       StateReader reader,
       Admission admission,
       Tokens tokens,
@@ -72,10 +83,13 @@ final class RequestHandler {
       Supplier<Reply.MemberStatus> status,
       Hashes hashes,
       Backups backups,
-      OpenAnswers open,
-      Reads reads,
+      Reads<ClientRequest> reads,
       AnswerQueue unanswered) {
     this.state = state;
+    this.answers = answers;
+    this.slow = slow;
+    this.checks = checks;
+    this.history = history;
     this.reader = reader;
     this.admission = admission;
     this.tokens = tokens;
@@ -83,7 +97,6 @@ final class RequestHandler {
     this.status = status;
     this.hashes = hashes;
     this.backups = backups;
-    this.open = open;
     this.reads = reads;
     this.unanswered = unanswered;
   }
@@ -102,15 +115,15 @@ final class RequestHandler {
     } else {
       long wanted = request instanceof Request.WatchOpen ? WATCH_WAIT_MILLIS : call.timeoutMillis();
       long timeoutMillis = Math.max(0, Math.min(wanted, TIMEOUT_MILLIS_MAX));
-      long deadlineNanos = state.nowNanos + timeoutMillis * NANOS_PER_MILLI;
+      long deadlineNanos = state.nowNanos() + timeoutMillis * NANOS_PER_MILLI;
       Caller caller = new Caller(new Client(address, call.client()), call.number());
-      long sinceNanos = batch.sentNanos() == 0 ? state.nowNanos : batch.sentNanos();
+      long sinceNanos = batch.sentNanos() == 0 ? state.nowNanos() : batch.sentNanos();
       ClientRequest asked =
           new ClientRequest(caller, request, call.by(), sinceNanos, deadlineNanos, call.trace(), 0);
       if (isStopping) {
-        state.answers.refuse(asked, new Reply.Refused(Refusal.STOPPING, STOPPING));
-      } else if (state.checks.divergedSince() != 0 && !isDiagnostic(request)) {
-        state.answers.refuse(asked, diverged());
+        answers.refuse(asked, new Reply.Refused(Refusal.STOPPING, STOPPING));
+      } else if (checks.divergedSince() != 0 && !RequestPolicy.of(request).isDiagnostic()) {
+        answers.refuse(asked, diverged());
       } else if (asked.hasToken()) {
         identify(asked, false);
       } else {
@@ -119,20 +132,11 @@ final class RequestHandler {
     }
   }
 
-  /** What a member that has diverged still answers, so that operators see what is wrong. */
-  private static boolean isDiagnostic(Request request) {
-    return request instanceof Request.Status
-        || request instanceof Request.History
-        || request instanceof Request.Hash
-        || request instanceof Request.RootCheck
-        || request instanceof Request.MemberList;
-  }
-
   Reply.Refused diverged() {
     return new Reply.Refused(
         Refusal.DIVERGED,
         "this member's state differs from the majority's since index "
-            + state.checks.divergedSince()
+            + checks.divergedSince()
             + ": use another member, and run balsa doctor");
   }
 
@@ -142,15 +146,15 @@ final class RequestHandler {
    * @param isUpToDate whether everything is applied that was committed when the request came
    */
   private void identify(ClientRequest asked, boolean isUpToDate) {
-    Credentials by = tokens.find(asked.by().name(), state.machine.auth(), state.nowNanos);
+    Credentials by = tokens.find(asked.by().name(), state.auth(), state.nowNanos());
     if (by != null) {
       take(asked.by(by));
     } else if (!needsCredentials(asked.request())) {
       take(asked.by(Credentials.NOBODY));
     } else if (!isUpToDate) {
       waitForRead(asked);
-    } else if (state.machine.auth().isEnabled()) {
-      state.answers.refuse(asked, new Reply.Refused(Refusal.TOKEN_INVALID));
+    } else if (state.auth().isEnabled()) {
+      answers.refuse(asked, new Reply.Refused(Refusal.TOKEN_INVALID));
     } else {
       take(asked.by(Credentials.NOBODY));
     }
@@ -158,14 +162,14 @@ final class RequestHandler {
 
   /** Whether the user matters. Without a leader, a member still answers from its own state. */
   private boolean needsCredentials(Request request) {
-    return isOfOwnState(request)
-        ? state.machine.auth().isEnabled()
+    return RequestPolicy.of(request).path() == Path.LOCAL
+        ? state.auth().isEnabled()
         : !(request instanceof Request.AuthLook look)
             || !(look.query() instanceof AuthQuery.Password);
   }
 
   private Refusal check(ClientRequest asked) {
-    return RequestAccess.check(state.machine.auth(), asked.request(), asked.by());
+    return RequestPolicy.of(asked.request()).check(state.auth(), asked.by());
   }
 
   private void take(ClientRequest asked) {
@@ -173,58 +177,49 @@ final class RequestHandler {
       // At a member that is behind, "from now on" would deliver old changes as new ones.
       boolean isTooEarly =
           watch.needsLeader() && watch.startRevision() == 0 && state.isCatchingUp();
-      if (state.machine.cluster().awaitsHistory() || isOfOtherHistory(watch) || isTooEarly) {
+      if (state.cluster().awaitsHistory() || isOfOtherHistory(watch) || isTooEarly) {
         waitForRead(asked);
       } else {
         open(asked, watch);
       }
     } else if (asked.request() instanceof Request.Read read) {
       read(asked, read.op(), read.serializable());
-    } else if (isOfOwnState(asked.request())) {
-      Refusal refusal = check(asked);
-      if (refusal == null) {
-        answerFromOwnState(asked);
-      } else {
-        state.answers.answer(asked.caller(), new Reply.Refused(refusal));
-      }
-    } else if (mustBeUpToDate(asked.request()) || check(asked) != null) {
-      // A permission that is missing here may have been committed meanwhile.
-      waitForRead(asked);
     } else {
-      propose(asked);
+      take(asked, RequestPolicy.of(asked.request()));
     }
   }
 
-  /** Whether the request is about this member and answered at once. */
-  private static boolean isOfOwnState(Request request) {
-    return (request instanceof Request.MemberList list && !list.linearizable())
-        || request instanceof Request.RootCheck
-        || request instanceof Request.Status
-        || request instanceof Request.History
-        || request instanceof Request.Hash
-        || request instanceof Request.BackupOpen
-        || request instanceof Request.BackupNext
-        || request instanceof Request.BackupClose
-        || request instanceof Request.AnswerNext
-        || request instanceof Request.AnswerClose;
+  private void take(ClientRequest asked, RequestPolicy policy) {
+    Refusal refusal = policy.check(state.auth(), asked.by());
+    Path path = policy.path();
+    if (path == Path.LOCAL && refusal == null) {
+      answerFromOwnState(asked);
+    } else if (path == Path.LOCAL) {
+      answers.answer(asked.caller(), new Reply.Refused(refusal));
+    } else if (refusal == null
+        && (path == Path.WRITE || (path == Path.ROOT_WRITE && !state.auth().isEnabled()))) {
+      propose(asked);
+    } else {
+      waitForRead(asked); // Also if refused: the permission may have been committed meanwhile.
+    }
   }
 
   private void answerFromOwnState(ClientRequest asked) {
     Caller caller = asked.caller();
     if (asked.request() instanceof Request.MemberList) {
-      state.answers.answer(caller, reader.members(0));
+      answers.answer(caller, reader.members(0));
     } else if (asked.request() instanceof Request.RootCheck) {
-      state.answers.answer(caller, new Reply.Permitted());
+      answers.answer(caller, new Reply.Permitted());
     } else if (asked.request() instanceof Request.Status) {
-      state.answers.answer(caller, new Reply.Status(status.get()));
+      answers.answer(caller, new Reply.Status(status.get()));
     } else if (asked.request() instanceof Request.History) {
-      state.answers.answer(caller, state.history.report(state.nowNanos));
+      answers.answer(caller, history.report(state.nowNanos()));
     } else if (asked.request() instanceof Request.Hash hash) {
-      hashes.begin(caller, state.machine.store(), hash.revision());
+      hashes.begin(caller, state.store(), hash.revision());
     } else if (asked.request() instanceof Request.BackupClose close) {
-      state.answers.answer(caller, backups.close(caller.address(), close.backup()));
+      answers.answer(caller, backups.close(caller.address(), close.backup()));
     } else if (asked.request() instanceof Request.AnswerClose close) {
-      state.answers.answer(caller, open.close(caller.address(), close.answer()));
+      answers.answer(caller, unanswered.close(caller.address(), close.answer()));
     } else {
       serve(asked);
     }
@@ -232,8 +227,8 @@ final class RequestHandler {
 
   private void open(ClientRequest asked, Request.WatchOpen watch) {
     String address = asked.caller().address();
-    Refusal refusal = state.machine.access().checkWatch(asked.by(), watch.keys());
-    long revision = state.machine.store().revision();
+    Refusal refusal = state.machine().access().checkWatch(asked.by(), watch.keys());
+    long revision = state.store().revision();
     if (refusal != null) {
       watches.refuse(address, watch.watch(), refusal);
     } else if (isOfOtherHistory(watch)) {
@@ -243,10 +238,9 @@ final class RequestHandler {
               + " is of another restore of this cluster, which is at "
               + revision
               + ": read the keys again";
-      state.answers.event(
-          address, new WatchEvent.Ended(watch.watch(), reason, Refusal.FUTURE_REVISION));
+      answers.event(address, new WatchEvent.Ended(watch.watch(), reason, Refusal.FUTURE_REVISION));
     } else {
-      watches.open(address, watch, asked.by(), state.nowNanos, revision);
+      watches.open(address, watch, asked.by(), state.nowNanos(), revision);
     }
   }
 
@@ -254,51 +248,23 @@ final class RequestHandler {
    * The revisions of an earlier restore count as compacted; those of a later one would never come.
    */
   private boolean isOfOtherHistory(Request.WatchOpen watch) {
-    return state.machine.cluster().isRestored()
-        && watch.startRevision() - state.machine.store().revision() > OTHER_HISTORY_REVISIONS;
-  }
-
-  /**
-   * Whether to judge the request by everything committed when it came. It may name a member or a
-   * lease from then. What is reserved for root is not judged again when applied, so an old state
-   * must not judge it.
-   */
-  private boolean mustBeUpToDate(Request request) {
-    boolean isForRoot =
-        request instanceof Request.MemberAdd
-            || (request instanceof Request.Change change
-                && change.command() instanceof Command.Compact);
-    return isLinearizableRead(request)
-        || (isForRoot && state.machine.auth().isEnabled())
-        || request instanceof Request.MemberPromote
-        || request instanceof Request.MemberRemove
-        || request instanceof Request.MemberUpdate
-        || request instanceof Request.TransferLeader;
-  }
-
-  private static boolean isLinearizableRead(Request request) {
-    return request instanceof Request.Read
-        || request instanceof Request.LeaseGet
-        || request instanceof Request.LeaseList
-        || request instanceof Request.WhoAmI
-        || request instanceof Request.MemberList
-        || request instanceof Request.AuthLook;
+    return state.cluster().isRestored()
+        && watch.startRevision() - state.store().revision() > OTHER_HISTORY_REVISIONS;
   }
 
   private void propose(ClientRequest asked) {
     Reply refusal = admission.propose(asked);
     if (refusal != null) {
-      state.answers.answer(asked.caller(), refusal);
+      answers.answer(asked.caller(), refusal);
     }
   }
 
   private void read(ClientRequest asked, Op op, boolean serializable) {
-    Optional<Ops.Violation> violation = Ops.check(op, state.options.txnOpsMax);
+    Optional<Ops.Violation> violation = Ops.check(op, state.options().txnOpsMax);
     if (violation.isPresent()) {
-      state.answers.answer(asked.caller(), Admission.refused(violation.get()));
+      answers.answer(asked.caller(), Admission.refused(violation.get()));
     } else if (!Ops.isReadOnly(op)) {
-      state.answers.answer(
-          asked.caller(), new Reply.Refused(Refusal.INVALID, "a read must not write"));
+      answers.answer(asked.caller(), new Reply.Refused(Refusal.INVALID, "a read must not write"));
     } else if (serializable) {
       serve(asked);
     } else {
@@ -307,9 +273,9 @@ final class RequestHandler {
   }
 
   private void waitForRead(ClientRequest asked) {
-    if (reads.size() >= state.options.readsMax) {
+    if (reads.size() >= state.options().readsMax) {
       String detail = Text.format("%d reads are waiting, no more are taken", reads.size());
-      state.answers.refuse(asked, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
+      answers.refuse(asked, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     } else {
       reads.add(asked);
     }
@@ -317,18 +283,18 @@ final class RequestHandler {
 
   /** Serves the requests whose read index is applied. */
   void serveReads() {
-    if (!deferred.isEmpty() && !state.machine.store().isChanging()) {
+    if (!deferred.isEmpty() && !state.store().isChanging()) {
       takeDeferred(any -> true).forEach(this::serve);
     }
-    if (state.machine.cluster().awaitsHistory()) {
+    if (state.cluster().awaitsHistory()) {
       return;
     }
-    for (ClientRequest asked : reads.takeReady(state.machine.applied().index())) {
+    for (ClientRequest asked : reads.takeReady(state.applied().index())) {
       if (asked.hasToken()) {
         identify(asked, true);
       } else if (asked.request() instanceof Request.WatchOpen watch) {
         open(asked, watch);
-      } else if (isLinearizableRead(asked.request())) {
+      } else if (RequestPolicy.of(asked.request()).path() == Path.READ) {
         serve(asked);
       } else {
         change(asked);
@@ -348,7 +314,7 @@ final class RequestHandler {
       reply = admission.propose(asked);
     }
     if (reply != null) {
-      state.answers.answer(asked.caller(), reply);
+      answers.answer(asked.caller(), reply);
     }
   }
 
@@ -356,41 +322,41 @@ final class RequestHandler {
     Request request = asked.request();
     String address = asked.caller().address();
     if (request instanceof Request.AnswerNext part) {
-      unanswered.add(asked, open.next(address, part));
+      unanswered.next(asked, part);
     } else if (request instanceof Request.BackupNext part) {
       unanswered.add(asked, backups.next(address, part.backup()));
-    } else if (unanswered.size() + deferred.size() >= state.options.readsMax) {
+    } else if (unanswered.size() + deferred.size() >= state.options().readsMax) {
       String detail =
           Text.format(
-              "%d reads are waiting for the disk, no more are taken", state.options.readsMax);
-      state.answers.answer(asked.caller(), new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
+              "%d reads are waiting for the disk, no more are taken", state.options().readsMax);
+      answers.answer(asked.caller(), new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     } else if (request instanceof Request.Read read) {
       readKeys(asked, read);
-    } else if (state.machine.store().isChanging()
+    } else if (state.store().isChanging()
         && (request instanceof Request.BackupOpen
             || (request instanceof Request.LeaseGet get && get.keys()))) {
       deferred.add(asked);
     } else if (request instanceof Request.BackupOpen) {
-      Reply refusal = backups.open(address, state.machine, state.nowNanos);
+      Reply refusal = backups.open(address, state.machine(), state.nowNanos());
       if (refusal == null) {
         unanswered.add(asked, backups.next(address, backups.newest()));
       } else {
-        state.answers.answer(asked.caller(), refusal);
+        answers.answer(asked.caller(), refusal);
       }
     } else {
-      state.counts.readsServed++;
-      state.slow.read(asked, state.nowNanos);
-      state.answers.answer(asked.caller(), reader.read(request, asked.by()));
+      state.counts().readsServed++;
+      slow.read(asked, state.nowNanos());
+      answers.answer(asked.caller(), reader.read(request, asked.by()));
     }
   }
 
   private void readKeys(ClientRequest asked, Request.Read read) {
-    state.counts.readsServed++;
+    state.counts().readsServed++;
     Refusal denied = reader.check(read, asked.by());
     if (denied == null) {
       unanswered.add(asked, reader.begin(read));
     } else {
-      state.answers.answer(asked.caller(), new Reply.Refused(denied));
+      answers.answer(asked.caller(), new Reply.Refused(denied));
     }
   }
 
@@ -404,9 +370,9 @@ final class RequestHandler {
 
   /** Asks the leader to hand over; returns null, or the answer if there is nothing to wait for. */
   private Reply transfer(ClientRequest asked, String named) {
-    Membership membership = state.machine.membership();
-    long self = state.options.self.id();
-    long leader = state.view.leader();
+    Membership membership = state.membership();
+    long self = state.self();
+    long leader = state.view().leader();
     long target = Message.NOBODY;
     if (!named.isEmpty()) {
       MemberInfo member = membership.find(named);
@@ -419,7 +385,7 @@ final class RequestHandler {
       }
     } else if (membership.confState().voters().size() == 1) {
       return new Reply.Refused(Refusal.CONFLICT, "there is no other voter");
-    } else if (!state.view.isLeader() && membership.isVoter(self)) {
+    } else if (!state.view().isLeader() && membership.isVoter(self)) {
       target = self; // Only the leader knows whose log is longest; this member at least is alive.
     }
     if (target != Message.NOBODY && target == leader) {
@@ -428,7 +394,7 @@ final class RequestHandler {
     if (transfers.isFull()) {
       return new Reply.Refused(Refusal.TOO_MANY_REQUESTS, "leadership is being moved already");
     }
-    transfers.add(asked, target, leader);
+    transfers.add(asked.caller(), asked.deadlineNanos(), target, leader);
     return null;
   }
 
@@ -438,29 +404,29 @@ final class RequestHandler {
 
   void leaderChanged(long leader) {
     for (Transfers.Transfer done : transfers.takeIf(each -> each.isFulfilled(leader))) {
-      state.answers.answer(done.caller(), reader.members(leader));
+      answers.answer(done.caller(), reader.members(leader));
     }
   }
 
   // ---- Time
 
   void tick(String noLeader) {
-    long now = state.nowNanos;
+    long now = state.nowNanos();
     reads.tick();
     tokens.tick(now);
     Reply.Refused refused = new Reply.Refused(Refusal.NO_LEADER, noLeader);
     for (ClientRequest late : reads.takeIf(read -> read.isLate(now))) {
-      state.slow.timedOut(late, now);
-      state.answers.refuse(late, refused);
+      slow.timedOut(late, now);
+      answers.refuse(late, refused);
     }
-    Reply slow = new Reply.Refused(Refusal.TIMEOUT, "a large write was not applied in time");
+    Reply notApplied = new Reply.Refused(Refusal.TIMEOUT, "a large write was not applied in time");
     for (ClientRequest late : takeDeferred(read -> read.isLate(now))) {
-      state.slow.timedOut(late, now);
-      state.answers.answer(late.caller(), slow);
+      slow.timedOut(late, now);
+      answers.answer(late.caller(), notApplied);
     }
     for (Transfers.Transfer late : transfers.takeIf(each -> each.isLate(now))) {
       Reply unknown = new Reply.Refused(Refusal.TIMEOUT, true, "leadership has not moved in time");
-      state.answers.answer(late.caller(), late.isAsked() ? unknown : refused);
+      answers.answer(late.caller(), late.isAsked() ? unknown : refused);
     }
     backups.tick(now);
     unanswered.tick();
@@ -468,10 +434,10 @@ final class RequestHandler {
 
   /** Ends everything that waits or is open, because the member serves no more. */
   void endAll(Reply.Refused refused) {
-    takeDeferred(any -> true).forEach(read -> state.answers.answer(read.caller(), refused));
-    reads.takeIf(read -> true).forEach(read -> state.answers.refuse(read, refused));
+    takeDeferred(any -> true).forEach(read -> answers.answer(read.caller(), refused));
+    reads.takeIf(read -> true).forEach(read -> answers.refuse(read, refused));
     for (Transfers.Transfer transfer : transfers.takeIf(each -> true)) {
-      state.answers.answer(
+      answers.answer(
           transfer.caller(),
           new Reply.Refused(refused.refusal(), transfer.isAsked(), refused.detail()));
     }

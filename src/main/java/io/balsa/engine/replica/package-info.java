@@ -4,13 +4,21 @@
  * <p>The caller opens the member's store, reads a {@link io.balsa.engine.replica.snapshot.Recovery}
  * from it, and starts a {@link io.balsa.engine.replica.Replica} with that. It gives all inputs to
  * the replica on one thread, calls {@code flush} after one or several of them, and again while the
- * replica has more work. Nothing here waits: long work is done in steps, and a step ends where it
+ * replica has more work. Nothing here blocks: long work is done in steps, and a step ends where it
  * needs a value from the disk.
  *
- * <p>Start with {@link io.balsa.engine.replica.Replica}. {@code Admission} turns requests into
- * proposals, within {@code Quota} and {@code IndexQuota}. {@code StateMachine} applies the log,
- * {@code Applier} answers, and {@code AnswerQueue} reads the items of answers. {@code
- * ClusterDuties} and {@code HashChecks} keep the members in agreement; {@code StateFiles} keeps the
- * state on the disk.
+ * <p>Each subject has a folder, which imports only those above it in this list:
+ *
+ * <ul>
+ *   <li>{@code replication}: proposals, read rounds, membership; knows nothing of keys
+ *   <li>{@code state}: the state machine
+ *   <li>{@code cluster}: what members agree on among themselves
+ *   <li>{@code store}: admission, reads, watches and leases of clients
+ *   <li>{@code snapshot}: the state on the disk
+ *   <li>{@code status}: status and warnings
+ * </ul>
+ *
+ * <p>Start with {@link io.balsa.engine.replica.Replica}, which connects them. {@code
+ * RequestHandler} routes a request in, and {@code Applier} answers it once its entry is committed.
  */
 package io.balsa.engine.replica;

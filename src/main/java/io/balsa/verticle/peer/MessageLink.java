@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends raft messages to one member: a queue with a limit in bytes, and a stream that is opened
@@ -23,6 +24,7 @@ import org.slf4j.Logger;
  * when the member is back.
  */
 final class MessageLink implements OutboundStream.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(MessageLink.class);
   private static final long RETIRE_MILLIS = 1_000;
   private static final long REMOVED_WAIT_MILLIS = 60_000;
   // After some seconds, because the members of a cluster start at the same time.
@@ -41,7 +43,6 @@ final class MessageLink implements OutboundStream.Listener {
   private final Runnable removed;
   private final LongConsumer replaced;
   private final Traces traces; // Null if nothing is traced.
-  private final Logger log;
   private final Warnings warnings;
   private final ArrayDeque<Queued> queue = new ArrayDeque<>();
   private long queueBytes;
@@ -79,8 +80,7 @@ final class MessageLink implements OutboundStream.Listener {
       Runnable gone,
       Runnable removed,
       LongConsumer replaced,
-      Traces traces,
-      Logger log) {
+      Traces traces) {
     this.vertx = vertx;
     this.options = options;
     this.dialer = dialer;
@@ -91,8 +91,7 @@ final class MessageLink implements OutboundStream.Listener {
     this.removed = removed;
     this.replaced = replaced;
     this.traces = traces;
-    this.log = log;
-    this.warnings = new Warnings(log);
+    this.warnings = new Warnings(LOG);
     this.reportedNanos = System.nanoTime() - heartbeatNanos();
   }
 
@@ -230,13 +229,13 @@ final class MessageLink implements OutboundStream.Listener {
     lastEnd = Cause.FAILURE;
     counters.connected = true;
     counters.trouble = "";
-    log.info("connected to peer={} url={}", name(), ForeignText.of(streamUrl));
+    LOG.info("connected to peer={} url={}", name(), ForeignText.of(streamUrl));
     flush();
   }
 
   @Override
   public void received(Frame frame) {
-    log.debug("unexpected frame from peer={} kind={}", name(), frame.getClass().getSimpleName());
+    LOG.debug("unexpected frame from peer={} kind={}", name(), frame.getClass().getSimpleName());
   }
 
   @Override
@@ -263,11 +262,11 @@ final class MessageLink implements OutboundStream.Listener {
     if (!cause.isSilence()) {
       warnings.warn("peer " + name() + " at " + streamUrl + ": " + reason);
     } else if (wasOpen) {
-      log.warn("lost peer={} url={} reason=\"{}\"", name(), url, text);
+      LOG.warn("lost peer={} url={} reason=\"{}\"", name(), url, text);
     } else if (failuresInRow == FAILURES_TOLD) {
-      log.warn("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
+      LOG.warn("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
     } else {
-      log.debug("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
+      LOG.debug("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
     }
     boolean lost = wasOpen && cause == Cause.FAILURE;
     if (lost) {
@@ -300,7 +299,7 @@ final class MessageLink implements OutboundStream.Listener {
   private void checkGone(Cause cause) {
     if (cause == Cause.ABSENCE && streamUrl.equals(lostUrl)) {
       lostUrl = null;
-      log.warn("process ended peer={} url={}", name(), ForeignText.of(streamUrl));
+      LOG.warn("process ended peer={} url={}", name(), ForeignText.of(streamUrl));
       gone.run();
     }
   }

@@ -32,9 +32,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The streams between this member and all others. */
 public final class PeerTransport {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
   private static final long STATUS_MILLIS = 1_000;
   private static final long VALUES_MILLIS = 2_500;
   private static final long NO_TIMER = -1;
@@ -44,7 +46,6 @@ public final class PeerTransport {
   private static final long COMMIT_NEWS_MILLIS = 1;
   private static final long FORWARDER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Logger log;
   private final Traces traces;
   private final Vertx vertx;
   private final PeerOptions options;
@@ -74,16 +75,13 @@ public final class PeerTransport {
    *
    * @param grants present where members are discovered
    * @param traces null if nothing is traced
-   * @param log logs the listening port and the connections
    */
   public PeerTransport(
       Vertx vertx,
       PeerOptions options,
       Addresses addresses,
       Optional<JoinGrants> grants,
-      Traces traces,
-      Logger log) {
-    this.log = log;
+      Traces traces) {
     this.traces = traces;
     this.vertx = vertx;
     this.options = options;
@@ -119,7 +117,7 @@ public final class PeerTransport {
   public Future<?> listen() {
     return server
         .listen()
-        .onSuccess(none -> log.info("listening for peers host={} port={}", options.host(), port()));
+        .onSuccess(none -> LOG.info("listening for peers host={} port={}", options.host(), port()));
   }
 
   /** The listening port; after {@link #listen}. */
@@ -164,7 +162,7 @@ public final class PeerTransport {
     askInTurn(
             link == null ? List.of() : link.urls(),
             url -> directory.values(url, options, borrow.puts()))
-        .onFailure(failure -> log.debug("no copies of values: {}", failure.getMessage()))
+        .onFailure(failure -> LOG.debug("no copies of values: {}", failure.getMessage()))
         .otherwise(List.of())
         .onSuccess(
             values ->
@@ -237,7 +235,7 @@ public final class PeerTransport {
         link.offer(message);
       } else {
         // Raft may know a new member earlier than the transport; it will send again.
-        log.debug("no address known of peer={}", Long.toHexString(message.to()));
+        LOG.debug("no address known of peer={}", Long.toHexString(message.to()));
       }
     }
     if (!canWait && !flushing) {
@@ -344,14 +342,13 @@ public final class PeerTransport {
                 () -> raft(new RaftInput.Gone(id)),
                 this::removed,
                 cluster -> raft(new RaftInput.Replaced(cluster)),
-                traces,
-                log));
+                traces));
   }
 
   private void removed() {
     if (!toldRemoved) {
       toldRemoved = true;
-      log.warn(
+      LOG.warn(
           "this member was removed from the cluster member={}",
           Long.toHexString(options.memberId()));
       raft(new RaftInput.Removed());

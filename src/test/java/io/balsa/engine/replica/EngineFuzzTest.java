@@ -91,7 +91,8 @@ class EngineFuzzTest {
               int type = reader.remaining() == 0 ? 0 : reader.u8() % EntryType.values().length;
               Bytes data =
                   Bytes.copyOf(input, input.length - reader.remaining(), reader.remaining());
-              return machine.apply(new Entry(1, 2, EntryType.values()[type], data)).toString();
+              machine.apply(new Entry(1, 2, EntryType.values()[type], data));
+              return machine.applied() + " " + machine.stateHash();
             })
         .samples(
             random -> {

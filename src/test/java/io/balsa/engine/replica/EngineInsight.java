@@ -7,14 +7,16 @@ import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.replication.Proposals;
-import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.replica.status.StatusReport;
+import io.balsa.engine.replica.store.AnswerMemory;
 import io.balsa.engine.replica.store.AnswerQueue;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.Hashes;
+import io.balsa.engine.replica.store.IndexQuota;
 import io.balsa.engine.replica.store.LeaderDuties;
 import io.balsa.engine.replica.store.LeaseNote;
 import io.balsa.engine.replica.store.WatchDesk;
@@ -29,7 +31,9 @@ import io.balsa.mvcc.lease.RenewalTimes;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
+import io.balsa.raft.message.Snapshot;
 import io.balsa.restore.Backup;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -54,6 +58,9 @@ public final class EngineInsight {
 
   private static final Field STATUS = field(Replica.class, "status");
   private static final Field PARKED = field(AnswerQueue.class, "parked");
+  private static final Field MEMORY = field(AnswerQueue.class, "memory");
+  private static final Field INDEX = field(AnswerQueue.class, "index");
+  private static final Field CHECKS = field(Replica.class, "checks");
   private static final Field VALUES = field(Replica.class, "values");
   private static final Field PROPOSALS = field(Replica.class, "proposals");
 
@@ -73,20 +80,18 @@ public final class EngineInsight {
   public static Memory memory(Replica replica) {
     ReplicaState state = (ReplicaState) get(STATE, replica);
     return new Memory(
-        state.machine.store().indexBytes(),
+        state.store().indexBytes(),
         ((StoredValues) get(VALUES, replica)).memoryBytes(),
-        state.answerMemory.usedBytes(),
+        ((AnswerMemory) get(MEMORY, get(UNANSWERED, replica))).usedBytes(),
         ((WatchDesk) get(WATCHES, replica)).usedBytes(),
         ((Proposals) get(PROPOSALS, replica)).bytes(),
         !((Deque<?>) get(PARKED, get(UNANSWERED, replica))).isEmpty(),
-        state.index.compactTo() > state.machine.store().compactRevision());
+        ((IndexQuota) get(INDEX, get(UNANSWERED, replica))).compactTo()
+            > state.store().compactRevision());
   }
 
-  /**
-   * What became of an entry: no result where it was skipped, or is not a command; no number for a
-   * notice.
-   */
-  public record Applied(long origin, long number, Command command, Result result) {}
+  /** What became of an entry: the command and its result, or nulls. */
+  public record Applied(boolean isSkipped, Command command, Result result) {}
 
   /** The core of a raft loop. */
   public static RawNode node(RaftLoop raft) {
@@ -95,7 +100,7 @@ public final class EngineInsight {
 
   /** The present state of a replica. */
   public static State state(Replica replica) {
-    return new State(((ReplicaState) get(STATE, replica)).machine);
+    return new State(((ReplicaState) get(STATE, replica)).machine());
   }
 
   /** The state in a backup. */
@@ -105,24 +110,23 @@ public final class EngineInsight {
 
   /** How long a lease still has by the clock of this replica, in whole seconds. */
   public static long remainingSeconds(Replica replica, long lease) {
-    long nowNanos = ((ReplicaState) get(STATE, replica)).nowNanos;
+    long nowNanos = ((ReplicaState) get(STATE, replica)).nowNanos();
     return ((LeaderDuties) get(DUTIES, replica)).leases().remainingSeconds(lease, nowNanos);
   }
 
   /** The status that a replica would answer with. */
   public static Reply.MemberStatus status(Replica replica) {
-    return ((StatusReport) get(STATUS, replica))
-        .of((Proposals) get(PROPOSALS, replica), (WatchDesk) get(WATCHES, replica), false, false);
+    return ((StatusReport) get(STATUS, replica)).of(false, false);
   }
 
   /** Since which index a replica takes itself for diverged, by itself or by its log; 0 if not. */
   public static long divergedSince(Replica replica) {
-    return ((ReplicaState) get(STATE, replica)).checks.divergedSince();
+    return ((HashChecks) get(CHECKS, replica)).divergedSince();
   }
 
   /** Whether this process has found by itself that it has diverged. */
   public static boolean hasFoundDivergence(Replica replica) {
-    return ((ReplicaState) get(STATE, replica)).checks.hasDiverged();
+    return ((HashChecks) get(CHECKS, replica)).hasDiverged();
   }
 
   /** Whether the next entry needs a value that is not at hand. */
@@ -161,7 +165,10 @@ public final class EngineInsight {
 
   /** The state that a cluster of these founders begins with. */
   public static State genesis(List<MemberInfo> founders) {
-    return new State(Recovery.founded(founders).state());
+    List<Long> voters =
+        founders.stream().map(MemberInfo::id).sorted(Long::compareUnsigned).toList();
+    Snapshot genesis = new Snapshot(new EntryId(1, 1), ConfState.ofVoters(voters));
+    return new State(StateMachine.genesis(genesis, founders));
   }
 
   /** The replicated state. */
@@ -208,17 +215,22 @@ public final class EngineInsight {
 
     /** Applies the next entry. */
     public Applied apply(Entry entry) {
-      StateMachine.Outcome outcome = machine.apply(entry, new Effort(Long.MAX_VALUE));
-      if (outcome instanceof StateMachine.Outcome.Noticed) {
-        return new Applied(outcome.origin(), 0, null, null);
-      }
-      return outcome instanceof StateMachine.Outcome.Applied applied
-          ? new Applied(
-              applied.origin(),
-              applied.number(),
-              applied.command(),
-              Whole.answer(machine.store(), applied.result()))
-          : new Applied(outcome.origin(), outcome.number(), null, null);
+      var listener =
+          new StateMachine.Listener() {
+            private Applied applied = new Applied(false, null, null);
+
+            @Override
+            public void commandApplied(Envelope proposal, Command command, Result result) {
+              applied = new Applied(false, command, Whole.answer(machine.store(), result));
+            }
+
+            @Override
+            public void skipped(Envelope proposal) {
+              applied = new Applied(true, null, null);
+            }
+          };
+      machine.apply(entry, new Effort(Long.MAX_VALUE), listener);
+      return listener.applied;
     }
   }
 

@@ -39,35 +39,35 @@ public final class ClusterDuties {
     if (notice instanceof Envelope.Release reported) {
       releases.put(origin, new Reported(reported.version(), term));
     } else if (notice instanceof Envelope.Upgrade) {
-      LOG.info("cluster version agreed version={}", state.machine.cluster().version());
+      LOG.info("cluster version agreed version={}", state.cluster().version());
     }
   }
 
   /** Proposes what is due. A leader must be known. */
   public void propose(Consumer<Envelope.Notice> proposals) {
-    ClusterState cluster = state.machine.cluster();
-    long self = state.options.self.id();
-    if (!state.machine.membership().members().containsKey(self)) {
+    ClusterState cluster = state.cluster();
+    long self = state.self();
+    if (!state.membership().members().containsKey(self)) {
       return;
     }
-    if (versionOf(self) < state.options.release && release.isDue(state)) {
-      proposals.accept(new Envelope.Release(state.options.release));
+    if (versionOf(self) < state.options().release && release.isDue(state)) {
+      proposals.accept(new Envelope.Release(state.options().release));
     }
-    long indexBytes = state.options.budget.indexBytes();
+    long indexBytes = state.options().budget.indexBytes();
     if (cluster.isVersioned()
         && cluster.indexBytesMax().getOrDefault(self, 0L) != indexBytes
         && share.isDue(state)) {
       proposals.accept(new Envelope.IndexShare(indexBytes));
     }
-    if (state.view.isLeader()) {
-      int common = state.options.release;
-      for (long member : state.machine.membership().members().keySet()) {
+    if (state.view().isLeader()) {
+      int common = state.options().release;
+      for (long member : state.membership().members().keySet()) {
         common = Math.min(common, versionOf(member));
       }
       if (common > cluster.version() && upgrade.isDue(state)) {
         proposals.accept(new Envelope.Upgrade(common));
       }
-      boolean knowsTime = !state.surroundings.equals(Reply.Surroundings.UNKNOWN);
+      boolean knowsTime = !state.surroundings().equals(Reply.Surroundings.UNKNOWN);
       if (cluster.awaitsHistory() && knowsTime && history.isDue(state)) {
         proposals.accept(new Envelope.NewHistory(random.nextLong() | 1, firstRevision()));
       }
@@ -77,15 +77,15 @@ public final class ClusterDuties {
   /** The highest version that a member is known to have in this term. */
   private int versionOf(long member) {
     Reported reported = releases.get(member);
-    int agreed = state.machine.cluster().version();
-    return reported == null || reported.term() != state.view.term()
+    int agreed = state.cluster().version();
+    return reported == null || reported.term() != state.view().term()
         ? agreed
         : Math.max(agreed, reported.version());
   }
 
   private long firstRevision() {
-    long restored = state.machine.store().revision();
-    long byClock = ClusterState.revisionAt(state.surroundings.clockMillis());
+    long restored = state.store().revision();
+    long byClock = ClusterState.revisionAt(state.surroundings().clockMillis());
     return byClock > restored
         ? byClock
         : restored + random.nextLong(ClusterState.REVISIONS_LEFT_OUT);

@@ -49,7 +49,7 @@ public final class HashChecks {
 
   public HashChecks(ReplicaState state) {
     this.state = state;
-    this.self = state.options.self.id();
+    this.self = state.self();
   }
 
   /** Another state was installed. */
@@ -65,11 +65,10 @@ public final class HashChecks {
       if (rounds.size() == ROUNDS_MAX) {
         rounds.remove();
       }
-      long hash = state.machine.stateHash();
-      rounds.add(
-          new Round(state.machine.applied().index(), hash, new TreeMap<>(Map.of(self, hash))));
-      checkedTerm = state.machine.applied().term();
-      checkedNanos = state.nowNanos;
+      long hash = state.machine().stateHash();
+      rounds.add(new Round(state.applied().index(), hash, new TreeMap<>(Map.of(self, hash))));
+      checkedTerm = state.applied().term();
+      checkedNanos = state.nowNanos();
       hasAsked |= origin == self;
       isReported = false;
       judge(rounds.getLast());
@@ -84,7 +83,7 @@ public final class HashChecks {
   }
 
   private void judge(Round round) {
-    List<Long> voters = state.machine.membership().confState().voters();
+    List<Long> voters = state.membership().confState().voters();
     Map<Long, Integer> votes = new TreeMap<>();
     for (long voter : voters) {
       Long hash = round.hashes().get(voter);
@@ -115,7 +114,7 @@ public final class HashChecks {
 
   /** Proposes what is due. A leader must be known. */
   public void propose(Consumer<Envelope.Notice> proposals) {
-    if (!state.machine.cluster().isVersioned()) {
+    if (!state.cluster().isVersioned()) {
       return;
     }
     if (!isReported) {
@@ -137,26 +136,26 @@ public final class HashChecks {
     if (toldIndex() != 0 && divergedIndex == 0) {
       return true; // An earlier process had diverged: this one serves only after a verdict.
     }
-    if (state.machine.membership().members().size() < 2) {
+    if (state.membership().members().size() < 2) {
       return false;
     }
     boolean isUnchanged =
-        !rounds.isEmpty() && rounds.getLast().ownHash() == state.machine.stateHash();
+        !rounds.isEmpty() && rounds.getLast().ownHash() == state.machine().stateHash();
     if (isUnchanged) {
-      checkedNanos = state.nowNanos;
+      checkedNanos = state.nowNanos();
     }
     // The leader sees no change where an entry had an effect on this member alone.
-    boolean isOverdue = state.nowNanos - checkedNanos > UNCHECKED_NANOS_MAX;
+    boolean isOverdue = state.nowNanos() - checkedNanos > UNCHECKED_NANOS_MAX;
     // Reports may be lost: a check counts once it has a verdict.
     boolean isChecked =
         isUnchanged
-            && checkedTerm == state.view.term()
+            && checkedTerm == state.view().term()
             && (agreedIndex == rounds.getLast().index() || hasDiverged() || isUndecided);
-    return !hasAsked || isOverdue || (state.view.isLeader() && !isChecked);
+    return !hasAsked || isOverdue || (state.view().isLeader() && !isChecked);
   }
 
   private long toldIndex() {
-    return state.machine.cluster().divergedSince().getOrDefault(self, 0L);
+    return state.cluster().divergedSince().getOrDefault(self, 0L);
   }
 
   /** Whether this process has found that its state differs. That is final until it ends. */
@@ -171,12 +170,12 @@ public final class HashChecks {
   }
 
   public Reply.Agreement status() {
-    Map<Long, Long> diverged = new TreeMap<>(state.machine.cluster().divergedSince());
+    Map<Long, Long> diverged = new TreeMap<>(state.cluster().divergedSince());
     if (hasDiverged()) {
       diverged.putIfAbsent(self, divergedIndex);
     }
     return new Reply.Agreement(
-        state.machine.cluster().version(),
+        state.cluster().version(),
         agreedIndex,
         diverged.entrySet().stream()
             .map(each -> new Reply.Diverged(each.getKey(), each.getValue()))

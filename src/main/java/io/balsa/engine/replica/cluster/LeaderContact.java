@@ -25,9 +25,9 @@ public final class LeaderContact {
 
   public LeaderContact(ReplicaState state) {
     this.state = state;
-    this.electionNanos = state.options.electionMillis * NANOS_PER_MILLI;
-    this.tickNanos = state.nowNanos;
-    this.applied = state.machine.applied().index();
+    this.electionNanos = state.options().electionMillis * NANOS_PER_MILLI;
+    this.tickNanos = state.nowNanos();
+    this.applied = state.applied().index();
   }
 
   /**
@@ -39,9 +39,9 @@ public final class LeaderContact {
    */
   public boolean tick(boolean isApplying, boolean isNeeded) {
     // A process that was paused must first get the chance to hear its leader.
-    silentNanos += Math.min(state.nowNanos - tickNanos, electionNanos);
-    tickNanos = state.nowNanos;
-    long index = state.machine.applied().index();
+    silentNanos += Math.min(state.nowNanos() - tickNanos, electionNanos);
+    tickNanos = state.nowNanos();
+    long index = state.applied().index();
     if (isApplying || index != applied || (state.knowsLeader() && !isNeeded && !isCutOff())) {
       applied = index;
       heard();
@@ -55,7 +55,7 @@ public final class LeaderContact {
 
   /** The leader has answered a read round with this index. */
   public void confirmed(long index) {
-    if (index <= state.machine.applied().index()) {
+    if (index <= state.applied().index()) {
       heard();
     }
   }
@@ -75,7 +75,7 @@ public final class LeaderContact {
         state.knowsLeader()
             ? "member %s has not kept up with its leader for %d ms: use another member, and run balsa doctor"
             : "member %s has had no leader for %d ms: is a majority of the voters running and connected?",
-        state.options.self.name(),
+        state.options().self.name(),
         silentNanos / NANOS_PER_MILLI);
   }
 }

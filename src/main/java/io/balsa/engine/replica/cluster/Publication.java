@@ -28,12 +28,12 @@ public final class Publication {
 
   /** Proposes what the log lacks. */
   public void propose(Consumer<Envelope.Payload> proposals) {
-    MemberInfo own = state.options.self;
-    MemberInfo listed = state.machine.membership().members().get(own.id());
-    if (listed == null || !state.knowsLeader() || state.view.transferring()) {
+    MemberInfo own = state.options().self;
+    MemberInfo listed = state.membership().members().get(own.id());
+    if (listed == null || !state.knowsLeader() || state.view().transferring()) {
       return;
     }
-    boolean isNew = !isDone && state.options.peerUrlsChanged;
+    boolean isNew = !isDone && state.options().peerUrlsChanged;
     if (!isNew && !isCaughtUp()) {
       return; // The rest of the log may have an update.
     }
@@ -58,6 +58,6 @@ public final class Publication {
   }
 
   private boolean isCaughtUp() {
-    return !state.isCatchingUp() && state.machine.applied().term() == state.view.term();
+    return !state.isCatchingUp() && state.applied().term() == state.view().term();
   }
 }

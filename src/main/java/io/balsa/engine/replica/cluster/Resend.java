@@ -11,11 +11,11 @@ final class Resend {
 
   /** Whether to make it now, given that it is wanted: at once in a new term, else after a while. */
   boolean isDue(ReplicaState state) {
-    if (term == state.view.term() && state.nowNanos - sentNanos < PERIOD_NANOS) {
+    if (term == state.view().term() && state.nowNanos() - sentNanos < PERIOD_NANOS) {
       return false;
     }
-    term = state.view.term();
-    sentNanos = state.nowNanos;
+    term = state.view().term();
+    sentNanos = state.nowNanos();
     return true;
   }
 }

@@ -9,7 +9,6 @@ import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.request.Reply;
-import io.balsa.mvcc.command.Result;
 import io.balsa.raft.confchange.Configurations;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.Operation;
@@ -64,10 +63,10 @@ public final class Membership {
    * @param about the member of the change's context, null for none
    * @return null if it may take effect
    */
-  public Result.Refused judge(ConfChange change, MemberInfo about) {
+  public Reply.Refused judge(ConfChange change, MemberInfo about) {
     for (Operation operation : change.operations()) {
       long id = operation.member();
-      Result.Refused refusal =
+      Reply.Refused refusal =
           switch (operation.type()) {
             case ADD_LEARNER -> judgeNew(id, about);
             case ADD_VOTER ->
@@ -80,38 +79,38 @@ public final class Membership {
       }
     }
     if (!change.operations().isEmpty() && Configurations.after(confState, change).isEmpty()) {
-      return new Result.Refused(Refusal.CONFLICT, "the change would leave no voter");
+      return new Reply.Refused(Refusal.CONFLICT, "the change would leave no voter");
     }
     return null;
   }
 
-  private Result.Refused judgeKnown(long id) {
+  private Reply.Refused judgeKnown(long id) {
     return members.containsKey(id)
         ? null
-        : new Result.Refused(Refusal.MEMBER_NOT_FOUND, "no member has id " + Long.toHexString(id));
+        : new Reply.Refused(Refusal.MEMBER_NOT_FOUND, "no member has id " + Long.toHexString(id));
   }
 
-  private Result.Refused judgeUpdate(long id, MemberInfo about) {
-    Result.Refused refusal = judgeKnown(id);
+  private Reply.Refused judgeUpdate(long id, MemberInfo about) {
+    Reply.Refused refusal = judgeKnown(id);
     if (refusal != null) {
       return refusal;
     }
     return about == null || about.id() != id
-        ? new Result.Refused(Refusal.INVALID, "the change does not describe member " + id)
+        ? new Reply.Refused(Refusal.INVALID, "the change does not describe member " + id)
         : judgeUrls(about);
   }
 
-  private Result.Refused judgeNew(long id, MemberInfo about) {
+  private Reply.Refused judgeNew(long id, MemberInfo about) {
     if (members.containsKey(id) || removed.contains(id)) {
-      return new Result.Refused(
+      return new Reply.Refused(
           Refusal.MEMBER_EXISTS, "member id is taken, now or before: " + Long.toHexString(id));
     }
     if (about == null || about.id() != id) {
-      return new Result.Refused(Refusal.INVALID, "the change does not describe member " + id);
+      return new Reply.Refused(Refusal.INVALID, "the change does not describe member " + id);
     }
     for (MemberInfo member : members.values()) {
       if (!about.name().isEmpty() && member.name().equals(about.name())) {
-        return new Result.Refused(
+        return new Reply.Refused(
             Refusal.MEMBER_EXISTS,
             Text.format(
                 "name is taken by member %s: %s", Long.toHexString(member.id()), about.name()));
@@ -120,11 +119,11 @@ public final class Membership {
     return judgeUrls(about);
   }
 
-  private Result.Refused judgeUrls(MemberInfo about) {
+  private Reply.Refused judgeUrls(MemberInfo about) {
     for (MemberInfo member : members.values()) {
       for (String url : about.peerUrls()) {
         if (member.id() != about.id() && member.peerUrls().contains(url)) {
-          return new Result.Refused(
+          return new Reply.Refused(
               Refusal.MEMBER_EXISTS,
               Text.format(
                   "peer URL is taken by member %s (%s): %s",

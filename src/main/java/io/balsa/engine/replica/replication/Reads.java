@@ -1,6 +1,5 @@
 package io.balsa.engine.replica.replication;
 
-import io.balsa.engine.replica.store.ClientRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,16 +11,16 @@ import java.util.function.Predicate;
  * meanwhile share the next round (Raft thesis §6.4). A read is ready when its round's index is
  * applied.
  */
-public final class Reads {
-  private record Confirmed(long index, List<ClientRequest> reads) {}
+public final class Reads<T> {
+  private record Confirmed<T>(long index, List<T> reads) {}
 
   private static final int RETRY_TICKS_MIN = 3;
   private static final int RETRY_TICKS_MAX = 24;
 
-  private List<ClientRequest> next = new ArrayList<>();
-  private List<ClientRequest> asked = new ArrayList<>();
+  private List<T> next = new ArrayList<>();
+  private List<T> asked = new ArrayList<>();
   // Ascending by index.
-  private final Deque<Confirmed> confirmed = new ArrayDeque<>();
+  private final Deque<Confirmed<T>> confirmed = new ArrayDeque<>();
   private int size;
   private long context;
   private long probeContext; // Counts down from the first context, as that of rounds counts up.
@@ -45,7 +44,7 @@ public final class Reads {
     return size;
   }
 
-  public void add(ClientRequest read) {
+  public void add(T read) {
     next.add(read);
     size++;
   }
@@ -84,17 +83,17 @@ public final class Reads {
   /** The answer of a round; that of an earlier one is ignored. */
   public void confirmed(long ofContext, long index) {
     if (ofContext == context && !asked.isEmpty()) {
-      confirmed.add(new Confirmed(index, asked));
+      confirmed.add(new Confirmed<>(index, asked));
       asked = new ArrayList<>();
     }
   }
 
   /** Takes the reads that may be served when everything up to {@code applied} is applied. */
-  public List<ClientRequest> takeReady(long applied) {
+  public List<T> takeReady(long applied) {
     if (confirmed.isEmpty() || confirmed.peek().index() > applied) {
       return List.of();
     }
-    List<ClientRequest> ready = new ArrayList<>();
+    List<T> ready = new ArrayList<>();
     while (!confirmed.isEmpty() && confirmed.peek().index() <= applied) {
       ready.addAll(confirmed.remove().reads());
     }
@@ -102,9 +101,9 @@ public final class Reads {
     return ready;
   }
 
-  public List<ClientRequest> takeIf(Predicate<ClientRequest> condition) {
-    List<ClientRequest> taken = new ArrayList<>();
-    Predicate<ClientRequest> take = read -> condition.test(read) && taken.add(read);
+  public List<T> takeIf(Predicate<T> condition) {
+    List<T> taken = new ArrayList<>();
+    Predicate<T> take = read -> condition.test(read) && taken.add(read);
     next.removeIf(take);
     asked.removeIf(take);
     confirmed.forEach(round -> round.reads().removeIf(take));

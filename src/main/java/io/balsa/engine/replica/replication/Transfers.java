@@ -1,6 +1,5 @@
 package io.balsa.engine.replica.replication;
 
-import io.balsa.engine.replica.store.ClientRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -10,23 +9,25 @@ public final class Transfers {
   private static final int WAITING_MAX = 64;
 
   public static final class Transfer {
-    private final ClientRequest asked;
+    private final Caller caller;
+    private final long deadlineNanos;
     private final long target; // 0 for any but the leader before.
     private final long before;
     private long askedTerm; // 0 while no leader was asked.
 
-    private Transfer(ClientRequest asked, long target, long before) {
-      this.asked = asked;
+    private Transfer(Caller caller, long deadlineNanos, long target, long before) {
+      this.caller = caller;
+      this.deadlineNanos = deadlineNanos;
       this.target = target;
       this.before = before;
     }
 
     public Caller caller() {
-      return asked.caller();
+      return caller;
     }
 
     public boolean isLate(long nowNanos) {
-      return asked.isLate(nowNanos);
+      return deadlineNanos - nowNanos <= 0;
     }
 
     /** Whether a leader was asked, so that it may yet happen. */
@@ -51,8 +52,8 @@ public final class Transfers {
    * @param target 0 for any member but the present leader
    * @param before the present leader
    */
-  public void add(ClientRequest asked, long target, long before) {
-    waiting.add(new Transfer(asked, target, before));
+  public void add(Caller caller, long deadlineNanos, long target, long before) {
+    waiting.add(new Transfer(caller, deadlineNanos, target, before));
   }
 
   public List<Transfer> takeIf(Predicate<Transfer> condition) {

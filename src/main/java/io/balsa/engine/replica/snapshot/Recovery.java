@@ -29,10 +29,8 @@ import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -55,7 +53,6 @@ public record Recovery(
   private static final EntryId GENESIS = new EntryId(1, 1);
   private static final int PART_BYTES = 1 << 20;
   private static final int NUMBER_BITS = 20;
-  private static final long RECENT_BYTES_MIN = 1 << 20;
 
   /**
    * Reads the state from an open store, after {@link ValueTidying}. Waits for the disk.
@@ -232,14 +229,6 @@ public record Recovery(
         List.of(
             new Message.StorageAppend(
                 self, Message.APPEND_THREAD, hardState, List.of(), genesis, true, List.of())));
-  }
-
-  /** What {@link #found} would begin with, without a disk that keeps it. */
-  public static Recovery founded(List<MemberInfo> founders) {
-    Recovered.Report report = new Recovered.Report(Optional.empty(), List.of(), List.of());
-    StoredValues values =
-        new StoredValues(new TreeMap<>(), ValueOptions.of(RECENT_BYTES_MIN), input -> {});
-    return founded(founders, report, new Store(values), new Auth(), values);
   }
 
   private static Recovery founded(

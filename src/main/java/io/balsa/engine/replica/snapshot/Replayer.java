@@ -26,7 +26,7 @@ public final class Replayer {
   public boolean apply(Entry entry) throws StorageException {
     long compactRevision = state.store().compactRevision();
     while (!keeper.values().isBehind()) {
-      if (state.apply(entry) != null) {
+      if (state.apply(entry)) {
         finished(entry, compactRevision);
         return true;
       }

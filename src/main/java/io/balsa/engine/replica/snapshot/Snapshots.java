@@ -80,8 +80,8 @@ final class Snapshots {
    * @param isWanted whether there is another reason for one than the length of the log
    */
   void maybeTake(boolean isWanted) {
-    StateMachine machine = state.machine;
-    RaftView view = state.view;
+    StateMachine machine = state.machine();
+    RaftView view = state.view();
     if (snapshot != null || waitTicks > 0 || view.lastSnapshot() < newest.index()) {
       return;
     }
@@ -121,8 +121,8 @@ final class Snapshots {
 
   /** Whether a start would have much to apply. */
   private boolean isLong(long entries, RaftView view) {
-    return entries >= state.options.snapshotEntries
-        || view.logBytesSinceSnapshot() >= state.options.snapshotLogBytes;
+    return entries >= state.options().snapshotEntries
+        || view.logBytesSinceSnapshot() >= state.options().snapshotLogBytes;
   }
 
   /**
@@ -146,10 +146,10 @@ final class Snapshots {
 
   void tick() {
     // A snapshot has what the index has, mostly in less space.
-    long bytes = Math.max(lastBytes, state.machine.store().indexBytes());
+    long bytes = Math.max(lastBytes, state.store().indexBytes());
     if (Math.abs(bytes - expectedBytes) > Math.max(PART_BYTES, expectedBytes / 8)) {
       expectedBytes = bytes;
-      state.out.toDisk(new DiskInput.ExpectSnapshot(bytes));
+      state.out().toDisk(new DiskInput.ExpectSnapshot(bytes));
     }
     if (waitTicks > 0) {
       waitTicks--;
@@ -175,7 +175,7 @@ final class Snapshots {
 
   private void write(long offset) {
     ticket++;
-    if (offset == 0 && !state.view.snapshotNeeded() && content.prepare()) {
+    if (offset == 0 && !state.view().snapshotNeeded() && content.prepare()) {
       pausedAt = 0;
       return;
     }
@@ -184,7 +184,7 @@ final class Snapshots {
         new DiskInput.WriteSnapshot(
             DiskInput.REPLICA,
             ticket,
-            state.options.self.id(),
+            state.self(),
             snapshot,
             offset,
             part,
@@ -194,7 +194,7 @@ final class Snapshots {
       last = write;
       forceTicket = values.force();
     } else {
-      state.out.toDisk(write);
+      state.out().toDisk(write);
     }
   }
 
@@ -204,7 +204,7 @@ final class Snapshots {
       return;
     }
     if (answer instanceof ValueIo.Forced forced && forced.ticket() == forceTicket) {
-      state.out.toDisk(last);
+      state.out().toDisk(last);
       last = null;
     } else if (answer instanceof ValueIo.Failed failed && failed.ticket() == forceTicket) {
       giveUp(failed.reason());
@@ -225,7 +225,7 @@ final class Snapshots {
     } else if (answer instanceof SnapshotIo.Written written && written.durable()) {
       taken(written.nextOffset());
     } else if (answer instanceof SnapshotIo.Written written) {
-      if (content.isPaused() && !state.view.snapshotNeeded()) { // Else a member waits for it.
+      if (content.isPaused() && !state.view().snapshotNeeded()) { // Else a member waits for it.
         pausedAt = written.nextOffset();
       } else {
         write(written.nextOffset());
@@ -236,18 +236,18 @@ final class Snapshots {
   private void taken(long bytes) {
     LOG.info(
         "snapshot taken member={} index={} bytes={} copy={}",
-        Long.toHexString(state.options.self.id()),
+        Long.toHexString(state.self()),
         snapshot.last().index(),
         bytes,
         isCopy);
     lastBytes = bytes;
-    state.counts.snapshotsTaken++;
-    owesCopy = !isCopy && taking.index() == state.view.lastSnapshot() && (hasCopy || !newestLost);
+    state.counts().snapshotsTaken++;
+    owesCopy = !isCopy && taking.index() == state.view().lastSnapshot() && (hasCopy || !newestLost);
     hasCopy = isCopy;
     newestLost &= isCopy;
     newest = taking;
     indexWanted = 0;
-    state.out.toRaft(new RaftInput.SnapshotTaken(snapshot));
+    state.out().toRaft(new RaftInput.SnapshotTaken(snapshot));
     end();
   }
 

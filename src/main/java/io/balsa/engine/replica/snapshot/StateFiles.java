@@ -42,7 +42,7 @@ public final class StateFiles {
     this.values = values;
     this.installed = installed;
     this.snapshots = new Snapshots(state, values);
-    this.sweep = new ValueSweep(values, state.machine);
+    this.sweep = new ValueSweep(values, state.machine());
     this.repair = new ValueRepair(state, values, snapshots::replaceNewest);
   }
 
@@ -54,7 +54,7 @@ public final class StateFiles {
       } else {
         StateMachine restored = installation.accept(io.answer());
         if (restored != null) {
-          sweep.replaced(values.replace(installation.segments()), state.machine);
+          sweep.replaced(values.replace(installation.segments()), state.machine());
           installation = null;
           received.remove(restored.applied().index());
           installed.accept(restored);
@@ -71,7 +71,7 @@ public final class StateFiles {
     } else if (input instanceof ReplicaInput.Lend lend) {
       values.lend(
           lend.ticket(),
-          PlaceSearch.placesIn(state.machine.store(), lend.puts()),
+          PlaceSearch.placesIn(state.store(), lend.puts()),
           lend.puts().stream().mapToInt(PlaceSearch.Put::length).toArray());
     } else if (input instanceof ReplicaInput.SnapshotsKept kept) {
       sweep.keptSnapshots(kept.oldest());
@@ -82,10 +82,10 @@ public final class StateFiles {
           .addAll(snapshot.segments());
     } else if (input instanceof ReplicaInput.Install install) {
       // The state may hold it already: what is applied is never given up for something older.
-      if (install.snapshot().last().index() > state.machine.applied().index()) {
+      if (install.snapshot().last().index() > state.applied().index()) {
         snapshots.abandon();
         // Negative tickets differ from those of this member's own snapshots.
-        installation = new Installation(install.snapshot(), --installations, values, state.out);
+        installation = new Installation(install.snapshot(), --installations, values, state.out());
         sweep.abandon();
       }
     } else if (input instanceof ReplicaInput.SnapshotLost) {
@@ -96,14 +96,14 @@ public final class StateFiles {
   /** Frees the segments of snapshots that were never installed, and whose files are gone. */
   private void discardReceived(long oldestKept) {
     SortedMap<Long, List<Long>> gone = received.headMap(oldestKept);
-    gone.values().forEach(segments -> state.out.toValues(new ValueInput.Delete(segments)));
+    gone.values().forEach(segments -> state.out().toValues(new ValueInput.Delete(segments)));
     gone.clear();
   }
 
   /** Begins a snapshot if one is due. Only between two batches of entries. */
   public void maybeTakeSnapshot() {
     if (!stopped && !isInstalling()) {
-      snapshots.maybeTake(sweep.wantsSnapshot(state.machine.applied().index()));
+      snapshots.maybeTake(sweep.wantsSnapshot(state.applied().index()));
     }
   }
 
@@ -116,7 +116,7 @@ public final class StateFiles {
   public void reclaim(LongSupplier revisionNeeded) {
     repair.step();
     if (mayMoveValues()) {
-      sweep.step(state.machine, snapshots.isTaking());
+      sweep.step(state.machine(), snapshots.isTaking());
     }
     if (sweep.hasRetired()) {
       sweep.delete(revisionNeeded.getAsLong(), snapshots.newestAlone());
@@ -131,8 +131,8 @@ public final class StateFiles {
   private boolean mayMoveValues() {
     return !stopped
         && !isInstalling()
-        && !state.machine.store().isChanging()
-        && !state.machine.cluster().awaitsHistory();
+        && !state.store().isChanging()
+        && !state.cluster().awaitsHistory();
   }
 
   public boolean isInstalling() {
@@ -142,7 +142,7 @@ public final class StateFiles {
   public void tick() {
     snapshots.tick();
     repair.tick();
-    sweep.tick(state.view.diskFull(), state.view.diskUse().freeBytes());
+    sweep.tick(state.view().diskFull(), state.view().diskUse().freeBytes());
   }
 
   public void stop() {

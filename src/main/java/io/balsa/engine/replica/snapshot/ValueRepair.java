@@ -112,7 +112,7 @@ final class ValueRepair {
     if (search == null && !unsought.isEmpty()) {
       sought = List.copyOf(unsought);
       unsought.clear();
-      search = new PlaceSearch(state.machine.store(), sought);
+      search = new PlaceSearch(state.store(), sought);
     }
     if (search != null && !search.step(STEP_VERSIONS)) {
       searched();
@@ -135,18 +135,18 @@ final class ValueRepair {
       if (found.put == null || others().isEmpty()) {
         giveUp(place, found);
       } else if (!values.isUnreadable(place)) {
-        found.deadlineNanos = state.nowNanos + PATIENCE_NANOS;
+        found.deadlineNanos = state.nowNanos() + PATIENCE_NANOS;
         waiting.add(place);
       }
     }
     sought = List.of();
-    lenders.values().forEach(lender -> lender.nextNanos = state.nowNanos);
+    lenders.values().forEach(lender -> lender.nextNanos = state.nowNanos());
     ask();
   }
 
   private List<Long> others() {
-    return state.machine.membership().members().keySet().stream()
-        .filter(member -> member != state.options.self.id())
+    return state.membership().members().keySet().stream()
+        .filter(member -> member != state.self())
         .toList();
   }
 
@@ -154,18 +154,18 @@ final class ValueRepair {
     List<Long> others = others();
     lenders.keySet().retainAll(others);
     for (long member : others) {
-      Lender lender = lenders.computeIfAbsent(member, id -> new Lender(state.nowNanos));
-      if (lender.isAsked || state.nowNanos - lender.nextNanos < 0) {
+      Lender lender = lenders.computeIfAbsent(member, id -> new Lender(state.nowNanos()));
+      if (lender.isAsked || state.nowNanos() - lender.nextNanos < 0) {
         continue;
       }
       List<PlaceSearch.Put> puts = question(lender.lastPlace);
       if (puts.isEmpty() && lender.lastPlace > 0) {
         lender.lastPlace = 0;
-        lender.nextNanos = state.nowNanos + (waiting.isEmpty() ? LONG_PAUSE_NANOS : PAUSE_NANOS);
+        lender.nextNanos = state.nowNanos() + (waiting.isEmpty() ? LONG_PAUSE_NANOS : PAUSE_NANOS);
       } else if (!puts.isEmpty()) {
         lender.isAsked = true;
         lender.lastPlace = puts.get(puts.size() - 1).place();
-        state.out.toPeers(new PeerInput.Borrow(member, puts));
+        state.out().toPeers(new PeerInput.Borrow(member, puts));
       }
     }
   }
@@ -199,7 +199,7 @@ final class ValueRepair {
     if (!places.isEmpty()) {
       values.repair(places, copies);
       // The others may only be waiting for their turn.
-      waiting.forEach(place -> cases.get(place).deadlineNanos = state.nowNanos + PATIENCE_NANOS);
+      waiting.forEach(place -> cases.get(place).deadlineNanos = state.nowNanos() + PATIENCE_NANOS);
     }
     Lender lender = lenders.get(answer.member());
     if (lender != null) {
@@ -219,7 +219,7 @@ final class ValueRepair {
       return;
     }
     for (long place : List.copyOf(waiting)) {
-      if (state.nowNanos - cases.get(place).deadlineNanos >= 0) {
+      if (state.nowNanos() - cases.get(place).deadlineNanos >= 0) {
         giveUp(place, cases.get(place));
       }
     }

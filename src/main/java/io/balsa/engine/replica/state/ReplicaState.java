@@ -3,51 +3,34 @@ package io.balsa.engine.replica.state;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaOptions;
-import io.balsa.engine.replica.cluster.HashChecks;
-import io.balsa.engine.replica.status.SampleHistory;
-import io.balsa.engine.replica.store.AnswerBatches;
-import io.balsa.engine.replica.store.AnswerMemory;
-import io.balsa.engine.replica.store.IndexQuota;
-import io.balsa.engine.replica.store.Quota;
-import io.balsa.engine.replica.store.SlowRequests;
+import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.Store;
+import io.balsa.mvcc.auth.Auth;
+import io.balsa.raft.message.EntryId;
 import io.balsa.storage.DiskUse;
 import java.util.List;
 
-/** What all parts of a replica share: the state machine, the last view of consensus, the time. */
+/**
+ * What all parts of a replica see: the state machine, the latest view of consensus, and the time.
+ * Only {@code Replica} sets them. A part must not keep the store or the membership, because an
+ * installed snapshot replaces both.
+ */
 public final class ReplicaState {
-  public final ReplicaOptions options;
-  public final Outbox out;
-  public final AnswerBatches answers = new AnswerBatches();
-  public final Counts counts = new Counts();
-  public final SampleHistory history = new SampleHistory();
-  public final Quota quota = new Quota(this);
-  public final IndexQuota index = new IndexQuota(this);
-  public final SlowRequests slow;
-  public final HashChecks checks;
-  public final AnswerMemory answerMemory;
+  private final ReplicaOptions options;
+  private final Outbox out;
+  private final Counts counts = new Counts();
+  private StateMachine machine;
+  private RaftView view;
+  private Reply.Surroundings surroundings = Reply.Surroundings.UNKNOWN;
+  private long nowNanos;
 
-  /** Everything applied so far; replaced when a snapshot is installed. */
-  public StateMachine machine;
-
-  /** As the raft loop last told it. */
-  public RaftView view;
-
-  /** As the member last saw them; only for its status. */
-  public Reply.Surroundings surroundings = Reply.Surroundings.UNKNOWN;
-
-  /** By the clock of the caller, in nanoseconds. */
-  public long nowNanos;
-
-  /** Before the raft loop has told anything. */
+  /** The state before the raft loop has reported anything. */
   public ReplicaState(ReplicaOptions options, StateMachine machine, Outbox out, long nowNanos) {
     this.options = options;
     this.out = out;
     this.machine = machine;
     this.nowNanos = nowNanos;
-    this.checks = new HashChecks(this);
-    this.answerMemory = new AnswerMemory(options.budget);
-    this.slow = new SlowRequests(options.self.id(), options.slowRequestNanos, nowNanos);
     this.view =
         new RaftView(
             0,
@@ -66,6 +49,76 @@ public final class ReplicaState {
             false,
             List.of(),
             0);
+  }
+
+  public void setTime(long nanos) {
+    nowNanos = nanos;
+  }
+
+  public void setView(RaftView newer) {
+    view = newer;
+  }
+
+  public void setSurroundings(Reply.Surroundings newer) {
+    surroundings = newer;
+  }
+
+  public void install(StateMachine restored) {
+    machine = restored;
+  }
+
+  public ReplicaOptions options() {
+    return options;
+  }
+
+  public Outbox out() {
+    return out;
+  }
+
+  public Counts counts() {
+    return counts;
+  }
+
+  /** This member's id. */
+  public long self() {
+    return options.self.id();
+  }
+
+  public StateMachine machine() {
+    return machine;
+  }
+
+  public Store store() {
+    return machine.store();
+  }
+
+  public Auth auth() {
+    return machine.auth();
+  }
+
+  public Membership membership() {
+    return machine.membership();
+  }
+
+  public ClusterState cluster() {
+    return machine.cluster();
+  }
+
+  public EntryId applied() {
+    return machine.applied();
+  }
+
+  public RaftView view() {
+    return view;
+  }
+
+  public Reply.Surroundings surroundings() {
+    return surroundings;
+  }
+
+  /** The time of the current input, by the caller's monotonic clock. */
+  public long nowNanos() {
+    return nowNanos;
   }
 
   public boolean knowsLeader() {

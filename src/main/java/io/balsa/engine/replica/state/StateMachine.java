@@ -14,6 +14,7 @@ import io.balsa.engine.disk.ContentFiller;
 import io.balsa.engine.disk.ContentFrames;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.ProposalNumbers;
+import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.Store;
@@ -88,39 +89,33 @@ public final class StateMachine {
         snapshot.last());
   }
 
-  /** The outcome of one entry. */
-  public sealed interface Outcome {
-    /** The member that proposed the entry; 0 for none. */
-    long origin();
+  /** Learns what became of an entry, once the state has changed. A leader's no-op tells nothing. */
+  public interface Listener {
+    /** For entries that no client waits for. */
+    Listener NONE = new Listener() {};
 
-    long number();
+    default void commandApplied(Envelope proposal, Command command, Result result) {}
 
-    /** A command was applied. */
-    record Applied(long origin, long number, Command command, Result result) implements Outcome {}
+    default void authChanged(Envelope proposal, AuthAnswer answer) {}
 
-    /** A change of users and roles was applied. */
-    record AuthApplied(long origin, long number, AuthAnswer answer) implements Outcome {}
+    default void noticed(Envelope proposal, Envelope.Notice notice) {}
 
-    /** A member has told the others something. */
-    record Noticed(long origin, long number, Envelope.Notice notice) implements Outcome {}
-
-    /** Member data were published. */
-    record Published(long origin, long number) implements Outcome {}
-
-    /** The membership changed. */
-    record Reconfigured(long origin, long number, ConfChange change, MemberInfo about)
-        implements Outcome {}
+    /** A member has published its name and URLs. */
+    default void published(Envelope proposal) {}
 
     /**
-     * A change was refused; the configuration stays.
+     * The membership has changed.
      *
-     * @param refusal null if it was applied before under this or a later number
+     * @param proposal null for the core's own change, which leaves a joint configuration
+     * @param member the one that the change is about; 0 for none
      */
-    record ChangeRefused(long origin, long number, ConfChange cancelled, Result.Refused refusal)
-        implements Outcome {}
+    default void reconfigured(Envelope proposal, ConfChange change, long member) {}
 
-    /** Nothing: a leader's no-op, or an entry that was applied before under a later number. */
-    record Nothing(long origin, long number) implements Outcome {}
+    /** A membership change was refused, and the configuration stays. */
+    default void changeRefused(Envelope proposal, Reply.Refused refusal) {}
+
+    /** The proposal had no effect: its number or a later one was applied before. */
+    default void skipped(Envelope proposal) {}
   }
 
   public Store store() {
@@ -159,51 +154,45 @@ public final class StateMachine {
     return numbers.last(origin);
   }
 
-  /** As the other, with the effort of one step. */
-  public Outcome apply(Entry entry) {
-    return apply(entry, Effort.step());
+  /** As the other, with the effort of one step and without a listener. */
+  public boolean apply(Entry entry) {
+    return apply(entry, Effort.step(), Listener.NONE);
   }
 
   /**
    * Applies the next entry of the log, or does the next step of it.
    *
-   * @return null if it is not finished: call again with the same entry, as {@link Store#apply} says
+   * @return false if it is not finished: call again with the same entry, as {@link Store#apply}
+   *     says
    */
-  public Outcome apply(Entry entry, Effort effort) {
+  public boolean apply(Entry entry, Effort effort, Listener listener) {
     Checks.invariant(
         entry.index() == applied.index() + 1 && entry.term() >= applied.term(),
         "entry applied out of order, index and applied index",
         entry.index(),
         applied.index());
     try {
-      Outcome outcome =
-          entry.type() == EntryType.NORMAL ? applyNormal(entry, effort) : applyChange(entry);
-      if (outcome != null) {
+      if (entry.type() != EntryType.NORMAL) {
+        applyChange(entry, listener);
+      } else if (entry.data().isEmpty()) {
         applied = entry.id();
+      } else {
+        applyNormal(entry, effort, listener);
       }
-      return outcome;
+      return underWay == null;
     } catch (MalformedException e) {
       throw unreadable(entry, e);
     }
   }
 
-  private Outcome applyNormal(Entry entry, Effort effort) throws MalformedException {
-    if (entry.data().isEmpty()) {
-      return new Outcome.Nothing(0, 0);
-    }
+  private void applyNormal(Entry entry, Effort effort, Listener listener)
+      throws MalformedException {
     Envelope envelope = underWay != null ? underWay : Envelope.decode(entry.data());
     if (!isNew(envelope)) {
-      return new Outcome.Nothing(envelope.origin(), envelope.number());
+      applied = entry.id();
+      listener.skipped(envelope);
+      return;
     }
-    Outcome outcome = apply(envelope, entry, effort);
-    underWay = outcome == null ? envelope : null;
-    if (outcome != null) {
-      took(envelope);
-    }
-    return outcome;
-  }
-
-  private Outcome apply(Envelope envelope, Entry entry, Effort effort) throws MalformedException {
     if (envelope.payload() instanceof Envelope.KeyValueCommand kv) {
       Refusal denied =
           auth.isEnabled() && underWay == null ? access().check(kv.by(), kv.command()) : null;
@@ -211,24 +200,25 @@ public final class StateMachine {
           denied == null
               ? store.apply(kv.command(), cluster.workLimits(), effort)
               : new Result.Refused(denied, denied.etcdText());
-      if (result == null) {
-        return null;
+      underWay = result == null ? envelope : null;
+      if (result != null) {
+        took(entry, envelope);
+        listener.commandApplied(envelope, kv.command(), result);
       }
-      return new Outcome.Applied(envelope.origin(), envelope.number(), kv.command(), result);
+      return;
     }
+    took(entry, envelope);
     if (envelope.payload() instanceof Envelope.AuthChange change) {
-      AuthAnswer answer = auth.apply(change.command(), change.by(), entry.index());
-      return new Outcome.AuthApplied(envelope.origin(), envelope.number(), answer);
-    }
-    if (envelope.payload() instanceof Envelope.Publish publish) {
+      listener.authChanged(envelope, auth.apply(change.command(), change.by(), entry.index()));
+    } else if (envelope.payload() instanceof Envelope.Publish publish) {
       membership.publish(publish.member());
-      return new Outcome.Published(envelope.origin(), envelope.number());
-    }
-    if (envelope.payload() instanceof Envelope.Notice notice) {
+      listener.published(envelope);
+    } else if (envelope.payload() instanceof Envelope.Notice notice) {
       take(envelope.origin(), notice);
-      return new Outcome.Noticed(envelope.origin(), envelope.number(), notice);
+      listener.noticed(envelope, notice);
+    } else {
+      throw new InvariantException("configuration change in a normal entry: " + entry.id());
     }
-    throw new InvariantException("configuration change in a normal entry: " + entry.id());
   }
 
   private void take(long origin, Envelope.Notice notice) throws MalformedException {
@@ -248,14 +238,16 @@ public final class StateMachine {
     cluster.keep(membership.members().keySet());
   }
 
-  private Outcome applyChange(Entry entry) throws MalformedException {
+  private void applyChange(Entry entry, Listener listener) throws MalformedException {
     ConfChange change = ConfChange.decode(entry.data());
+    applied = entry.id();
     if (change.context().isEmpty()) { // The core's own: leaving a joint configuration.
       if (!change.operations().isEmpty()) {
         throw new MalformedException("change of members without a word about them: " + change);
       }
       membership.take(change, null);
-      return new Outcome.Reconfigured(0, 0, change, null);
+      listener.reconfigured(null, change, 0);
+      return;
     }
     Envelope envelope = Envelope.decode(change.context());
     if (!(envelope.payload() instanceof Envelope.Change payload)) {
@@ -263,28 +255,30 @@ public final class StateMachine {
     }
     MemberInfo about = payload.member();
     if (!isNew(envelope)) {
-      return new Outcome.ChangeRefused(envelope.origin(), envelope.number(), cancel(change), null);
+      listener.skipped(envelope);
+      return;
     }
-    took(envelope);
-    Result.Refused refusal = membership.judge(change, about);
+    took(entry, envelope);
+    Reply.Refused refusal = membership.judge(change, about);
     if (refusal != null) {
-      return new Outcome.ChangeRefused(
-          envelope.origin(), envelope.number(), cancel(change), refusal);
+      listener.changeRefused(envelope, refusal);
+      return;
     }
     membership.take(change, about);
     cluster.keep(membership.members().keySet());
-    return new Outcome.Reconfigured(envelope.origin(), envelope.number(), change, about);
+    listener.reconfigured(envelope, change, about == null ? 0 : about.id());
   }
 
   private boolean isNew(Envelope envelope) {
     return envelope.number() > lastNumber(envelope.origin());
   }
 
-  private void took(Envelope envelope) {
+  private void took(Entry entry, Envelope envelope) {
+    applied = entry.id();
     numbers.put(envelope.origin(), envelope.number());
   }
 
-  /** The change of an entry that is not applied again, because the state holds it. */
+  /** The change that tells the core that an entry had no effect on the configuration. */
   public static ConfChange cancelled(Entry entry) {
     try {
       return cancel(ConfChange.decode(entry.data()));

@@ -5,9 +5,14 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.AnswerBatches;
+import io.balsa.engine.replica.store.AnswerMemory;
+import io.balsa.engine.replica.store.IndexQuota;
+import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.store.WatchDesk;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
@@ -21,22 +26,46 @@ public final class StatusReport {
   private static final long READY_LAG_ENTRIES_MAX = 5_000;
 
   private final ReplicaState state;
+  private final Proposals proposals;
+  private final AnswerBatches answers;
+  private final AnswerMemory answerMemory;
+  private final WatchDesk watches;
+  private final Quota quota;
+  private final IndexQuota index;
+  private final HashChecks checks;
+  private final SampleHistory history;
   private final StoredValues values;
 
-  public StatusReport(ReplicaState state, StoredValues values) {
+  public StatusReport(
+      ReplicaState state,
+      Proposals proposals,
+      AnswerBatches answers,
+      AnswerMemory answerMemory,
+      WatchDesk watches,
+      Quota quota,
+      IndexQuota index,
+      HashChecks checks,
+      SampleHistory history,
+      StoredValues values) {
     this.state = state;
+    this.proposals = proposals;
+    this.answers = answers;
+    this.answerMemory = answerMemory;
+    this.watches = watches;
+    this.quota = quota;
+    this.index = index;
+    this.checks = checks;
+    this.history = history;
     this.values = values;
   }
 
-  public Reply.MemberStatus of(
-      Proposals proposals, WatchDesk watches, boolean isInstalling, boolean isStopping) {
-    Store store = state.machine.store();
-    RaftView view = state.view;
-    Membership membership = state.machine.membership();
-    MemberInfo about =
-        membership.members().getOrDefault(state.options.self.id(), state.options.self);
+  public Reply.MemberStatus of(boolean isInstalling, boolean isStopping) {
+    Store store = state.store();
+    RaftView view = state.view();
+    Membership membership = state.membership();
+    MemberInfo about = membership.members().getOrDefault(state.self(), state.options().self);
     MemberInfo leader = membership.members().get(view.leader());
-    long applied = state.machine.applied().index();
+    long applied = state.applied().index();
     Reply.StoreSize size =
         new Reply.StoreSize(
             store.keys(),
@@ -44,19 +73,19 @@ public final class StatusReport {
             values.diskBytes(),
             store.valueBytes() + store.values() * ValueRecord.HEADER_BYTES,
             store.liveBytes(),
-            state.options.quotaBytes,
-            state.quota.largestBytes());
+            state.options().quotaBytes,
+            quota.largestBytes());
     Reply.Disk disk =
         new Reply.Disk(
             view.diskUse().logBytes(),
             view.diskUse().snapshotBytes(),
             view.diskUse().freeBytes(),
             view.diskFull());
-    Reply.Memory memory = memory(store, watches, proposals);
-    Reply.Agreement agreement = state.checks.status();
+    Reply.Memory memory = memory(store);
+    Reply.Agreement agreement = checks.status();
     return new Reply.MemberStatus(
         state.clusterId(),
-        state.options.clusterId,
+        state.options().clusterId,
         membership.toReply(about),
         leader == null ? null : membership.toReply(leader),
         view.term(),
@@ -64,7 +93,7 @@ public final class StatusReport {
         applied,
         store.revision(),
         store.compactRevision(),
-        state.machine.stateHash(),
+        state.machine().stateHash(),
         agreement,
         view.progress(),
         view.wal(),
@@ -72,49 +101,48 @@ public final class StatusReport {
         disk,
         memory,
         new Reply.Counters(
-            state.counts.leaderChanges,
+            state.counts().leaderChanges,
             proposals.size(),
-            state.counts.proposalsApplied,
-            state.counts.proposalsFailed,
-            state.counts.readsServed,
-            state.answers.failures(),
+            state.counts().proposalsApplied,
+            state.counts().proposalsFailed,
+            state.counts().readsServed,
+            answers.failures(),
             watches.size(),
             watches.cutOff(),
             store.leaseCount(),
-            state.counts.leasesExpired,
-            state.counts.snapshotsTaken,
-            state.counts.snapshotsInstalled),
-        state.surroundings,
+            state.counts().leasesExpired,
+            state.counts().snapshotsTaken,
+            state.counts().snapshotsInstalled),
+        state.surroundings(),
         SelfCheck.warnings(
             agreement,
             size,
             disk,
             memory,
-            state.history.recentSyncMicros(),
-            state.surroundings,
+            history.recentSyncMicros(),
+            state.surroundings(),
             id -> name(membership, id)),
         view.trouble(),
         ready(agreement, isInstalling, isStopping));
   }
 
-  private Reply.Memory memory(Store store, WatchDesk watches, Proposals proposals) {
-    MemoryBudget budget = state.options.budget;
+  private Reply.Memory memory(Store store) {
+    MemoryBudget budget = state.options().budget;
     return new Reply.Memory(
         store.indexBytes(),
         values.memoryBytes(),
         budget.bytes(),
-        new Reply.Share(
-            "index", budget.indexBytes(), state.index.keyBytes() + store.historyIndexBytes()),
+        new Reply.Share("index", budget.indexBytes(), index.keyBytes() + store.historyIndexBytes()),
         List.of(
             new Reply.Share(
                 "values", budget.cacheBytes() + budget.transitBytes(), values.memoryBytes()),
-            new Reply.Share("log", budget.logBytes(), state.view.logMemoryBytes()),
+            new Reply.Share("log", budget.logBytes(), state.view().logMemoryBytes()),
             new Reply.Share("requests", budget.requestBytes(), proposals.bytes()),
-            new Reply.Share("answers", budget.answerBytes(), state.answerMemory.usedBytes()),
+            new Reply.Share("answers", budget.answerBytes(), answerMemory.usedBytes()),
             new Reply.Share("watches", budget.watchBytes(), watches.usedBytes())),
-        state.index.keyBytes(),
-        state.index.shareBytes(),
-        state.index.isFull());
+        index.keyBytes(),
+        index.shareBytes(),
+        index.isFull());
   }
 
   private static String name(Membership membership, long id) {
@@ -123,9 +151,9 @@ public final class StatusReport {
   }
 
   private List<String> ready(Reply.Agreement agreement, boolean isInstalling, boolean isStopping) {
-    RaftView view = state.view;
+    RaftView view = state.view();
     List<String> reasons = new ArrayList<>(view.trouble());
-    reasons.addAll(agreement.corruptionOf(state.options.self.id()));
+    reasons.addAll(agreement.corruptionOf(state.self()));
     if (isStopping) {
       reasons.add("the member is stopping");
     }
@@ -137,11 +165,11 @@ public final class StatusReport {
     } else if (view.commitAtStart() == RaftView.UNKNOWN) {
       reasons.add("the leader has not confirmed the commit index yet");
     }
-    if (state.machine.cluster().awaitsHistory()) {
+    if (state.cluster().awaitsHistory()) {
       reasons.add("the restored cluster has not begun its history yet");
     }
-    MemberInfo own = state.options.self;
-    MemberInfo listed = state.machine.membership().members().get(own.id());
+    MemberInfo own = state.options().self;
+    MemberInfo listed = state.membership().members().get(own.id());
     if (state.knowsLeader() && listed != null && !listed.clientUrls().equals(own.clientUrls())) {
       reasons.add("the member's client URLs are not published yet");
     }
@@ -150,7 +178,7 @@ public final class StatusReport {
     }
     // The commit index of a member that comes back grows with its log: it would never be behind.
     long committed = Math.max(view.commitIndex(), view.commitAtStart());
-    long lag = committed - state.machine.applied().index();
+    long lag = committed - state.applied().index();
     if (lag > READY_LAG_ENTRIES_MAX) {
       reasons.add(Text.format("%d committed entries are not applied", lag));
     }

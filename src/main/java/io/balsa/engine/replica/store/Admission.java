@@ -39,14 +39,23 @@ public final class Admission {
   private static final int KEEPING_PUTS_MAX = 32;
 
   private final ReplicaState state;
+  private final Quota quota;
+  private final IndexQuota index;
   private final Proposals proposals;
   private final long keptBytesMax;
   private final RandomGenerator random;
 
   public Admission(
-      ReplicaState state, Proposals proposals, long keptBytesMax, RandomGenerator random) {
+      ReplicaState state,
+      Quota quota,
+      IndexQuota index,
+      Proposals proposals,
+      long keptBytesMax,
+      RandomGenerator random) {
     this.keptBytesMax = keptBytesMax;
     this.state = state;
+    this.quota = quota;
+    this.index = index;
     this.proposals = proposals;
     this.random = random;
   }
@@ -86,12 +95,12 @@ public final class Admission {
             : request instanceof Request.MemberUpdate update
                 ? update.member()
                 : ((Request.MemberRemove) request).member();
-    MemberInfo member = state.machine.membership().find(named);
+    MemberInfo member = state.membership().find(named);
     if (member == null) {
       return noMember(named);
     }
     if (request instanceof Request.MemberPromote) {
-      return state.machine.membership().isVoter(member.id())
+      return state.membership().isVoter(member.id())
           ? new Reply.Refused(Refusal.CONFLICT, named + " is a voter already")
           : change(asked, OperationType.ADD_VOTER, member, false);
     }
@@ -112,7 +121,7 @@ public final class Admission {
       return new Reply.Refused(Refusal.PRECONDITION_FAILED, "no key can have this mod revision");
     }
     Op op = write.onlyIf().guard(write.op());
-    Optional<Ops.Violation> violation = Ops.check(op, state.options.txnOpsMax);
+    Optional<Ops.Violation> violation = Ops.check(op, state.options().txnOpsMax);
     if (violation.isPresent()) {
       return refused(violation.get());
     }
@@ -121,22 +130,21 @@ public final class Admission {
       return new Reply.Refused(Refusal.INVALID, fault);
     }
     long growth = Growth.of(op);
-    if (growth > 0 && !state.quota.hasRoom(growth, proposals.bytes()) && !isRepeated(once)) {
-      return state.quota.refuse(growth);
+    if (growth > 0 && !quota.hasRoom(growth, proposals.bytes()) && !isRepeated(once)) {
+      return quota.refuse(growth);
     }
     Command command = once == null ? new Command.Write(op) : new Command.WriteOnce(once, op);
     long indexBytes = Growth.ofIndex(op, key -> false);
     if (indexBytes > 0
-        && !state.index.hasRoom(indexBytes + proposals.indexBytes())
+        && !index.hasRoom(indexBytes + proposals.indexBytes())
         && !isRepeated(once)) {
-      long newBytes = Growth.ofIndex(op, state.machine.store()::contains);
-      Reply refusal = state.index.check(newBytes, indexBytes, proposals.indexBytes());
+      long newBytes = Growth.ofIndex(op, state.store()::contains);
+      Reply refusal = index.check(newBytes, indexBytes, proposals.indexBytes());
       if (refusal != null) {
         return refusal;
       }
     }
-    long keptBytes =
-        Growth.ofKeptValues(op, state.machine.store(), keptBytesMax / KEEPING_PUTS_MAX);
+    long keptBytes = Growth.ofKeptValues(op, state.store(), keptBytesMax / KEEPING_PUTS_MAX);
     Reply refusal = keptBytes > keptBytesMax && !isRepeated(once) ? checkDisk(op) : null;
     return refusal != null
         ? refusal
@@ -148,11 +156,11 @@ public final class Admission {
    * its part of half the free space with them.
    */
   private Reply checkDisk(Op op) {
-    long bytes = Growth.ofKeptValues(op, state.machine.store(), 0);
-    long freeBytes = state.view.diskUse().freeBytes();
-    long members = Math.max(1, state.machine.membership().members().size());
+    long bytes = Growth.ofKeptValues(op, state.store(), 0);
+    long freeBytes = state.view().diskUse().freeBytes();
+    long members = Math.max(1, state.membership().members().size());
     if (bytes <= keptBytesMax
-        || state.view.diskUse().equals(DiskUse.UNKNOWN)
+        || state.view().diskUse().equals(DiskUse.UNKNOWN)
         || proposals.keptBytes() + bytes <= freeBytes / 2 / members) {
       return null;
     }
@@ -176,7 +184,7 @@ public final class Admission {
 
   /** Whether the write was applied before, so that it takes no more space. */
   private boolean isRepeated(Once once) {
-    return once != null && state.machine.store().remembers(once);
+    return once != null && state.store().remembers(once);
   }
 
   private Reply grant(ClientRequest asked, Command.LeaseGrant grant) {
@@ -187,21 +195,21 @@ public final class Admission {
               "lease TTL must be from 1 to %d seconds: %d",
               Command.LeaseGrant.TTL_SECONDS_MAX, grant.ttlSeconds()));
     }
-    if (!state.quota.hasRoom(LEASE_BYTES, proposals.bytes())) {
-      return state.quota.refuse(LEASE_BYTES);
+    if (!quota.hasRoom(LEASE_BYTES, proposals.bytes())) {
+      return quota.refuse(LEASE_BYTES);
     }
     Reply refusal =
-        state.index.hasRoom(LEASE_BYTES + proposals.indexBytes())
+        index.hasRoom(LEASE_BYTES + proposals.indexBytes())
             ? null
-            : state.index.check(LEASE_BYTES, LEASE_BYTES, proposals.indexBytes());
+            : index.check(LEASE_BYTES, LEASE_BYTES, proposals.indexBytes());
     if (refusal != null) {
       return refusal;
     }
     long id = grant.id();
-    while (id == 0 || (grant.id() == 0 && state.machine.store().lease(id).isPresent())) {
+    while (id == 0 || (grant.id() == 0 && state.store().lease(id).isPresent())) {
       id = random.nextLong() >>> 1;
     }
-    long ttlSeconds = Math.max(grant.ttlSeconds(), state.options.leaseTtlSecondsMin);
+    long ttlSeconds = Math.max(grant.ttlSeconds(), state.options().leaseTtlSecondsMin);
     return add(asked, new Command.LeaseGrant(id, ttlSeconds), new Cost(LEASE_BYTES, 0), null);
   }
 
@@ -210,7 +218,6 @@ public final class Admission {
     List<Command.Remaining> leases = new ArrayList<>();
     for (Command.Remaining left : checkpoint.leases()) {
       state
-          .machine
           .store()
           .lease(left.id())
           .ifPresent(
@@ -225,7 +232,7 @@ public final class Admission {
     if (blank || !areUrls(add.peerUrls())) {
       return new Reply.Refused(Refusal.INVALID, "a member needs a name, or none, and a peer URL");
     }
-    Membership membership = state.machine.membership();
+    Membership membership = state.membership();
     if (membership.members().size() >= MEMBERS_MAX) {
       return new Reply.Refused(
           Refusal.CONFLICT, Text.format("a cluster has at most %d members", MEMBERS_MAX));
@@ -251,7 +258,7 @@ public final class Admission {
   }
 
   private Reply add(ClientRequest asked, Command command, Cost cost, WriteKind kind) {
-    if (state.view.diskFull() && command.isGrowing()) {
+    if (state.view().diskFull() && command.isGrowing()) {
       return new Reply.Refused(
           Refusal.DISK_FULL,
           "this member's disk is full: delete keys and compact, or enlarge the disk");
@@ -266,7 +273,7 @@ public final class Admission {
 
   /** The user for the log; most clusters have none. */
   private Credentials inLog(Credentials by) {
-    return by.isUser() || state.machine.auth().isEnabled() ? by : Credentials.NOBODY;
+    return by.isUser() || state.auth().isEnabled() ? by : Credentials.NOBODY;
   }
 
   private Reply add(
@@ -292,14 +299,14 @@ public final class Admission {
    * refused, and always leaves places for others.
    */
   private Reply overload(Client client) {
-    if (proposals.sizeOf(client) >= state.options.pendingMax - proposals.size()) {
+    if (proposals.sizeOf(client) >= state.options().pendingMax - proposals.size()) {
       return new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS,
           Text.format(
               "%d requests are waiting, %d of this client, which may send no more for now",
               proposals.size(), proposals.sizeOf(client)));
     }
-    if (proposals.bytes() >= state.options.pendingBytesMax) {
+    if (proposals.bytes() >= state.options().pendingBytesMax) {
       return new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS,
           Text.format("requests of %d bytes are waiting, no more are taken", proposals.bytes()));

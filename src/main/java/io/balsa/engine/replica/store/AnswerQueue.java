@@ -4,6 +4,7 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Effort;
 import java.util.ArrayDeque;
@@ -33,8 +34,12 @@ public final class AnswerQueue {
   }
 
   private final ReplicaState state;
-  private final StoredValues values;
+  private final AnswerBatches answers;
+  private final SlowRequests slow;
+  private final IndexQuota index;
   private final AnswerMemory memory;
+  private final StoredValues values;
+
   private final OpenAnswers open;
 
   private final Deque<Job> fresh = new ArrayDeque<>(); // Without their first step.
@@ -44,11 +49,21 @@ public final class AnswerQueue {
   private final List<Deque<Job>> all = List.of(fresh, ready, waiting, parked);
   private long turnBytes; // Of the replies of this turn.
 
-  public AnswerQueue(ReplicaState state, StoredValues values, OpenAnswers open) {
+  public AnswerQueue(
+      ReplicaState state,
+      AnswerBatches answers,
+      SlowRequests slow,
+      IndexQuota index,
+      AnswerMemory memory,
+      StoredValues values) {
     this.state = state;
+    this.answers = answers;
+    this.slow = slow;
+    this.index = index;
+    this.memory = memory;
     this.values = values;
-    this.memory = state.answerMemory;
-    this.open = open;
+
+    this.open = new OpenAnswers(memory);
   }
 
   public int size() {
@@ -63,6 +78,16 @@ public final class AnswerQueue {
     } else {
       fresh.add(job);
     }
+  }
+
+  /** Begins to read the next part of a long answer. */
+  public void next(ClientRequest asked, Request.AnswerNext part) {
+    add(asked, open.next(asked.caller().address(), part));
+  }
+
+  /** Closes a long answer before its end. */
+  public Reply close(String address, long answer) {
+    return open.close(address, answer);
   }
 
   /** Does the work of one turn. */
@@ -112,7 +137,7 @@ public final class AnswerQueue {
     } else if (reply != null) {
       finish(job, reply);
     } else if (job.work.isWaiting()) {
-      job.asked = job.asked.stalled(state.nowNanos);
+      job.asked = job.asked.stalled(state.nowNanos());
       waiting.add(job);
     } else {
       ready.add(job);
@@ -127,8 +152,8 @@ public final class AnswerQueue {
       turnBytes += job.work.heapBytes();
       memory.release(job.work);
     }
-    state.slow.read(job.asked, state.nowNanos);
-    state.answers.answer(job.asked.caller(), reply);
+    slow.read(job.asked, state.nowNanos());
+    answers.answer(job.asked.caller(), reply);
   }
 
   /** Whether {@link #step} can do something without new input. */
@@ -151,7 +176,7 @@ public final class AnswerQueue {
 
   /** Ends what is late, and what keeps more compacted history than there is room for. */
   public void tick() {
-    long now = state.nowNanos;
+    long now = state.nowNanos();
     Predicate<Job> isLate = job -> job.asked.isLate(now);
     for (Job late : take(List.of(parked), isLate)) {
       giveUp(
@@ -159,11 +184,10 @@ public final class AnswerQueue {
           new Reply.Refused(Refusal.TOO_MANY_REQUESTS, "other large answers take the memory"));
     }
     for (Job late : take(all, isLate)) {
-      state.slow.timedOut(late.asked, now);
+      slow.timedOut(late.asked, now);
       giveUp(late, new Reply.Refused(Refusal.TIMEOUT, "the keys and values were not read in time"));
     }
-    if (state.index.isHistoryFull()
-        || state.machine.store().historyIndexBytes() > state.options.historyBytes) {
+    if (index.isHistoryFull() || state.store().historyIndexBytes() > state.options().historyBytes) {
       for (Job compacted : take(all, job -> job.work.isCompacted())) {
         giveUp(compacted, OpenAnswers.COMPACTED);
       }
@@ -193,6 +217,6 @@ public final class AnswerQueue {
 
   private void giveUp(Job job, Reply.Refused refused) {
     memory.release(job.work);
-    state.answers.answer(job.asked.caller(), job.work.giveUp(refused));
+    answers.answer(job.asked.caller(), job.work.giveUp(refused));
   }
 }

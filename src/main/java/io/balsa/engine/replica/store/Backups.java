@@ -38,17 +38,18 @@ public final class Backups {
   }
 
   private final ReplicaState replica;
+  private final IndexQuota index;
   private final Map<Long, Open> open = new LinkedHashMap<>();
   private long last;
 
-  public Backups(ReplicaState replica) {
+  public Backups(ReplicaState replica, IndexQuota index) {
     this.replica = replica;
+    this.index = index;
   }
 
   /** Begins a backup of the present state, the {@link #newest}. Returns null, or a refusal. */
   public Reply open(String address, StateMachine state, long nowNanos) {
-    if (open.size() >= OPEN_MAX
-        || (!open.isEmpty() && !replica.index.hasRoomForCopies(open.size() + 1))) {
+    if (open.size() >= OPEN_MAX || (!open.isEmpty() && !index.hasRoomForCopies(open.size() + 1))) {
       return new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS, open.size() + " snapshots are being read, no more are begun");
     }
@@ -77,7 +78,7 @@ public final class Backups {
     return new AnswerWork() {
       @Override
       public Reply step(Effort effort) {
-        return next(address, backup, replica.nowNanos);
+        return next(address, backup, replica.nowNanos());
       }
 
       @Override
@@ -128,7 +129,7 @@ public final class Backups {
     closeIf(
         each ->
             nowNanos - each.usedNanos > IDLE_NANOS_MAX
-                || (each.writer.isCompacted() && replica.index.isHistoryFull()));
+                || (each.writer.isCompacted() && index.isHistoryFull()));
   }
 
   public void closeAll(String address) {

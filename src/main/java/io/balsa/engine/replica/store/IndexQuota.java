@@ -25,14 +25,14 @@ public final class IndexQuota {
   }
 
   private Store store() {
-    return state.machine.store();
+    return state.store();
   }
 
   /** The smallest among the members. */
   public long shareBytes() {
-    long least = state.options.budget.indexBytes();
-    for (Map.Entry<Long, Long> share : state.machine.cluster().indexBytesMax().entrySet()) {
-      least = share.getKey() == state.options.self.id() ? least : Math.min(least, share.getValue());
+    long least = state.options().budget.indexBytes();
+    for (Map.Entry<Long, Long> share : state.cluster().indexBytesMax().entrySet()) {
+      least = share.getKey() == state.self() ? least : Math.min(least, share.getValue());
     }
     return least;
   }
@@ -64,7 +64,7 @@ public final class IndexQuota {
    * @param bytes by which it, and this member's other pending writes, can enlarge the index
    */
   boolean hasRoom(long bytes) {
-    long members = Math.max(1, state.machine.membership().members().size());
+    long members = Math.max(1, state.membership().members().size());
     long share = shareBytes();
     long keys = keyBytes();
     return bytes * members
@@ -97,7 +97,7 @@ public final class IndexQuota {
                   + " --memory-budget-bytes of every member",
               keyBytes(), newBytes, keyBytesMax()));
     }
-    long members = Math.max(1, state.machine.membership().members().size());
+    long members = Math.max(1, state.membership().members().size());
     long free = historyBytesMax() - store().historyIndexBytes();
     boolean isOverwrite = newBytes == 0 && (pendingBytes + bytes) * members <= free;
     if (free > 0 && (pendingBytes == 0 || isOverwrite)) {
@@ -127,6 +127,6 @@ public final class IndexQuota {
   /** Whether a copy of all keys fits, beside those that there are. */
   boolean hasRoomForCopies(int copies) {
     return store().indexBytes() + copies * store().deletionBytes()
-        <= state.options.budget.indexBytes();
+        <= state.options().budget.indexBytes();
   }
 }

@@ -31,6 +31,7 @@ public final class LeaderDuties {
   private record Sample(long nanos, long revision) {}
 
   private final ReplicaState state;
+  private final IndexQuota index;
   private final LeaseNote note;
   private final Deque<Sample> samples = new ArrayDeque<>();
   private LeaseClock leases;
@@ -39,11 +40,12 @@ public final class LeaderDuties {
   private long compactAsked; // The revision; it is applied once the store has reached it.
   private long lastLookNanos;
 
-  public LeaderDuties(ReplicaState state, LeaseNote note) {
+  public LeaderDuties(ReplicaState state, IndexQuota index, LeaseNote note) {
     this.state = state;
+    this.index = index;
     this.note = note;
-    this.lastLookNanos = state.nowNanos;
-    restart(state.machine.store(), state.nowNanos);
+    this.lastLookNanos = state.nowNanos();
+    restart(state.store(), state.nowNanos());
   }
 
   /** Starts again with the leases of another state. */
@@ -52,8 +54,8 @@ public final class LeaderDuties {
         new LeaseClock(
             new LeaseClock.Periods(
                 RETRY_NANOS,
-                state.options.leaseCheckpointMillis * NANOS_PER_MILLI,
-                state.options.leaseTtlSecondsMin
+                state.options().leaseCheckpointMillis * NANOS_PER_MILLI,
+                state.options().leaseTtlSecondsMin
                     * GRACE_IN_SHORTEST_LEASES
                     * 1_000
                     * NANOS_PER_MILLI));
@@ -83,12 +85,12 @@ public final class LeaderDuties {
   }
 
   public void stop() {
-    note.close(state.machine.applied(), state.nowNanos, state.out);
+    note.close(state.applied(), state.nowNanos(), state.out());
   }
 
   /** What the leader should propose now; nothing on other members. */
   public List<Command> due(Store store, long nowNanos) {
-    note.tick(state.machine.applied(), nowNanos, state.out);
+    note.tick(state.applied(), nowNanos, state.out());
     sample(store, nowNanos);
     if (leadingTerm == 0) {
       return List.of();
@@ -117,10 +119,10 @@ public final class LeaderDuties {
   }
 
   private void sample(Store store, long nowNanos) {
-    if (state.options.autoCompaction.mode() != ReplicaOptions.AutoCompaction.Mode.PERIODIC) {
+    if (state.options().autoCompaction.mode() != ReplicaOptions.AutoCompaction.Mode.PERIODIC) {
       return;
     }
-    long retention = state.options.autoCompaction.retention() * NANOS_PER_MILLI;
+    long retention = state.options().autoCompaction.retention() * NANOS_PER_MILLI;
     if (samples.isEmpty()
         || nowNanos - samples.getLast().nanos() >= retention / SAMPLES_PER_RETENTION) {
       samples.add(new Sample(nowNanos, store.revision()));
@@ -139,12 +141,12 @@ public final class LeaderDuties {
 
   private long compactTo(Store store, long nowNanos) {
     long to = 0;
-    if (store.historyBytes() > state.options.historyBytes) {
-      long surplus = store.historyBytes() - state.options.historyBytes;
-      to = store.revisionFreeing(surplus + state.options.historyBytes / HISTORY_SHARE);
+    if (store.historyBytes() > state.options().historyBytes) {
+      long surplus = store.historyBytes() - state.options().historyBytes;
+      to = store.revisionFreeing(surplus + state.options().historyBytes / HISTORY_SHARE);
     }
-    to = Math.max(to, state.index.compactTo());
-    return switch (state.options.autoCompaction.mode()) {
+    to = Math.max(to, index.compactTo());
+    return switch (state.options().autoCompaction.mode()) {
       case NONE -> to;
       case PERIODIC -> Math.max(to, periodic(nowNanos));
       case REVISION -> Math.max(to, byRevision(store, nowNanos));
@@ -153,7 +155,7 @@ public final class LeaderDuties {
 
   /** The revision that was the newest one retention ago. */
   private long periodic(long nowNanos) {
-    long retention = state.options.autoCompaction.retention() * NANOS_PER_MILLI;
+    long retention = state.options().autoCompaction.retention() * NANOS_PER_MILLI;
     Sample oldest = samples.peek();
     return oldest != null && nowNanos - oldest.nanos() >= retention ? oldest.revision() : 0;
   }
@@ -163,6 +165,6 @@ public final class LeaderDuties {
       return 0;
     }
     lastLookNanos = nowNanos;
-    return store.revision() - state.options.autoCompaction.retention();
+    return store.revision() - state.options().autoCompaction.retention();
   }
 }

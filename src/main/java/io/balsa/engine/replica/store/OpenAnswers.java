@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * The long answers that clients read in parts, each at its own pace. A part is read from the store
  * when its client asks for it.
  */
-public final class OpenAnswers {
+final class OpenAnswers {
   static final Reply.Refused COMPACTED =
       new Reply.Refused(Refusal.COMPACTED, "the revision was compacted before the answer was read");
 
@@ -24,7 +24,7 @@ public final class OpenAnswers {
   private final AnswerMemory memory;
   private final Map<Long, Open> open = new LinkedHashMap<>();
 
-  public OpenAnswers(AnswerMemory memory) {
+  OpenAnswers(AnswerMemory memory) {
     this.memory = memory;
   }
 
@@ -36,7 +36,7 @@ public final class OpenAnswers {
   }
 
   /** The work for the next part. */
-  public AnswerWork next(String address, Request.AnswerNext request) {
+  AnswerWork next(String address, Request.AnswerNext request) {
     return new AnswerWork() {
       private Answer answer;
       private long partBytes;
@@ -76,7 +76,7 @@ public final class OpenAnswers {
     };
   }
 
-  public Reply close(String address, long number) {
+  Reply close(String address, long number) {
     Open found = open.get(number);
     if (found != null && found.address().equals(address)) {
       close(open.remove(number));

@@ -26,7 +26,7 @@ public final class Quota {
    * @param pendingBytes of this member's writes that are not applied yet
    */
   boolean hasRoom(long bytes, long pendingBytes) {
-    return state.machine.store().liveBytes() + pendingBytes + bytes <= state.options.quotaBytes;
+    return state.store().liveBytes() + pendingBytes + bytes <= state.options().quotaBytes;
   }
 
   /** The refusal of a write that finds no room. */
@@ -37,7 +37,7 @@ public final class Quota {
         Text.format(
             "the store holds %d bytes, %d more would exceed its quota of %d: "
                 + "delete keys or revoke leases first",
-            state.machine.store().liveBytes(), bytes, state.options.quotaBytes));
+            state.store().liveBytes(), bytes, state.options().quotaBytes));
   }
 
   /** A write has this length. */

@@ -25,16 +25,18 @@ public final class StateReader {
   private static final int KEY_BYTES = 64; // In an answer, beside its own.
 
   private final ReplicaState state;
+  private final AnswerMemory memory;
   private final Supplier<LeaseClock> leases;
   private long lastAnswer;
 
-  public StateReader(ReplicaState state, Supplier<LeaseClock> leases) {
+  public StateReader(ReplicaState state, AnswerMemory memory, Supplier<LeaseClock> leases) {
     this.state = state;
+    this.memory = memory;
     this.leases = leases;
   }
 
   private Store store() {
-    return state.machine.store();
+    return state.store();
   }
 
   /** Begins the answer to a read of keys that {@link #check} allows. */
@@ -49,7 +51,7 @@ public final class StateReader {
   }
 
   private Answer.Limits limits(Request.InParts inParts) {
-    long max = state.answerMemory.largeBytesMax();
+    long max = memory.largeBytesMax();
     return inParts == null
         ? new Answer.Limits(max, max, null)
         : new Answer.Limits(Math.min(max, inParts.wholeBytes()), max, inParts.itemBytes());
@@ -58,7 +60,7 @@ public final class StateReader {
   /** Answers a read that is not of keys. */
   public Reply read(Request request, Credentials by) {
     if (request instanceof Request.AuthLook look) {
-      return auth(state.machine.auth().answer(look.query(), by));
+      return auth(state.auth().answer(look.query(), by));
     }
     Refusal denied = check(request, by);
     if (denied != null) {
@@ -83,7 +85,7 @@ public final class StateReader {
     }
     List<Bytes> keys = get.keys() ? store().leaseKeys(get.id()) : List.of();
     long bytes = keys.stream().mapToLong(key -> KEY_BYTES + key.length()).sum();
-    long max = state.answerMemory.largeBytesMax();
+    long max = memory.largeBytesMax();
     return bytes <= max
         ? new Reply.Lease(leaseState(lease), keys)
         : new Reply.Refused(
@@ -96,7 +98,7 @@ public final class StateReader {
   }
 
   private Reply identity(Credentials by) {
-    Auth auth = state.machine.auth();
+    Auth auth = state.auth();
     String user = by.isUser() ? by.name() : "";
     // A certificate may name somebody who is no user here.
     List<String> roles =
@@ -112,22 +114,22 @@ public final class StateReader {
     if (byEnd) {
       all.sort(
           Comparator.comparingLong(
-              lease -> leases.get().remainingNanos(lease.id(), state.nowNanos)));
+              lease -> leases.get().remainingNanos(lease.id(), state.nowNanos())));
     }
     return new Reply.Leases(all.stream().map(this::leaseState).toList());
   }
 
   /** Why the caller may not read this, or null. */
   public Refusal check(Request request, Credentials by) {
-    Refusal refusal = RequestAccess.check(state.machine.auth(), request, by);
-    if (refusal != null || !state.machine.auth().isEnabled()) {
+    Refusal refusal = RequestPolicy.of(request).check(state.auth(), by);
+    if (refusal != null || !state.auth().isEnabled()) {
       return refusal;
     }
     if (request instanceof Request.Read ofKeys) {
-      return state.machine.access().check(by, ofKeys.op());
+      return state.machine().access().check(by, ofKeys.op());
     }
     return request instanceof Request.LeaseGet get && get.keys()
-        ? state.machine.access().checkLook(by, get.id())
+        ? state.machine().access().checkLook(by, get.id())
         : null;
   }
 
@@ -156,7 +158,7 @@ public final class StateReader {
   }
 
   private Reply.LeaseState leaseState(Lease lease) {
-    long remaining = leases.get().remainingSeconds(lease.id(), state.nowNanos);
+    long remaining = leases.get().remainingSeconds(lease.id(), state.nowNanos());
     return new Reply.LeaseState(lease.id(), lease.ttlSeconds(), remaining);
   }
 
@@ -166,7 +168,7 @@ public final class StateReader {
    * @param changed the member that a change was about, 0 for none
    */
   public Reply members(long changed) {
-    return state.machine.membership().toReply(state.clusterId(), state.view.leader(), changed);
+    return state.membership().toReply(state.clusterId(), state.view().leader(), changed);
   }
 
   public static Reply auth(AuthAnswer answer) {

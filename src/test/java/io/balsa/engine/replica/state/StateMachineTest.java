@@ -8,6 +8,8 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.replica.FilledContent;
+import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.auth.AuthAnswer;
@@ -28,6 +30,7 @@ import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Snapshot;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -38,14 +41,28 @@ class StateMachineTest {
   private final StateMachine machine =
       StateMachine.genesis(
           new Snapshot(new EntryId(1, 1), ConfState.ofVoters(List.of(1L))), List.of(FOUNDER));
+  private final List<Object> told = new ArrayList<>();
+  private final StateMachine.Listener listener =
+      new StateMachine.Listener() {
+        @Override
+        public void skipped(Envelope proposal) {
+          told.add(proposal.number());
+        }
+
+        @Override
+        public void changeRefused(Envelope proposal, Reply.Refused refusal) {
+          told.add(refusal.refusal());
+        }
+      };
   private long index = 1;
 
   @Test
   void appliesAProposalOnceHoweverOftenItArrives() {
-    assertThat(put(7)).isInstanceOf(StateMachine.Outcome.Applied.class);
-    assertThat(put(7)).isEqualTo(new StateMachine.Outcome.Nothing(1, 7));
-    assertThat(put(6)).isEqualTo(new StateMachine.Outcome.Nothing(1, 6));
+    put(7);
+    put(7);
+    put(6);
 
+    assertThat(told).containsExactly(7L, 6L);
     assertThat(machine.store().revision()).isEqualTo(2);
     assertThat(machine.applied()).isEqualTo(new EntryId(1, 4));
   }
@@ -54,16 +71,11 @@ class StateMachineTest {
   void refusesAMemberWhoseNameIsTakenAndCancelsTheChange() {
     MemberInfo twin = new MemberInfo(2, "n1", List.of("http://127.0.0.1:2381"), List.of());
 
-    StateMachine.Outcome outcome = change(OperationType.ADD_LEARNER, twin, 1);
+    Entry entry = change(OperationType.ADD_LEARNER, twin, 1);
 
-    assertThat(outcome)
-        .isInstanceOfSatisfying(
-            StateMachine.Outcome.ChangeRefused.class,
-            refused -> {
-              assertThat(refused.refusal().refusal()).isEqualTo(Refusal.MEMBER_EXISTS);
-              assertThat(refused.cancelled().operations())
-                  .containsExactly(new Operation(OperationType.ADD_LEARNER, 0));
-            });
+    assertThat(told).containsExactly(Refusal.MEMBER_EXISTS);
+    assertThat(StateMachine.cancelled(entry).operations())
+        .containsExactly(new Operation(OperationType.ADD_LEARNER, 0));
     assertThat(machine.membership().confState()).isEqualTo(ConfState.ofVoters(List.of(1L)));
   }
 
@@ -74,14 +86,16 @@ class StateMachineTest {
     change(OperationType.ADD_LEARNER, second, 1);
     change(OperationType.REMOVE, second, 2);
 
-    assertThat(change(OperationType.ADD_LEARNER, second, 3))
-        .isInstanceOf(StateMachine.Outcome.ChangeRefused.class);
+    change(OperationType.ADD_LEARNER, second, 3);
+
+    assertThat(told).containsExactly(Refusal.MEMBER_EXISTS);
   }
 
   @Test
   void theLastVoterCannotBeRemoved() {
-    assertThat(change(OperationType.REMOVE, FOUNDER, 1))
-        .isInstanceOf(StateMachine.Outcome.ChangeRefused.class);
+    change(OperationType.REMOVE, FOUNDER, 1);
+
+    assertThat(told).containsExactly(Refusal.CONFLICT);
   }
 
   @Test
@@ -134,22 +148,27 @@ class StateMachineTest {
                     .isBetween(1 << 20, (1 << 20) + 1_000));
   }
 
-  private StateMachine.Outcome put(long number) {
-    return put(number, "k", Bytes.utf8("v"));
+  private void put(long number) {
+    put(number, "k", Bytes.utf8("v"));
   }
 
-  private StateMachine.Outcome put(long number, String key, Bytes value) {
+  private void put(long number, String key, Bytes value) {
     Command command = new Command.Write(Op.Put.of(Bytes.utf8(key), value, 0));
     Bytes payload = Envelope.encode(new Envelope.KeyValueCommand(command));
-    return machine.apply(
-        new Entry(1, ++index, EntryType.NORMAL, Envelope.seal(1, number, payload)));
+    apply(EntryType.NORMAL, Envelope.seal(1, number, payload));
   }
 
-  private StateMachine.Outcome change(OperationType type, MemberInfo about, long number) {
+  private Entry change(OperationType type, MemberInfo about, long number) {
     Bytes context = Envelope.seal(1, number, Envelope.encode(new Envelope.Change(about, false)));
     ConfChange change =
         new ConfChange(Transition.AUTO, List.of(new Operation(type, about.id())), context);
-    return machine.apply(new Entry(1, ++index, EntryType.CONF_CHANGE_V2, change.encode()));
+    return apply(EntryType.CONF_CHANGE_V2, change.encode());
+  }
+
+  private Entry apply(EntryType type, Bytes data) {
+    Entry entry = new Entry(1, ++index, type, data);
+    assertThat(machine.apply(entry, Effort.step(), listener)).isTrue();
+    return entry;
   }
 
   @Test
