@@ -59,7 +59,7 @@ final class CollectedAnswer {
                       new Reply.Refused(
                           Refusal.TOO_MANY_REQUESTS,
                           Text.format(
-                              "waited %d ms behind other long answers: ask for fewer at once",
+                              "waited %d ms behind other large responses: send fewer at once",
                               timeoutMillis))));
     }
   }
@@ -71,7 +71,7 @@ final class CollectedAnswer {
       giveUp(
           new Reply.Refused(
               Refusal.ANSWER_TOO_LARGE,
-              "the answer would take more than "
+              "the response would take more than "
                   + max
                   + " bytes of memory: ask for less, with a limit or a smaller range"));
     }

@@ -193,7 +193,7 @@ public final class ReplicaClient {
     waiting.clear();
     Reply lost =
         new Reply.Refused(
-            Refusal.STOPPING, true, "the client was closed before the member answered");
+            Refusal.STOPPING, true, "the client was closed before the member responded");
     unanswered.forEach(promise -> promise.complete(lost));
   }
 

@@ -158,6 +158,6 @@ public final class EtcdSettings {
     }
     String instead = key.equals("force-new-cluster") ? ": use balsa recover" : "";
     throw BadSettingException.of(
-        origin, value, "is a setting of etcd that Balsa does not have" + instead);
+        origin, value, "is an etcd setting that Balsa does not support" + instead);
   }
 }

@@ -238,7 +238,7 @@ public record MemberConfig(
         Setting clients = settings.get(Flag.LISTEN_CLIENT_URLS);
         Setting blamed = peers.given() ? peers : clients;
         Setting other = peers.given() ? clients : peers;
-        throw blamed.refused("must use another port than " + other.mention());
+        throw blamed.refused("must use a different port from " + other.mention());
       }
     }
   }
@@ -250,9 +250,9 @@ public record MemberConfig(
     List<Endpoint> urls = setting.isEmpty() ? List.of() : setting.get().endpoints();
     for (Endpoint url : urls) {
       if (url.tls()) {
-        throw setting.get().refused("must be http, the metrics are open to everybody: " + url);
+        throw setting.get().refused("must be http, because metrics are served without TLS: " + url);
       } else if (taken.contains(url.port())) {
-        throw setting.get().refused("must use other ports than those for clients and members");
+        throw setting.get().refused("must not use the client or peer ports");
       }
     }
     return urls;
@@ -307,7 +307,7 @@ public record MemberConfig(
     int number = file.isPresent() && !port.given() ? HazelcastOptions.PORT_OF_FILE : port.port();
     if (Stream.concat(listenClientUrls.stream(), Stream.of(listenPeerUrl))
         .anyMatch(url -> url.port() == number)) {
-      throw port.refused("must be another port than those for clients and members");
+      throw port.refused("must differ from the client and peer ports");
     }
     Optional<Setting> address = settings.find(Flag.HAZELCAST_INTERFACE);
     return new HazelcastOptions(

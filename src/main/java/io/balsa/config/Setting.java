@@ -377,7 +377,7 @@ public record Setting(String origin, String value, boolean given) {
         throw refused("must name each member once: " + name);
       }
       if (members.containsValue(url)) {
-        throw refused("must give each URL to one member only: " + url);
+        throw refused("must not assign a URL to two members: " + url);
       }
       members.put(name, url);
     }

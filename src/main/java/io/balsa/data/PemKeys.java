@@ -55,7 +55,7 @@ public final class PemKeys {
       try {
         return Base64.getMimeDecoder().decode(text);
       } catch (IllegalArgumentException e) {
-        throw new InvalidKeyException("the " + label + " in it is damaged", e);
+        throw new InvalidKeyException("the " + label + " in it is corrupt", e);
       }
     }
   }
@@ -155,7 +155,7 @@ public final class PemKeys {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(block.der()));
     } catch (CertificateException e) {
-      throw new InvalidKeyException("a CERTIFICATE in it is damaged", e);
+      throw new InvalidKeyException("a CERTIFICATE in it is corrupt", e);
     }
   }
 
@@ -181,7 +181,7 @@ public final class PemKeys {
       }
     }
     throw new InvalidKeyException(
-        "the " + block.label() + " in it is damaged or of an unknown kind");
+        "the " + block.label() + " in it is corrupt or of an unknown kind");
   }
 
   private static byte[] pkcs8(byte[] algorithm, byte[] key) {
@@ -199,7 +199,7 @@ public final class PemKeys {
       name.get(curve);
       return curve;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new InvalidKeyException("the EC PRIVATE KEY in it is damaged or names no curve", e);
+      throw new InvalidKeyException("the EC PRIVATE KEY in it is corrupt or names no curve", e);
     }
   }
 

@@ -31,7 +31,7 @@ final class ConditionChecks {
   static final String NO_DISCOVERY = "no-discovery";
 
   private static final String MORE_HEAP =
-      "Delete keys and compact, or start one member after the other with a larger heap (-Xmx of Java) and, where it is set, a larger --memory-budget-bytes";
+      "Delete keys and compact, or do a rolling restart with a larger heap (-Xmx) and, if set, a larger --memory-budget-bytes";
 
   private ConditionChecks() {}
 
@@ -59,21 +59,21 @@ final class ConditionChecks {
               warning,
               names,
               Text.format(
-                  "Free at least 256 MiB on the disk with %s. The member goes on by itself",
+                  "Free at least 256 MiB on the disk with %s. The member resumes automatically",
                   dataDirs(members)));
       case "over-quota" ->
           finding(
               failed,
               warning,
               names,
-              "Delete keys, or start one member after the other with --quota-backend-bytes "
+              "Delete keys, or do a rolling restart with --quota-backend-bytes "
                   + 2 * members.get(0).quotaBytes());
       case "near-quota" ->
           finding(
               NOTICE,
               warning,
               names,
-              "Delete keys, or start one member after the other with --quota-backend-bytes "
+              "Delete keys, or do a rolling restart with --quota-backend-bytes "
                   + 2 * members.get(0).quotaBytes());
       case "heap-full" -> finding(failed, warning, names, MORE_HEAP);
       case "heap-small" -> finding(NOTICE, warning, names, MORE_HEAP);
@@ -94,7 +94,7 @@ final class ConditionChecks {
               WARNING,
               warning,
               names,
-              "Remove the cause: the member starts Hazelcast again by itself. During an upgrade from 0.1.0, upgrade the remaining members");
+              "Fix the cause: the member restarts Hazelcast automatically. During an upgrade from 0.1.0, upgrade the remaining members");
       case "clocks-apart" -> Optional.empty(); // Looked at by ourselves, and a minute newer.
       default -> // Of a later release.
           finding(WARNING, warning, names, "Read the documentation of its release");
@@ -119,8 +119,7 @@ final class ConditionChecks {
   static Step renew(String subject) {
     return Step.todo(
         Text.format(
-            "Write a new certificate and key to the files that %s has. It reads them by itself",
-            subject));
+            "Replace the certificate and key files of %s. It reloads them automatically", subject));
   }
 
   /** Compares the clocks of the members, and ours with them where that tells which one is wrong. */
@@ -159,9 +158,7 @@ final class ConditionChecks {
             member.name(), Math.abs(aheadMillis) / 1_000, aheadMillis > 0 ? "ahead of" : "behind"),
         List.of(
             Step.todo(
-                Text.format(
-                    "Set the clock of the machine of %s, and let NTP keep it right",
-                    member.name()))));
+                Text.format("Synchronize the clock on the host of %s with NTP", member.name()))));
   }
 
   static List<Finding> behind(ClusterFacts facts, Commands commands) {
@@ -183,8 +180,8 @@ final class ConditionChecks {
                               label(facts, progress.id()), entries),
                           List.of(
                               Step.todo(
-                                  "Wait if it has just started. Else look at its disk, processor and"
-                                      + " network, which are slower than those of the others"))));
+                                  "Wait if it has just started. Otherwise check whether its disk,"
+                                      + " CPU or network is slower than its peers'"))));
                 }
               }
             });
@@ -215,7 +212,7 @@ final class ConditionChecks {
                     + members.entrySet().stream()
                         .map(each -> String.join(" and ", each.getValue()) + " " + each.getKey())
                         .collect(Collectors.joining(", ")),
-                List.of(Step.todo("Finish the upgrade, one member after the other"))));
+                List.of(Step.todo("Finish the rolling upgrade"))));
   }
 
   /** Only where nothing else explains it. */
@@ -233,7 +230,7 @@ final class ConditionChecks {
                 Text.format("%s is not ready: %s", report.name(), String.join("; ", reasons)),
                 List.of(
                     Step.todo(
-                        "Wait a minute and look again. If it stays so, read the log of "
+                        "Check again in a minute. If the problem persists, read the log of "
                             + report.name()))));
       }
     }

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 public final class DirectoryDoctor {
   private static final long FREE_BYTES_MIN = 128L << 20; // A segment of the log, and the reserve.
 
-  private static final String SINGLE_VALUE = "; the other values are there";
+  private static final String SINGLE_VALUE = "; the other values are intact";
 
   private final DirectoryFacts facts;
   private final ClusterFacts cluster;
@@ -88,7 +88,7 @@ public final class DirectoryDoctor {
     return warning(
         CERTAIN,
         "damaged",
-        Text.format("%s is damaged: %s%s", facts.path(), facts.damage().get(0), more),
+        Text.format("%s is corrupt: %s%s", facts.path(), facts.damage().get(0), more),
         steps);
   }
 
@@ -108,8 +108,8 @@ public final class DirectoryDoctor {
   private List<Step> withoutOthers() {
     return List.of(
         Step.todo(
-            "If other members run, repeat this command with --endpoints and the client URL of one:"
-                + " it then says how to get the data from them"),
+            "If other members are running, repeat this command with --endpoints and the client"
+                + " URL of one to see how to rebuild from them"),
         Step.todo("If none has the data, restore a backup: " + restoreHelp()));
   }
 
@@ -130,8 +130,7 @@ public final class DirectoryDoctor {
                         "%s is in use by process %s, so no other member can start with it",
                         facts.path(), holder),
                     List.of(
-                        Step.todo(
-                            "Examine the member that runs: " + commands.balsa() + " doctor"))));
+                        Step.todo("Check the running member: " + commands.balsa() + " doctor"))));
   }
 
   private Optional<Finding> wrongOwner() {
@@ -167,7 +166,7 @@ public final class DirectoryDoctor {
       return warning(
           CERTAIN,
           "etcd-data",
-          facts.path() + " has the data of etcd",
+          facts.path() + " is an etcd data directory",
           List.of(
               Step.todo(
                   "Save a backup with etcdctl, and create another directory from it: "
@@ -195,25 +194,25 @@ public final class DirectoryDoctor {
           POSSIBLE,
           "other-cluster",
           Text.format(
-              "%s belongs to cluster %s, and %s is of cluster %s",
+              "%s belongs to cluster %s, but %s belongs to cluster %s",
               facts.path(), own.clusterId(), cluster.reports().get(0).url(), clusterId),
           List.of(
               Step.todo(
-                  "Name a member of its cluster in --endpoints, or the right data directory")));
+                  "Pass a member of its cluster in --endpoints, or the correct data directory")));
     }
     if (member(each -> each.id().equals(own.id())).isPresent()) {
       return Optional.empty();
     }
     Member again = new Member(own.id(), own.name(), List.of("PEER-URL"), List.of(), false);
     List<Step> steps = new ArrayList<>();
-    steps.add(Step.todo("If the cluster does not need it any more, nothing is left to do"));
+    steps.add(Step.todo("If the cluster no longer needs it, no action is required"));
     steps.add(Step.todo("To add it again, with its peer URL in place of PEER-URL:"));
     steps.addAll(commands.besides(cluster, own.id()).join(again, List.of(facts.path())));
     return warning(
         CERTAIN,
         "removed",
         Text.format(
-            "%s was removed from its cluster, and cannot take part with the data in %s",
+            "%s was removed from its cluster, and cannot rejoin with the data in %s",
             own.name(), facts.path()),
         steps);
   }
@@ -229,7 +228,8 @@ public final class DirectoryDoctor {
               CERTAIN,
               "unfinished-restore",
               Text.format(
-                  "A restore into %s was not finished, so no member starts with it", facts.path()),
+                  "A restore into %s was not finished, so a member cannot start from it",
+                  facts.path()),
               List.of(
                   Step.todo("Run the restore again: " + restoreHelp()),
                   Step.todo(
@@ -243,7 +243,7 @@ public final class DirectoryDoctor {
                   commands.balsa(), facts.path()));
       case REPLACEMENT ->
           unfinishedRecovery(
-              "the recovered data is whole", "Start the member: it puts that data in place");
+              "the recovered data is complete", "Start the member: it completes the recovery");
     };
   }
 

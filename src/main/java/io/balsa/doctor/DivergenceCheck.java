@@ -43,7 +43,8 @@ final class DivergenceCheck {
         CERTAIN,
         NAME,
         Text.format(
-            "%s has diverged: its state differs from the majority's since index %d, and it refuses clients",
+            "%s has diverged: its state differs from the majority's since index %d, and it"
+                + " rejects client requests",
             member.label(), index),
         steps);
   }
@@ -55,9 +56,10 @@ final class DivergenceCheck {
         NAME,
         "The members have diverged: their state hashes differ, and no majority agrees on one",
         List.of(
-            Step.todo("Stop the clients that write, and copy each member's data directory"),
+            Step.todo("Stop all writers, and copy each member's data directory"),
             Step.todo(
-                "Read the keys from each member with serializable reads, and choose the member whose data are right"),
+                "Read the keys from each member with serializable reads, and choose the member"
+                    + " whose data is correct"),
             Step.todo(
                 "Replace the others, one at a time: remove the member, move its data directory aside and add it as a new member")));
   }

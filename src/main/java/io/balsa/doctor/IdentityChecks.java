@@ -76,7 +76,8 @@ final class IdentityChecks {
                     "%s belongs to another cluster: %s, not %s",
                     report.url(), report.clusterId(), expected),
                 List.of(
-                    Step.todo("Look at one cluster at a time: name its members in --endpoints"))));
+                    Step.todo(
+                        "Check one cluster at a time: list only its members in --endpoints"))));
       }
     }
     return findings;

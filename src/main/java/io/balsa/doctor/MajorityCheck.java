@@ -29,7 +29,7 @@ final class MajorityCheck {
             CERTAIN,
             "majority-lost",
             Text.format(
-                "The majority is lost: %s of %d voters do not answer (%s), so nothing can be written",
+                "Quorum is lost: %s of %d voters do not respond (%s), so writes are unavailable",
                 lost.size(), voters.size(), SilenceChecks.labels(lost)),
             steps(facts, commands, voters, lost, survivors)));
   }
@@ -51,11 +51,11 @@ final class MajorityCheck {
     steps.add(
         Step.todo(
             Text.format(
-                "If their data is still there, start %s. Nothing is lost then, and no other step is needed",
+                "If they still have their data, start %s. Nothing is lost then, and no other step is needed",
                 SilenceChecks.labels(lost))));
     steps.add(
         Step.todo(
-            "If their data is gone for good, see to it that they do not start again, and stop "
+            "If their data is permanently lost, make sure that they cannot restart, and stop "
                 + String.join(" and ", survivors.stream().map(Report::name).toList())));
     steps.add(commands.recover(furthest.dataDir()));
     steps.add(Step.todo(Text.format("Start %s, and wait until it is ready", furthest.name())));

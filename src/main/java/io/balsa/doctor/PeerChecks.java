@@ -56,7 +56,7 @@ final class PeerChecks {
             CERTAIN,
             "peer-url",
             Text.format(
-                "%s has a wrong peer URL: the others look for it at %s, and it listens at %s",
+                "%s has a wrong peer URL: its peers connect to %s, but it listens on %s",
                 name, link.url(), report.listenPeerUrl()),
             List.of(
                 Step.todo(
@@ -69,11 +69,11 @@ final class PeerChecks {
             LIKELY,
             "peer-unreachable",
             Text.format(
-                "%s runs, but other members cannot reach it at %s: %s",
+                "%s is running, but its peers cannot reach it at %s: %s",
                 name, link.url(), link.trouble()),
             List.of(
                 Step.todo(
-                    "Look for a firewall or a broken network between the members, at the port of "
+                    "Check for a firewall or network partition between the members, on the port of "
                         + link.url())));
   }
 

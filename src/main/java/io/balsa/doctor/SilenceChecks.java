@@ -33,7 +33,7 @@ final class SilenceChecks {
                   CERTAIN,
                   "no-answer",
                   text,
-                  List.of(Step.todo("Start the members, or name others with --endpoints"))));
+                  List.of(Step.todo("Start the members, or pass others with --endpoints"))));
     }
     return findings;
   }
@@ -96,9 +96,9 @@ final class SilenceChecks {
           severity(facts),
           LIKELY,
           "member-hangs",
-          Text.format("%s hangs: it takes connections, but does not answer", name),
+          Text.format("%s hangs: it accepts connections, but does not answer", name),
           List.of(
-              Step.todo("Kill " + name + " (kill -9 if it does not end)"),
+              Step.todo("Kill " + name + " (kill -9 if it does not exit)"),
               Step.todo("Start " + name)));
     }
     if (isConnected(facts, member)) {
@@ -107,7 +107,7 @@ final class SilenceChecks {
           LIKELY,
           "client-url",
           Text.format(
-              "%s runs, but not at its client URL: %s %s",
+              "%s is running, but not at its client URL: %s %s",
               name, String.join(", ", member.clientUrls()), reason),
           List.of(
               Step.todo(
@@ -123,7 +123,7 @@ final class SilenceChecks {
         List.of(
             Step.todo("Start " + name),
             Step.todo(
-                "If it ends again, its data directory may tell why: "
+                "If it exits again, check its data directory: "
                     + commands.balsa()
                     + " doctor DATA-DIR")));
   }

@@ -78,7 +78,7 @@ final class GrpcConnection {
       return Future.failedFuture(failure);
     }
     return body.length() < PREFIX_BYTES || body.getInt(1) != body.length() - PREFIX_BYTES
-        ? Future.failedFuture("not one whole message in the answer")
+        ? Future.failedFuture("the response is not exactly one message")
         : Future.succeededFuture(body.slice(PREFIX_BYTES, body.length()));
   }
 

@@ -190,7 +190,7 @@ final class DiscoveredJoining implements Joining {
   private StorageException ranBefore(MemberInfo self) {
     return refused(
         Text.format(
-            "member %s (%x) has been running before: bring its data back, or remove it and start again",
+            "member %s (%x) has been running before: restore its data directory, or remove it and start again",
             self.name(), self.id()));
   }
 

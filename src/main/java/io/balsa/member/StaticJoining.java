@@ -80,10 +80,10 @@ final class StaticJoining implements Joining {
                     descriptions -> {
                       if (descriptions.isEmpty() && attempts.incrementAndGet() == JOIN_ATTEMPTS) {
                         return Future.failedFuture(
-                            new StorageException("no member of the cluster answers at " + urls()));
+                            new StorageException("no member of the cluster responds at " + urls()));
                       }
                       if (descriptions.isEmpty()) {
-                        LOG.info("waiting for a member of the cluster to answer urls={}", urls());
+                        LOG.info("waiting for a member of the cluster to respond urls={}", urls());
                       }
                       return Future.succeededFuture(descriptions.stream().findFirst());
                     }));
@@ -127,7 +127,7 @@ final class StaticJoining implements Joining {
                 id,
                 removed
                     ? "was removed from the cluster: add it again"
-                    : "has been running before: bring its data back, or remove it, add it again")
+                    : "has been running before: restore its data directory, or remove it, add it again")
             + " --initial-cluster-state existing");
   }
 

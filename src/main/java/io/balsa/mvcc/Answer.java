@@ -129,7 +129,7 @@ public final class Answer implements AutoCloseable {
       long roomBytes = isInParts ? Long.MAX_VALUE : limits.wholeBytes() - memoryBytes;
       boolean isMeasured = selection.measure(effort, roomBytes);
       if (selection.sortBytes() > limits.sortBytes() - sortBytes) {
-        return refuse("sorting the answer", limits.sortBytes());
+        return refuse("sorting the response", limits.sortBytes());
       }
       if (selection.memoryBytes() > roomBytes) {
         if (limits.inParts() == null) {

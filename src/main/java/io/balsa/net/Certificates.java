@@ -150,7 +150,7 @@ public final class Certificates {
     } catch (IOException e) {
       refused = found;
       LOG.warn(
-          "certificate files cannot be used, what was read before stays in use for=\"{}\" reason=\"{}\"",
+          "certificate files cannot be used, keeping the previous certificate for=\"{}\" reason=\"{}\"",
           user,
           e.getMessage());
     }
@@ -161,7 +161,7 @@ public final class Certificates {
         .onFailure(
             failure ->
                 LOG.warn(
-                    "certificate not taken for=\"{}\" reason=\"{}\"",
+                    "certificate not loaded for=\"{}\" reason=\"{}\"",
                     user,
                     ForeignText.of(failure)));
   }

@@ -41,13 +41,13 @@ public final class TlsFailure {
       if (cause instanceof NotSslRecordException) {
         return Optional.of(NO_TLS);
       } else if (cause instanceof InvalidLineSeparatorException) {
-        return Optional.of("the other end speaks TLS, or anything but HTTP, where no TLS is");
+        return Optional.of("the other end speaks TLS or another protocol, not plain HTTP");
       } else if (cause instanceof CertificateExpiredException) {
         return Optional.of("its certificate has expired: " + cause.getMessage() + subject);
       } else if (cause instanceof CertificateNotYetValidException) {
         return Optional.of("its certificate is not valid yet: " + cause.getMessage() + subject);
       } else if (cause instanceof CertPathBuilderException) {
-        return Optional.of("its certificate is not signed by an authority that is trusted here");
+        return Optional.of("its certificate is not signed by a trusted CA");
       } else if (cause instanceof CertPathValidatorException invalid) {
         subject = subject(invalid);
       } else if (isRefusal(cause)) {
@@ -69,9 +69,9 @@ public final class TlsFailure {
     }
     return tls
         ? new SSLHandshakeException(
-            "closed right after the handshake: if the other end does not take the certificate of"
-                + " this one, or misses it, its log says so")
-        : new IOException("closed before it said anything: does the other end expect https?");
+            "closed right after the handshake: the other end may have rejected a missing or"
+                + " untrusted client certificate; see its log")
+        : new IOException("closed without a response: does the other end expect https?");
   }
 
   /** Not where the other end just went away, which is how load balancers ask who listens. */
@@ -91,7 +91,7 @@ public final class TlsFailure {
       return "refused by the other end, whose log says why: "
           + alert
           + (OF_CERTIFICATE.matcher(alert).matches()
-              ? "; does it want a certificate that its CA has signed?"
+              ? "; does it require a certificate signed by its CA?"
               : "");
     }
     if (text.contains("nrecognized SSL message")) { // The JDK's own client.
@@ -99,7 +99,7 @@ public final class TlsFailure {
     }
     // The words of the JDK for a server that asked.
     return text.equals("Empty client certificate chain")
-        ? "it shows no certificate of an authority that is trusted here"
+        ? "it presents no certificate from a trusted CA"
         : text;
   }
 

@@ -46,7 +46,7 @@ public record Problem(int status, String kind, String title, String detail, bool
 
   /** A browser asks for the page of another site. */
   public static Problem foreignOrigin(String detail) {
-    return refused(403, "foreign-origin", "request of another web site", detail);
+    return refused(403, "foreign-origin", "cross-origin request", detail);
   }
 
   /** The request is for a host that this member is not. */
@@ -120,7 +120,7 @@ public record Problem(int status, String kind, String title, String detail, bool
   /** A fault of our own after the replica was asked: nobody can say that nothing happened. */
   public static Problem internalAfterCall() {
     return new Problem(
-        503, "internal", "internal error", "the member failed to answer the request", true);
+        503, "internal", "internal error", "the member failed to respond to the request", true);
   }
 
   private static Problem refused(int status, String kind, String title, String detail) {

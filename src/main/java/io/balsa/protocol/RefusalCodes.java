@@ -56,18 +56,18 @@ public record RefusalCodes(int http, String kind, String title, GrpcCode grpc) {
           PERMISSION_NOT_GRANTED ->
           codes(409, "conflict", "change not possible now", GrpcCode.FAILED_PRECONDITION);
       case ANSWER_FORGOTTEN ->
-          codes(409, "answer-forgotten", "answer not remembered", GrpcCode.FAILED_PRECONDITION);
+          codes(409, "answer-forgotten", "response no longer stored", GrpcCode.FAILED_PRECONDITION);
       case ANSWER_LOST ->
-          codes(409, "answer-lost", "applied without an answer", GrpcCode.FAILED_PRECONDITION);
+          codes(
+              409,
+              "answer-lost",
+              "applied, but the result is unavailable",
+              GrpcCode.FAILED_PRECONDITION);
       case COMPACTED -> codes(410, "compacted", "revision compacted", GrpcCode.OUT_OF_RANGE);
       case PRECONDITION_FAILED ->
           codes(412, "precondition-failed", "precondition failed", GrpcCode.FAILED_PRECONDITION);
       case IDEMPOTENCY_KEY_REUSED ->
-          codes(
-              422,
-              "idempotency-key-reused",
-              "idempotency key used before",
-              GrpcCode.INVALID_ARGUMENT);
+          codes(422, "idempotency-key-reused", "idempotency key reused", GrpcCode.INVALID_ARGUMENT);
       case TOO_MANY_REQUESTS ->
           codes(429, "too-many-requests", "too many requests", GrpcCode.RESOURCE_EXHAUSTED);
       case VALUE_CORRUPT -> codes(503, "value-corrupt", "value corrupt", GrpcCode.DATA_LOSS);

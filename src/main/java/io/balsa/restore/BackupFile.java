@@ -35,7 +35,7 @@ final class BackupFile implements AutoCloseable {
       file.close();
       throw new StorageException(
           Text.format(
-              "snapshot: %s has no checksum at its end, or is cut off; for a copy of etcd's"
+              "snapshot: %s has no checksum at its end, or is truncated; for a copy of etcd's"
                   + " member/snap/db use --skip-hash-check",
               path));
     }

@@ -85,7 +85,7 @@ public final class DataDir implements AutoCloseable {
       if (files.exists(root.resolve(REPLACED))) {
         throw new StorageException(
             Text.format(
-                "storage: %s has data that were replaced earlier: delete it, or move it away",
+                "storage: %s contains data from an earlier recovery: delete it, or move it away",
                 root.resolve(REPLACED)));
       }
       files.renameDurably(next.resolve("member"), root.resolve(NEXT));
@@ -120,8 +120,9 @@ public final class DataDir implements AutoCloseable {
     if (files.exists(snapshots(root).resolve("db")) || hasLogFile(files, root, ETCD_SEGMENT)) {
       throw new StorageException(
           Text.format(
-              "storage: %s has the data of etcd, which Balsa leaves unchanged: save a backup with"
-                  + " etcdctl, and create another directory from it with \"balsa snapshot restore\"",
+              "storage: %s is an etcd data directory, which Balsa leaves unchanged: save a backup"
+                  + " with etcdctl, and create another directory from it with \"balsa snapshot"
+                  + " restore\"",
               root));
     }
     if (!hasLogFile(files, root, SEGMENT)) {
@@ -252,7 +253,7 @@ public final class DataDir implements AutoCloseable {
       }
     } catch (IllegalArgumentException e) {
       throw new DamagedException(
-          Text.format("storage: damaged identity file %s: %s", path, e.getMessage()),
+          Text.format("storage: corrupt identity file %s: %s", path, e.getMessage()),
           "identity",
           0);
     } catch (IOException e) {

@@ -94,7 +94,7 @@ public final class MemberStore implements AutoCloseable {
         || found.get().memberId() != identity.memberId()) {
       throw new StorageException(
           Text.format(
-              "storage: data directory %s is that of another: expected %s, found %s",
+              "storage: data directory %s belongs to another member: expected %s, found %s",
               dataDir.root(), identity, found.get()));
     } else {
       dataDir.syncNames();
@@ -134,7 +134,7 @@ public final class MemberStore implements AutoCloseable {
           .map(
               damage ->
                   Text.format(
-                      "%s; not needed: the snapshot at index %d stands for it",
+                      "%s; not needed: the snapshot at index %d covers it",
                       damage.getMessage(), newest.last().index()))
           .ifPresent(quarantined::add);
       Recovered.Report report =
@@ -216,8 +216,8 @@ public final class MemberStore implements AutoCloseable {
       String missing = SnapshotStore.nameOf(newestMark);
       throw new DamagedException(
           Text.format(
-              "storage: %s is damaged or missing: the log begins at entry %d,"
-                  + " the last good snapshot ends at %d%s",
+              "storage: %s is corrupt or missing: the log begins at entry %d, the last good"
+                  + " snapshot ends at %d%s",
               missing,
               log.firstIndex(),
               snapshot.last().index(),

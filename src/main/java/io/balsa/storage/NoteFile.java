@@ -63,7 +63,7 @@ public final class NoteFile {
     if (!found.equals(checksum(covered))) {
       throw new DamagedException(
           Text.format(
-              "storage: damaged file %s: expected %s, found %s",
+              "storage: corrupt file %s: expected %s, found %s",
               path, checksum(covered), printable(found)),
           path.getFileName().toString(),
           0);

@@ -118,7 +118,7 @@ public final class WalInspector {
       lines.add(
           switch (verdict()) {
             case CLEAN -> "clean";
-            case TORN_TAIL -> "clean but for a torn tail, which the next start cuts off";
+            case TORN_TAIL -> "clean except for a torn tail, which the next start truncates";
             case DAMAGED -> "damaged";
           });
       return lines;
@@ -183,7 +183,7 @@ public final class WalInspector {
             owner ->
                 owner.clusterId() != identity.clusterId()
                     || owner.memberId() != identity.memberId())
-        .ifPresent(owner -> damage.add("the log is that of " + owner));
+        .ifPresent(owner -> damage.add("the log belongs to " + owner));
     List<SnapshotInfo> snapshots = snapshots(files, dataDir, identity, log, damage);
     long start = 0;
     for (SnapshotInfo snapshot : snapshots) {

@@ -30,8 +30,8 @@ class BalsaCommandTest {
         "server --xyzzy|--xyzzy: unknown flag, see balsa server --help",
         "server --xyzzy 1 --quux=2 3|--xyzzy: unknown flag, see balsa server --help; also unknown:"
             + " \"--quux\"",
-        "server --max-wals 5 --force-new-cluster|--force-new-cluster \"true\": is a setting of etcd"
-            + " that Balsa does not have: use balsa recover",
+        "server --max-wals 5 --force-new-cluster|--force-new-cluster \"true\": is an etcd setting"
+            + " that Balsa does not support: use balsa recover",
         "server --pre-vote --xyzzy|--xyzzy: unknown flag, see balsa server --help",
         "server --pre-vote maybe|--pre-vote \"maybe\": must be true or false",
         "server extra|\"extra\": unexpected word, see balsa server --help",

@@ -62,7 +62,7 @@ class DoctorCommandTest {
                 """
                 warning: n2 is down: %s does not answer: cannot connect (certain)
                   1. Start n2
-                  2. If it ends again, its data directory may tell why: balsa doctor DATA-DIR
+                  2. If it exits again, check its data directory: balsa doctor DATA-DIR
                 """
                     .formatted(closed),
                 ""));
@@ -112,7 +112,7 @@ class DoctorCommandTest {
     Console console = Console.run("doctor", "--endpoints", url, "--user", "ann:secret");
 
     assertThat(console.out())
-        .startsWith("critical: The majority is lost")
+        .startsWith("critical: Quorum is lost")
         .contains("balsa member promote --wait --endpoints " + url + " --user ann n2\n")
         .doesNotContain("secret");
   }

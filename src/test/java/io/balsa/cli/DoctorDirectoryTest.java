@@ -118,7 +118,7 @@ class DoctorDirectoryTest {
     Console console = doctor(directory.toString());
 
     assertThat(console.out())
-        .startsWith("warning: " + directory + " is damaged: ")
+        .startsWith("warning: " + directory + " is corrupt: ")
         .containsPattern(segment.getFileName() + " at byte [0-9]+");
     assertThat(console.exitCode()).isEqualTo(4);
   }
@@ -129,7 +129,7 @@ class DoctorDirectoryTest {
     String text = Files.readString(identity);
     Files.writeString(identity, text.replace("name n1", "name n2"));
     assertThat(doctor(directory.toString()).out())
-        .startsWith("warning: " + directory + " is damaged: storage: damaged identity file");
+        .startsWith("warning: " + directory + " is corrupt: storage: corrupt identity file");
 
     String later = text.substring(0, text.indexOf("checksum ")).replace("balsa 1", "balsa 9");
     CRC32C crc = new CRC32C();
@@ -209,7 +209,7 @@ class DoctorDirectoryTest {
 
     Files.move(directory.resolve("member"), directory.resolve("member.next"));
     assertThat(doctor(directory.toString()).out())
-        .contains("was not finished; the recovered data is whole");
+        .contains("was not finished; the recovered data is complete");
   }
 
   @Test
@@ -219,7 +219,7 @@ class DoctorDirectoryTest {
     assertThat(doctor(member.toString()).out())
         .contains(
             "checksum mismatch in 0000000000000001.values at byte 208",
-            "the other values are there");
+            "the other values are intact");
   }
 
   @Test

@@ -123,6 +123,6 @@ class RecoverCommandTest {
     assertThat(recover("no\n", root).out())
         .contains(
             "checksum mismatch in 0000000000000001.values at byte 208",
-            "the other values are there");
+            "the other values are intact");
   }
 }

@@ -76,8 +76,8 @@ class SettingSourcesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "member/snap/db, has the data of etcd",
-    "member/wal/0000000000000000-0000000000000000.wal, has the data of etcd",
+    "member/snap/db, is an etcd data directory",
+    "member/wal/0000000000000000-0000000000000000.wal, is an etcd data directory",
     "member/list.txt, has neither the identity nor the log of a Balsa member",
     "member, has neither the identity nor the log of a Balsa member"
   })

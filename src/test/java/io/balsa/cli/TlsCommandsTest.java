@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands, with a member whose certificate is of a private CA and that asks for one. */
 class TlsCommandsTest {
   private static final String UNTRUSTED =
-      "does not answer: its certificate is not signed by an authority that is trusted here";
+      "does not answer: its certificate is not signed by a trusted CA";
 
   @TempVertx private static Vertx vertx;
   private static final int PORT = Ports.free();
@@ -115,10 +115,10 @@ class TlsCommandsTest {
   void oneLineSaysWhatIsWrong() {
     String ca = "--cacert=" + file("member.pem");
     assertFails(status(URL), UNTRUSTED);
-    assertFails(status(URL, ca), "does it want a certificate that its CA has signed?");
+    assertFails(status(URL, ca), "does it require a certificate signed by its CA?");
     assertFails(
         status(URL, ca, "--cert=" + file("stranger.pem"), "--key=" + file("stranger.key")),
-        "does it want a certificate that its CA has signed?");
+        "does it require a certificate signed by its CA?");
     assertFails(status(URL.replace("127.0.0.1", "localhost"), ca), "No name matching localhost");
     assertFails(status(PLAIN_URL.replace("http", "https")), "speaks plain text, not TLS");
     assertFails(status(URL.replace("https", "http")), "is it an https URL?");

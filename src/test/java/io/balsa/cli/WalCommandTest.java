@@ -68,7 +68,7 @@ class WalCommandTest {
 
     assertThat(console.out())
         .startsWith("torn tail in " + SEGMENT_NAME + " at byte ")
-        .contains("clean but for a torn tail");
+        .contains("clean except for a torn tail");
     assertThat(console.err()).isEmpty();
     assertThat(console.exitCode()).isZero();
   }
@@ -105,9 +105,9 @@ class WalCommandTest {
               assertThat(lines.get(0))
                   .startsWith(
                       "damage: values: checksum mismatch in 0000000000000001.values at byte 208: ")
-                  .endsWith("; the other values are there");
+                  .endsWith("; the other values are intact");
               assertThat(lines.get(1))
-                  .startsWith("damage: values: 1 damaged in all")
+                  .startsWith("damage: values: 1 corrupt in total")
                   .contains("repairs a corrupt value from another member");
               assertThat(lines.get(2)).isEqualTo("damaged");
             });
@@ -124,7 +124,7 @@ class WalCommandTest {
 
     Console console = Console.run("wal", "verify", directory.toString());
 
-    assertThat(console.out()).startsWith("damage: storage: damaged identity file ").hasLineCount(1);
+    assertThat(console.out()).startsWith("damage: storage: corrupt identity file ").hasLineCount(1);
     assertThat(console.exitCode()).isEqualTo(1);
   }
 

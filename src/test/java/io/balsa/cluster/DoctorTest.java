@@ -85,14 +85,14 @@ class DoctorTest {
     n2.kill();
     n3.kill();
     patient.does(
-        "If their data is still there, start n2 and n3\\. .*",
+        "If they still have their data, start n2 and n3\\. .*",
         start -> {
           n2.start();
           n3.start();
           patient.skipsTheRest();
         });
 
-    patient.isHealedOf("The majority is lost");
+    patient.isHealedOf("Quorum is lost");
   }
 
   /** The last: the cluster is another one then. */
@@ -104,8 +104,8 @@ class DoctorTest {
     cluster.awaitAgreement();
     n2.kill();
     n3.kill();
-    patient.does("If their data is still there, .*", none -> {});
-    patient.does("If their data is gone for good, .* stop n1", none -> n1.terminate());
+    patient.does("If they still have their data, .*", none -> {});
+    patient.does("If their data is permanently lost, .* stop n1", none -> n1.terminate());
     patient.does(
         "Start n1, and wait until it is ready",
         none -> {
@@ -118,7 +118,7 @@ class DoctorTest {
             Servers.deleteAll(
                 (empty.group(1).equals("2") ? n2 : n3).dataDirectory().resolve("member")));
 
-    patient.isHealedOf("The majority is lost");
+    patient.isHealedOf("Quorum is lost");
 
     assertThat(n3.endpoint().get(ClientPort.kv("kept")).text()).isEqualTo("value");
   }
@@ -129,7 +129,7 @@ class DoctorTest {
     Path segment = new WalFiles(n3.dataDirectory()).lastSegment();
     WalFiles.flip(segment, random.nextInt(WalFiles.usedBytes(segment) - 100));
 
-    patient.isHealedOf(n3.dataDirectory() + " is damaged", n3.dataDirectory().toString());
+    patient.isHealedOf(n3.dataDirectory() + " is corrupt", n3.dataDirectory().toString());
   }
 
   @Test
@@ -146,7 +146,7 @@ class DoctorTest {
     assertThat(n3.awaitExit()).isZero();
     n3.start();
     n3.awaitExit();
-    patient.does("If the cluster does not need it any more, .*", none -> {});
+    patient.does("If the cluster no longer needs it, .*", none -> {});
     patient.does("To add it again, .*", none -> {});
     patient.writes("PEER-URL", n3.peerUrl());
 
@@ -172,7 +172,7 @@ class DoctorTest {
     patient.does(
         "Free at least 256 MiB on the disk with "
             + n2.dataDirectory()
-            + "\\. The member goes on by itself",
+            + "\\. The member resumes automatically",
         none -> disk.get().free());
 
     patient.isHealedOf("n2: the disk is full");
@@ -186,7 +186,7 @@ class DoctorTest {
     }
     int written = keys;
     patient.does(
-        "Delete keys, or start .*",
+        "Delete keys, or do a rolling restart .*",
         none -> {
           for (int i = 0; i < written; i++) {
             n1.endpoint().delete(ClientPort.kv("large" + i));
@@ -211,7 +211,7 @@ class DoctorTest {
           n3.start();
         });
 
-    patient.isHealedOf("n3 has a wrong peer URL: the others look for it at " + wrong);
+    patient.isHealedOf("n3 has a wrong peer URL: its peers connect to " + wrong);
   }
 
   /** It listens where it did, and says that it is to be found at the wrong place. */
@@ -259,7 +259,7 @@ class DoctorTest {
             "FAKETIME_FORCE_MONOTONIC_FIX=0"),
         UnaryOperator.identity());
     patient.does(
-        "Set the clock of the machine of n3, and let NTP keep it right",
+        "Synchronize the clock on the host of n3 with NTP",
         none -> {
           n3.kill();
           n3.start();
@@ -305,7 +305,7 @@ class DoctorTest {
     servers.closeLater(server::destroyForcibly);
     Patient alone = new Patient(url, authority.file(), files);
     alone.does(
-        "Write a new certificate and key to the files that .* has\\. It reads them by itself",
+        "Replace the certificate and key files of .*\\. It reloads them automatically",
         none -> {
           try {
             authority.issue("server");

@@ -50,8 +50,8 @@ final class Patient {
           member.setMembership(members, "existing");
           member.start();
         });
-    does("Kill (\\S+) \\(kill -9 if it does not end\\)", kill -> member(kill.group(1)).kill());
-    does("If it ends again, .*", none -> {});
+    does("Kill (\\S+) \\(kill -9 if it does not exit\\)", kill -> member(kill.group(1)).kill());
+    does("If it exits again, .*", none -> {});
   }
 
   /** A single member with certificates. */

@@ -299,14 +299,14 @@ class MemberConfigTest {
         bad("advertise-client-urls", "must be at most 16 URLs", urls(17)),
         bad("listen-client-urls", "needs --advertise-client-urls", "http://0.0.0.0:2379"),
         bad("listen-client-urls", "needs --cert-file and --key-file", "https://h:1"),
-        bad("listen-client-urls", "must use another port", "http://127.0.0.1:2380"),
+        bad("listen-client-urls", "must use a different port", "http://127.0.0.1:2380"),
         bad("advertise-client-urls", "must be http://host:port", "", "x", "http://h:65536"),
         bad("advertise-client-urls", "that others can reach", "http://0.0.0.0:1", "http://[::]:1"),
         bad("listen-peer-urls", "must be http://host:port", "", "tcp://h:1"),
         bad("listen-peer-urls", "needs --initial-advertise-peer-urls", "http://[::]:2380"),
         bad("listen-peer-urls", "needs --peer-cert-file and --peer-key-file", "https://h:1"),
         bad("listen-peer-urls", "must be one URL", "http://127.0.0.1:1,http://127.0.0.1:2"),
-        bad("listen-peer-urls", "must use another port", "http://127.0.0.1:2379"),
+        bad("listen-peer-urls", "must use a different port", "http://127.0.0.1:2379"),
         bad("initial-advertise-peer-urls", "must be http://host:port", "", "h:1"),
         bad("initial-advertise-peer-urls", "that others can reach", "http://0.0.0.0:2380"),
         bad("initial-cluster", "must be name=url", "", "http://h:1", "default"),
@@ -314,7 +314,7 @@ class MemberConfigTest {
         bad("initial-cluster", "must be http://host:port", "default=", "default=http://h"),
         bad("initial-cluster", "must name this member", "n1=http://127.0.0.1:2380"),
         bad("initial-cluster", "must name each member once", "a=http://h:1,a=http://h:2"),
-        bad("initial-cluster", "to one member only", "a=http://h:1,b=http://h:1"),
+        bad("initial-cluster", "must not assign a URL to two members", "a=http://h:1,b=http://h:1"),
         bad("initial-cluster", "that others can reach", "default=http://0.0.0.0:2380"),
         bad("initial-cluster-state", "must be one of new, existing", "", "old", "1"),
         bad("page-writes", "must be true or false", "", "maybe"),
@@ -335,8 +335,14 @@ class MemberConfigTest {
         bad("election-timeout", "must be at least 5 times --heartbeat-interval \"100\"", "499"),
         bad("request-timeout", "must be a duration from 10ms to 600s", "", "abc", "0", "9ms"),
         bad("request-timeout", "must be a duration from 10ms to 600s", "601s", "7 s", "-7s", "7d"),
-        bad("listen-metrics-urls", "must be http, the metrics are open", "https://127.0.0.1:1"),
-        bad("listen-metrics-urls", "must use other ports than those", "http://127.0.0.2:2379"),
+        bad(
+            "listen-metrics-urls",
+            "must be http, because metrics are served without TLS",
+            "https://127.0.0.1:1"),
+        bad(
+            "listen-metrics-urls",
+            "must not use the client or peer ports",
+            "http://127.0.0.2:2379"),
         bad("watch-progress-notify-interval", "must be a duration", "", "abc", "25h"),
         bad("request-timeout", "must be a duration", "999999999h999999999h", "9".repeat(30)),
         bad("snapshot-count", "must be a whole number of entries", "", "-5", "1.5", "x"),
@@ -486,8 +492,7 @@ class MemberConfigTest {
     assertKeyRefused(
         cert,
         key,
-        "must be a PEM file with a private key:"
-            + " the PRIVATE KEY in it is damaged or of an unknown kind");
+        "must be a PEM file with a private key: the PRIVATE KEY in it is corrupt or of an unknown kind");
     Files.writeString(
         key,
         pem(
@@ -615,7 +620,8 @@ class MemberConfigTest {
         "--hazelcast-members", "must name each address once: h:1", "hazelcast-members", "h:1,h:1");
     assertRefused("--hazelcast-port", "must be a port from 1 to 65535", "hazelcast-port", "0");
     assertRefused("--hazelcast-port", "must be a port from 1 to 65535", "hazelcast-port", "x");
-    assertRefused("--hazelcast-port", "must be another port", "hazelcast-port", "2380");
+    assertRefused(
+        "--hazelcast-port", "must differ from the client and peer ports", "hazelcast-port", "2380");
     assertRefused("--hazelcast-interface", "must be an IP address", "hazelcast-interface", "eth0");
     assertRefused("--hazelcast-interface", "must be an IP address", "hazelcast-interface", "1.2.3");
     assertRefused(

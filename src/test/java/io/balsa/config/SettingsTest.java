@@ -283,15 +283,13 @@ class SettingsTest {
     write("force-new-cluster: true\n");
     assertRefused(
         file
-            + ":1: force-new-cluster \"true\": is a setting of etcd that Balsa does not have:"
-            + " use balsa recover");
+            + ":1: force-new-cluster \"true\": is an etcd setting that Balsa does not support: use balsa recover");
 
     write("client-transport-security: {auto-tls: true}\n");
-    assertThatThrownBy(this::read)
-        .hasMessageContaining(": auto-tls \"true\": is a setting of etcd");
+    assertThatThrownBy(this::read).hasMessageContaining(": auto-tls \"true\": is an etcd setting");
     write("tls-min-version: TLS1.3\n");
     assertThatThrownBy(this::read)
-        .hasMessageContaining(": tls-min-version \"TLS1.3\": is a setting of etcd");
+        .hasMessageContaining(": tls-min-version \"TLS1.3\": is an etcd setting");
   }
 
   @ParameterizedTest

@@ -38,13 +38,13 @@ class ClusterDoctorTest {
         .isEqualTo(
             "WARNING member-down: n3 is down: http://n3:2379 does not answer: cannot connect");
     assertThat(new SickCluster().silent("n3", "does not answer: request timed out").worst())
-        .isEqualTo("WARNING member-hangs: n3 hangs: it takes connections, but does not answer");
+        .isEqualTo("WARNING member-hangs: n3 hangs: it accepts connections, but does not answer");
   }
 
   @Test
   void aMemberThatTheOthersReachHasAWrongClientUrl() {
     assertThat(cluster.silent("n3", CLOSED).cutOff("n3", "").worst())
-        .startsWith("WARNING client-url: n3 runs, but not at its client URL: http://n3:2379");
+        .startsWith("WARNING client-url: n3 is running, but not at its client URL: http://n3:2379");
   }
 
   @Test
@@ -56,8 +56,7 @@ class ClusterDoctorTest {
     assertThat(lost.severity()).isEqualTo(Severity.CRITICAL);
     assertThat(lost.text())
         .isEqualTo(
-            "The majority is lost: 2 of 3 voters do not answer (n2 and n3), so nothing can be"
-                + " written");
+            "Quorum is lost: 2 of 3 voters do not respond (n2 and n3), so writes are unavailable");
     assertThat(lost.steps()).contains(Step.run("java -jar balsa.jar recover /data/n1"));
   }
 
@@ -86,8 +85,8 @@ class ClusterDoctorTest {
 
     assertThat(cluster.worst())
         .isEqualTo(
-            "WARNING peer-url: n3 has a wrong peer URL: the others look for it at http://n3:2380,"
-                + " and it listens at http://n3:12380");
+            "WARNING peer-url: n3 has a wrong peer URL: its peers connect to http://n3:2380, but"
+                + " it listens on http://n3:12380");
   }
 
   @Test
@@ -147,7 +146,7 @@ class ClusterDoctorTest {
     assertThat(cluster.findings())
         .extracting(Finding::text)
         .containsExactly("n2: Hazelcast is down");
-    assertThat(cluster.findings().get(0).steps().get(0).text()).contains("starts Hazelcast again");
+    assertThat(cluster.findings().get(0).steps().get(0).text()).contains("restarts Hazelcast");
   }
 
   @Test
@@ -235,7 +234,8 @@ class ClusterDoctorTest {
     assertThat(cluster.findings()).hasSize(1);
     assertThat(cluster.worst())
         .isEqualTo(
-            "CRITICAL diverged: n1 has diverged: its state differs from the majority's since index 412, and it refuses clients");
+            "CRITICAL diverged: n1 has diverged: its state differs from the majority's since"
+                + " index 412, and it rejects client requests");
     String access = " --endpoints http://n2:2379 --cacert 'my ca.pem' n1";
     assertThat(cluster.findings().get(0).steps())
         .extracting(Step::text)

@@ -71,8 +71,7 @@ class DirectoryDoctorTest {
 
     assertThat(worst())
         .isEqualTo(
-            "CERTAIN damaged: data/n3 is damaged: wal: checksum mismatch in 1.wal at byte 8"
-                + " (and 1 more)");
+            "CERTAIN damaged: data/n3 is corrupt: wal: checksum mismatch in 1.wal at byte 8 (and 1 more)");
     List<Step> steps = findings().get(0).steps();
     assertThat(steps.subList(0, 2))
         .containsExactly(
@@ -112,14 +111,13 @@ class DirectoryDoctorTest {
 
     assertThat(worst())
         .isEqualTo(
-            "CERTAIN removed: n3 was removed from its cluster, and cannot take part with the data"
-                + " in data/n3");
+            "CERTAIN removed: n3 was removed from its cluster, and cannot rejoin with the data in data/n3");
   }
 
   @Test
   void knowsDataOfAnotherClusterAReleaseToComeAndEtcd() {
     identity = Optional.of(new Identity("c2", "x", "x1"));
-    assertThat(worst()).startsWith("POSSIBLE other-cluster: data/n3 belongs to cluster c2, and");
+    assertThat(worst()).startsWith("POSSIBLE other-cluster: data/n3 belongs to cluster c2, but");
 
     identity = Optional.empty();
     otherVersion = Optional.of("identity: format version 9");
@@ -129,7 +127,7 @@ class DirectoryDoctorTest {
                 + " version 9");
 
     isEtcd = true;
-    assertThat(worst()).isEqualTo("CERTAIN etcd-data: data/n3 has the data of etcd");
+    assertThat(worst()).isEqualTo("CERTAIN etcd-data: data/n3 is an etcd data directory");
   }
 
   @Test
@@ -164,7 +162,8 @@ class DirectoryDoctorTest {
 
   @Test
   void aCorruptValueNeedsNoReplacement() {
-    damage = List.of("values: checksum mismatch in 1.values at byte 8; the other values are there");
+    damage =
+        List.of("values: checksum mismatch in 1.values at byte 8; the other values are intact");
 
     assertThat(findings().get(0).steps())
         .containsExactly(

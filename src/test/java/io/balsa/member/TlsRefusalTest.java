@@ -46,10 +46,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsRefusalTest {
   @TempVertx private static Vertx vertx;
   private static final String CLOSED = "closed right after the handshake";
-  private static final String UNTRUSTED = "it shows no certificate of an authority that is trusted";
+  private static final String UNTRUSTED = "it presents no certificate from a trusted CA";
   private static final String REFUSED = "refused by the other end, whose log says why";
-  private static final String NOT_SIGNED =
-      "its certificate is not signed by an authority that is trusted here";
+  private static final String NOT_SIGNED = "its certificate is not signed by a trusted CA";
 
   @TempDir static Path dir;
   private static LogLines log;
@@ -85,8 +84,8 @@ class TlsRefusalTest {
         "good      | early     | its certificate is not valid yet: NotBefore: | " + CLOSED,
         "good      | cleartext | the other end speaks plain text, not TLS"
             + " | does the other end expect https?",
-        "cleartext | good      | the other end speaks TLS, or anything but HTTP"
-            + " | the other end speaks plain text, not TLS",
+        "cleartext | good      | the other end speaks TLS or another protocol | the other end"
+            + " speaks plain text, not TLS",
         "stranger  | good      | " + REFUSED + " | " + NOT_SIGNED,
         "expired   | good      | " + REFUSED + " | its certificate has expired: NotAfter:",
         "early     | good      | " + REFUSED + " | its certificate is not valid yet: NotBefore:",
@@ -125,8 +124,8 @@ class TlsRefusalTest {
         "good      | early     | its certificate is not valid yet: NotBefore: | " + CLOSED,
         "good      | cleartext | the other end speaks plain text, not TLS"
             + " | does the other end expect https?",
-        "cleartext | good      | the other end speaks TLS, or anything but HTTP"
-            + " | the other end speaks plain text, not TLS",
+        "cleartext | good      | the other end speaks TLS or another protocol | the other end"
+            + " speaks plain text, not TLS",
         "stranger  | good      | " + REFUSED + " | " + NOT_SIGNED,
         "expired   | good      | " + REFUSED + " | its certificate has expired: NotAfter:",
         "early     | good      | " + REFUSED + " | its certificate is not valid yet: NotBefore:",

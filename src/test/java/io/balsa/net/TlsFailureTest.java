@@ -12,10 +12,10 @@ class TlsFailureTest {
   void understandsTheWordsOfOlderAndNewerJdks(String alert) {
     assertThat(TlsFailure.reason(refusal(alert + "Received fatal alert: bad_certificate")))
         .contains(
-            "refused by the other end, whose log says why: bad_certificate;"
-                + " does it want a certificate that its CA has signed?");
+            "refused by the other end, whose log says why: bad_certificate; does it require a"
+                + " certificate signed by its CA?");
     assertThat(TlsFailure.reason(refusal(alert + "Empty client certificate chain")))
-        .contains("it shows no certificate of an authority that is trusted here");
+        .contains("it presents no certificate from a trusted CA");
   }
 
   private static Throwable refusal(String message) {

@@ -265,7 +265,7 @@ class CrashTest {
       try {
         work(steps);
       } catch (StorageException e) {
-        if (e.getMessage().contains("closed for good") && store != null) {
+        if (e.getMessage().contains("closed permanently") && store != null) {
           assertThatThrownBy(
                   () -> store.append(List.of(Batches.append(new HardState(99, 0, 0), List.of()))))
               .isInstanceOf(StorageException.class)

@@ -241,7 +241,7 @@ class MemberStoreTest {
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageException.class)
         .hasMessage(
-            "storage: 0000000000000002-0000000000000028.snap is damaged or missing: the log"
+            "storage: 0000000000000002-0000000000000028.snap is corrupt or missing: the log"
                 + " begins at entry 41, the last good snapshot ends at 0");
   }
 

@@ -72,7 +72,7 @@ class NoteFileTest {
       assertThatThrownBy(note::read)
           .as("offset %d", offset)
           .isInstanceOf(DamagedException.class)
-          .hasMessageContaining("storage: damaged file " + path + ": expected checksum ");
+          .hasMessageContaining("storage: corrupt file " + path + ": expected checksum ");
       files.flip(path, offset, 4);
     }
     files.truncate(path, 3);

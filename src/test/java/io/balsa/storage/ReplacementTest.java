@@ -85,7 +85,7 @@ class ReplacementTest {
       create(NEXT, OLD);
 
       assertThatThrownBy(() -> directory.replaceBy(NEXT))
-          .hasMessageContaining("member.replaced has data that were replaced earlier");
+          .hasMessageContaining("member.replaced contains data from an earlier recovery");
     }
     assertThat(found()).isEqualTo(NEW);
     assertThat(files.exists(NEXT.resolve("member"))).isTrue();

@@ -75,7 +75,7 @@ class SparedDamageTest {
                 .singleElement()
                 .asString()
                 .contains("in " + name + " at byte ")
-                .endsWith("; not needed: the snapshot at index 300 stands for it");
+                .endsWith("; not needed: the snapshot at index 300 covers it");
             spared++;
           }
         } catch (DamagedException e) {

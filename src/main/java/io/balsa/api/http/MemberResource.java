@@ -67,7 +67,7 @@ final class MemberResource {
     long timeoutMillis = timeoutMillis(exchange.query(PARAMETERS));
     exchange.body(
         BODY_BYTES_MAX,
-        "the member that shall lead",
+        "the new leader",
         body -> {
           Fields fields = Fields.of(body);
           String member = name(fields.text("member"), "member");

@@ -73,7 +73,7 @@ final class ChangeGuard {
         : new Result.Refused(
             Refusal.CONFLICT,
             Text.format(
-                "the change would cost the quorum: %d of %d voters answer, %d are needed",
+                "the change would lose quorum: %d of %d voters respond, %d are needed",
                 alive, voters.size(), quorum));
   }
 

@@ -134,7 +134,7 @@ final class FullDisks {
       return "the leader's disk is full";
     }
     if (2 * (unappliedBytes + bytesBefore) > Math.max(0, roomBytes)) { // Log and values.
-      return "the leader's disk is full with the writes that are under way";
+      return "the leader's disk is full with the writes in flight";
     }
     return followers.isEmpty() || isQuorum(member -> !isFull(member))
         ? null

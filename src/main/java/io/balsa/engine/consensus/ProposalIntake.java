@@ -151,7 +151,7 @@ final class ProposalIntake {
                 Refusal.TOO_MANY_REQUESTS,
                 "the leader's uncommitted log has reached " + uncommittedBytesMax + " bytes");
         case NO_LEADER, TRANSFERRING, NOT_A_MEMBER, FORWARDING_DISABLED ->
-            refuse(origin, taken, Refusal.NO_LEADER, "the leader is handing over");
+            refuse(origin, taken, Refusal.NO_LEADER, "the leader is transferring leadership");
       }
     }
     for (NotAppended change : notAppended) {
@@ -237,7 +237,8 @@ final class ProposalIntake {
       long successor = handover.furthestVoter(node.status());
       if (successor != Message.NOBODY) {
         node.transferLeader(successor);
-        return new Result.Refused(Refusal.NO_LEADER, "the leader hands over before it is removed");
+        return new Result.Refused(
+            Refusal.NO_LEADER, "the leader transfers leadership before it is removed");
       }
     }
     return refusal;

@@ -74,7 +74,7 @@ public final class FirstKeeper {
       corrupt = null;
       throw new DamagedException(
           found.reason()
-              + "; the log cannot be applied without this value, the other values are there",
+              + "; the log cannot be applied without this value, the other values are intact",
           ValueFiles.nameOf(ValueRecord.segment(found.place())),
           ValueRecord.offset(found.place()));
     }

@@ -41,10 +41,10 @@ public final class ValueInspector {
   private static final int READ_BYTES_MAX = 1 << 20;
   private static final int DAMAGE_LISTED_MAX = 20;
   private static final String ADVICE =
-      "values: %d damaged in all: a running member repairs a corrupt"
-          + " value from another member when it reads it; for a missing or cut-off segment, remove the member from"
-          + " the cluster, empty the directory and let it join anew; without other members, overwrite or"
-          + " delete the keys that cannot be read, or restore a backup";
+      "values: %d corrupt in total: a running member repairs a corrupt value from another member"
+          + " when it reads it; for a missing or truncated segment, remove the member from the"
+          + " cluster, empty the directory and let it join anew; without other members, overwrite"
+          + " or delete the keys that cannot be read, or restore a backup";
 
   private final ValueFiles files;
   private final SortedMap<Long, Long> segments = new TreeMap<>(); // Their lengths.
@@ -90,7 +90,7 @@ public final class ValueInspector {
       // A member at work has newer snapshots by now, and has deleted this one and its values.
     }
     throw new StorageException(
-        "storage: the member at work deletes values before they are read: stop it, or check a copy");
+        "storage: the running member deletes values before they are read: stop it, or check a copy");
   }
 
   private List<String> damageOf(SnapshotStore snapshots, EntryId last) throws StorageException {
@@ -181,7 +181,7 @@ public final class ValueInspector {
           neighbours.stream().mapToInt(Value::length).toArray());
     } catch (DamagedException e) {
       if (neighbours.size() == 1) {
-        report(e.getMessage() + "; the other values are there");
+        report(e.getMessage() + "; the other values are intact");
       } else {
         for (Value value : neighbours) {
           check(List.of(value));

@@ -132,7 +132,7 @@ public final class JoinGrants {
       return refuse(
           callee,
           Text.format(
-              "member %s has been running before: bring its data back, or remove it and start again",
+              "member %s has been running before: restore its data directory, or remove it and start again",
               text(request)));
     }
     return id == callee.memberId()

@@ -154,7 +154,7 @@ public sealed interface Reply {
           true,
           "the write was applied at revision "
               + revision
-              + ", but its answer cannot be given: "
+              + ", but its result cannot be delivered: "
               + reason);
     }
 

@@ -143,7 +143,7 @@ public final class BoltReader {
     if (page < 2 || page >= meta.pages()) {
       throw new MalformedException(
           Text.format(
-              "damaged: page %d is referred to, but there are 2 to %d", page, meta.pages() - 1));
+              "corrupt: page %d is referred to, but there are 2 to %d", page, meta.pages() - 1));
     }
     long offset = page * size;
     ByteBuffer header = source.read(offset, size);

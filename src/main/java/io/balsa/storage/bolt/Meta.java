@@ -26,7 +26,7 @@ record Meta(int pageSize, long root, long pages, long transaction) {
     }
     if (first == null && second == null) {
       throw PageSource.damaged(
-          0, "no database of etcd, or both of its meta pages are damaged, or of another version");
+          0, "no database of etcd, or both of its meta pages are corrupt, or of another version");
     }
     Meta newer =
         second == null || (first != null && first.transaction > second.transaction)
@@ -36,7 +36,7 @@ record Meta(int pageSize, long root, long pages, long transaction) {
       throw PageSource.damaged(
           source.length(),
           Text.format(
-              "the file is cut off: it had %d pages of %d bytes", newer.pages, newer.pageSize));
+              "the file is truncated: it had %d pages of %d bytes", newer.pages, newer.pageSize));
     }
     return newer;
   }

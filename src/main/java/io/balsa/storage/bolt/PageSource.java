@@ -20,7 +20,7 @@ record PageSource(StoreFile file, long length) {
   }
 
   static DamagedPageException damaged(long offset, String what) {
-    return new DamagedPageException(Text.format("damaged at byte %d: %s", offset, what));
+    return new DamagedPageException(Text.format("corrupt at byte %d: %s", offset, what));
   }
 
   /** Names the place. */

@@ -165,7 +165,7 @@ public final class SnapshotReader implements AutoCloseable {
     block.clear().limit(length + SnapshotFormat.CRC_BYTES);
     try {
       if (file.read(block, position) < length + SnapshotFormat.CRC_BYTES) {
-        throw damaged("cut off", position);
+        throw damaged("truncated", position);
       }
     } catch (IOException e) {
       throw new StorageException("snapshot: " + name + " could not be read", e);
@@ -180,7 +180,7 @@ public final class SnapshotReader implements AutoCloseable {
   private ByteBuffer readRaw(long position, int length) throws IOException, DamagedException {
     ByteBuffer bytes = SnapshotFormat.buffer(length);
     if (position < 0 || file.read(bytes, position) < length) {
-      throw damaged("cut off", Math.max(0, position));
+      throw damaged("truncated", Math.max(0, position));
     }
     return bytes;
   }
@@ -198,6 +198,6 @@ public final class SnapshotReader implements AutoCloseable {
 
   private DamagedException damaged(String what, long offset) {
     return new DamagedException(
-        Text.format("snapshot: damage in %s at byte %d: %s", name, offset, what), name, offset);
+        Text.format("snapshot: corruption in %s at byte %d: %s", name, offset, what), name, offset);
   }
 }

@@ -61,7 +61,7 @@ final class RecordReader {
   }
 
   private static DamagedException cutOff(long place) {
-    return damaged("value cut off", place, "");
+    return damaged("value truncated", place, "");
   }
 
   private static DamagedException damaged(String what, long place, String details) {

@@ -148,7 +148,7 @@ public final class ValueFiles implements AutoCloseable {
       if (file.size() < bytes) {
         throw new DamagedException(
             Text.format(
-                "values: segment cut off in %s at byte %d: expected %d bytes",
+                "values: segment truncated in %s at byte %d: expected %d bytes",
                 name, file.size(), bytes),
             name,
             file.size());
@@ -483,7 +483,7 @@ public final class ValueFiles implements AutoCloseable {
   }
 
   private synchronized StorageException fail(String what, Throwable cause) {
-    failure = new StorageException("values: " + what + " failed, closed for good", cause);
+    failure = new StorageException("values: " + what + " failed, closed permanently", cause);
     return failure;
   }
 }

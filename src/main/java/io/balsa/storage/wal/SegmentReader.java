@@ -191,7 +191,7 @@ final class SegmentReader {
 
   private static Problem cutOff(long found, long expected) {
     return new Problem(
-        "record cut off by the end of the file",
+        "record truncated by the end of the file",
         Text.format("expected %d bytes, found %d", expected, found));
   }
 

@@ -669,7 +669,8 @@ public final class Wal implements AutoCloseable {
   }
 
   private StorageException fail(String what, Throwable cause) {
-    failure = new StorageException("wal: " + what + " failed, the log is closed for good", cause);
+    failure =
+        new StorageException("wal: " + what + " failed, the log is closed permanently", cause);
     return failure;
   }
 

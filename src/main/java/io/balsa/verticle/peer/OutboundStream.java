@@ -214,7 +214,7 @@ final class OutboundStream {
 
   private void checkAlive(long stallMillis) {
     if (!answered) {
-      end(Cause.FAILURE, "no answer for " + stallMillis + " ms");
+      end(Cause.FAILURE, "no response for " + stallMillis + " ms");
       return;
     }
     answered = false;

@@ -37,7 +37,7 @@ class RareAnswersTest {
   private static final Reply CORRUPT =
       new Reply.Refused(Refusal.VALUE_CORRUPT, "checksum mismatch");
   private static final String LOST =
-      "FAILED_PRECONDITION etcdserver: the write was applied at revision 9, but its answer cannot be given: ";
+      "FAILED_PRECONDITION etcdserver: the write was applied at revision 9, but its result cannot be delivered: ";
   private static final String TOO_LONG =
       "grpc: trying to send message larger than max (3221225472 vs. 2147483647)";
 

@@ -111,7 +111,7 @@ class EtcdBackupReaderTest {
       Bytes cut = file.slice(0, length);
       assertThatThrownBy(() -> read(cut))
           .isInstanceOf(MalformedException.class)
-          .hasMessageStartingWith("damaged at byte ");
+          .hasMessageStartingWith("corrupt at byte ");
     }
   }
 
@@ -129,7 +129,7 @@ class EtcdBackupReaderTest {
         assertThat(items(read(Bytes.wrap(broken)).keys())).hasSizeBetween(22, 25);
       } catch (MalformedException e) {
         refused++;
-        assertThat(e).as("byte %d", at).hasMessageStartingWith("damaged");
+        assertThat(e).as("byte %d", at).hasMessageStartingWith("corrupt");
       }
     }
     assertThat(refused).isGreaterThan(30);

@@ -60,7 +60,7 @@ class ValueInspectorTest {
       files.flip(SEGMENT, i * RECORD_BYTES, 1);
     }
 
-    assertThat(damage()).hasSize(21).last().asString().startsWith("values: 50 damaged in all");
+    assertThat(damage()).hasSize(21).last().asString().startsWith("values: 50 corrupt in total");
   }
 
   @Test
@@ -68,7 +68,7 @@ class ValueInspectorTest {
     files.truncate(SEGMENT, KEYS * RECORD_BYTES - 1);
     assertThat(damage().get(0))
         .isEqualTo(
-            "values: segment cut off in 0000000000000001.values at byte 5199: expected 5200 bytes");
+            "values: segment truncated in 0000000000000001.values at byte 5199: expected 5200 bytes");
 
     files.delete(SEGMENT);
     assertThat(damage()).hasSize(2).contains("values: segment 0000000000000001.values is missing");

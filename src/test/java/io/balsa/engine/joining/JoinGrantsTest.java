@@ -79,8 +79,7 @@ class JoinGrantsTest {
     assertThat(answer.from()).isEqualTo(SELF);
     assertThat(answer.reason())
         .isEqualTo(
-            "member name (2) has been running before: bring its data back, or remove it and start"
-                + " again");
+            "member name (2) has been running before: restore its data directory, or remove it and start again");
     assertThat(waiting(grants, 2, 8)).isEqualTo(Verdict.GRANTED); // Nothing was promised.
   }
 
@@ -150,7 +149,7 @@ class JoinGrantsTest {
 
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageException.class)
-        .hasMessageContaining("damaged file /data/entry");
+        .hasMessageContaining("corrupt file /data/entry");
 
     note().write(List.of("granted 2"));
     assertThatThrownBy(this::open).hasMessageContaining("unknown line: granted 2");

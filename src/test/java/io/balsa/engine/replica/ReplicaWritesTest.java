@@ -262,7 +262,7 @@ class ReplicaWritesTest {
     long call = solo.ask(write("a", "1"));
     long number = SoloReplica.numberOf(solo.proposed().get(0));
 
-    solo.give(new ReplicaInput.Refused(List.of(number), "NO_LEADER", "handing over"));
+    solo.give(new ReplicaInput.Refused(List.of(number), "NO_LEADER", "transferring leadership"));
     assertThat(solo.proposed()).isEmpty();
     long other = solo.ask(write("b", "1"));
     assertThat(solo.proposed()).as("others are not held up").hasSize(1);
@@ -290,7 +290,7 @@ class ReplicaWritesTest {
     solo.leader(2, 1);
     long call = solo.ask(write("a", "1"), 100);
     long number = SoloReplica.numberOf(solo.proposed().get(0));
-    solo.give(new ReplicaInput.Refused(List.of(number), "NO_LEADER", "handing over"));
+    solo.give(new ReplicaInput.Refused(List.of(number), "NO_LEADER", "transferring leadership"));
 
     solo.ticks(1);
     solo.assertRefused(call, Refusal.NO_LEADER, false);

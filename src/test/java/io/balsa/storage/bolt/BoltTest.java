@@ -65,7 +65,7 @@ class BoltTest {
     Map<String, TreeMap<Bytes, Bytes>> buckets = new TreeMap<>();
     for (String name : names) {
       if (!reader.hasBucket(name)) {
-        throw new MalformedException("damaged name of a bucket");
+        throw new MalformedException("corrupt name of a bucket");
       }
       TreeMap<Bytes, Bytes> bucket = new TreeMap<>();
       reader.read(name, bucket::put);
@@ -109,7 +109,7 @@ class BoltTest {
         found.forEach((name, bucket) -> assertThat(bucket).hasSameSizeAs(buckets.get(name)));
       } catch (MalformedException e) {
         refused++;
-        assertThat(e).as("seed %d", seed).hasMessageStartingWith("damaged");
+        assertThat(e).as("seed %d", seed).hasMessageStartingWith("corrupt");
       }
     }
     assertThat(refused).isBetween(150, 499);
@@ -123,7 +123,7 @@ class BoltTest {
       Bytes cut = file.slice(0, length);
       assertThatThrownBy(() -> read(cut, buckets.keySet()))
           .isInstanceOf(MalformedException.class)
-          .hasMessageStartingWith("damaged at byte ");
+          .hasMessageStartingWith("corrupt at byte ");
     }
   }
 

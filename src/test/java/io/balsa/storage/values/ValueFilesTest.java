@@ -117,7 +117,7 @@ class ValueFilesTest {
       disk.truncate(SEGMENT_1, size);
       assertThatThrownBy(() -> files.read(last.place(), 5))
           .isInstanceOf(DamagedException.class)
-          .hasMessage("values: value cut off in 0000000000000001.values at byte 9");
+          .hasMessage("values: value truncated in 0000000000000001.values at byte 9");
     }
   }
 
@@ -309,7 +309,7 @@ class ValueFilesTest {
     disk.failNextForce();
 
     assertThatThrownBy(() -> files.force())
-        .hasMessageStartingWith("values: syncing failed, closed for good: ");
+        .hasMessageStartingWith("values: syncing failed, closed permanently: ");
 
     assertThatThrownBy(() -> files.force()).hasMessageStartingWith("values: refused: ");
     assertThatThrownBy(() -> files.write(1, 9, VALUE)).hasMessageStartingWith("values: refused: ");
@@ -418,7 +418,7 @@ class ValueFilesTest {
 
     assertThatThrownBy(() -> written.write(VALUE))
         .hasMessageStartingWith(
-            "values: writing 0000000000000001.values failed, closed for good: ");
+            "values: writing 0000000000000001.values failed, closed permanently: ");
     assertThatThrownBy(() -> files.write(2, 0, VALUE)).hasMessageStartingWith("values: refused: ");
   }
 }

@@ -80,7 +80,7 @@ class WalTest {
 
     assertThatThrownBy(() -> wal.append(List.of(append(entries(1, 2, 2)))))
         .isInstanceOf(StorageException.class)
-        .hasMessageStartingWith("wal: append failed, the log is closed for good: ");
+        .hasMessageStartingWith("wal: append failed, the log is closed permanently: ");
     long calls = files.calls();
     assertThatThrownBy(() -> wal.append(List.of(append(entries(1, 2, 2)))))
         .isInstanceOf(StorageException.class)
