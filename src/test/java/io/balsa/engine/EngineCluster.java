@@ -8,7 +8,6 @@ import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
@@ -48,7 +47,6 @@ final class EngineCluster {
   private final List<Consumer<List<Bytes>>> loans = new ArrayList<>(); // By ticket.
   private final Set<Long> cutOff = new HashSet<>();
   private final Map<Long, Reply> replies = new TreeMap<>();
-  private final List<WatchEvent> events = new ArrayList<>();
   private long nowMillis = 1_000_000;
   private long nextCall;
 
@@ -308,17 +306,12 @@ final class EngineCluster {
     return replies.get(call);
   }
 
-  List<WatchEvent> events() {
-    return events;
-  }
-
   void answered(String address, Answers answers) {
     assertThat(address).isEqualTo(CLIENT);
     for (Answers.Answer answer : answers.answers()) {
       Reply before = replies.put(answer.number(), answer.reply());
       assertThat(before).as("a call is answered once").isNull();
     }
-    events.addAll(answers.events());
   }
 
   @Override

@@ -54,7 +54,6 @@ final class EngineMember implements Outbox {
   boolean alive;
   boolean removed;
   RaftView view;
-  Leadership leadership;
   PeerInput.Members told;
   SnapshotIo snapshotAnswer; // The last one for the transport.
 
@@ -240,9 +239,7 @@ final class EngineMember implements Outbox {
   }
 
   @Override
-  public void leadership(Leadership seen) {
-    leadership = seen;
-  }
+  public void leadership(Leadership seen) {}
 
   @Override
   public void removed() {

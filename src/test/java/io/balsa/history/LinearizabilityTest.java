@@ -191,7 +191,7 @@ class LinearizabilityTest {
     long seed = Long.getLong("seed", new Random().nextInt(1_000_000));
     int right = 0;
     int wrong = 0;
-    for (int i = 0; i < 4_000; i++) {
+    for (int i = 0; i < 20_000; i++) {
       Random random = new Random(seed + i);
       int clients = 1 + random.nextInt(4);
       int values = 1 + random.nextInt(4);
@@ -216,19 +216,18 @@ class LinearizabilityTest {
       wrong += expected ? 0 : 1;
     }
     System.out.printf("seed %d: %d linearizable, %d not%n", seed, right, wrong);
-    assertThat(right).isGreaterThan(800);
-    assertThat(wrong).isGreaterThan(800);
+    assertThat(right).isGreaterThan(4_000);
+    assertThat(wrong).isGreaterThan(4_000);
   }
 
   /** An exponential search would have no end. */
   @ParameterizedTest
-  @CsvSource({"2000, 3, 5", "2000, 1000000, 5", "20000, 1000000, 40"})
+  @CsvSource({"3, 5", "1000000, 5", "1000000, 40"})
   @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
-  void judgesManyOperations(int operations, int values, int lost) {
+  void judgesManyOperations(int values, int lost) {
     int keys = 10;
     List<Operation> history =
-        new ArrayList<>(
-            new RandomHistory(new Random(7), 8, keys, values, lost).generate(operations));
+        new ArrayList<>(new RandomHistory(new Random(7), 8, keys, values, lost).generate(20_000));
     assertThat(Linearizability.check(history)).isEmpty();
     assertThat(RevisionOrder.check(history)).isEmpty();
 

@@ -77,7 +77,7 @@
  * <tr><td>ReadIndex of the only voter</td><td>{@code ReadIndexTest#onlyVoterAnswersAtOnceButNotBeforeItKnowsItsCommitIndex}</td></tr>
  * <tr><td>ReadIndex, early</td><td>{@code ReadIndexTest#readWaitsUntilTheLeaderHasCommittedInItsOwnTerm}</td></tr>
  * <tr><td>Status</td><td>{@code RawNodeTest#statusIsAPictureThatChangesNoMore}, {@code DescriptionTest#statusTellsTheMemberAndWhatTheLeaderKnowsOfEachPeer}</td></tr>
- * <tr><td>Node: a core with its inputs, disk and peers around it, which is the engine</td><td>{@code engine.EngineTest#anyMemberTakesWritesAndReads}, {@code engine.consensus.RaftLoopTest#gathersOneAppendFromAllThatComesWhileTheDiskIsBusy}</td></tr>
+ * <tr><td>Node: a core with its inputs, disk and peers around it, which is the engine</td><td>{@code sim.SimulationTest#fixedSeeds}, {@code engine.consensus.RaftLoopTest#gathersOneAppendFromAllThatComesWhileTheDiskIsBusy}</td></tr>
  * <tr><td>RawNode: what must not be fed in is refused</td><td>{@code RawNodeTest#responsesOfStrangersAreRefusedAndChangeNothing}, {@code RawNodeTest#messagesOfTheStorageThreadsAreRefusedFromAnyoneElse}</td></tr>
  * <tr><td>tracing: every change of state is told</td><td>{@code FaultyClusterTest#noFaultBreaksSafetyAndTheClusterHealsAfterwards}, {@code RaftObserverTest#electionIsToldFromTheCampaignToTheFirstCommit}, {@code RaftObserverTest#everyStateOfAPeerIsTold}, {@code RaftObserverTest#transferIsToldFromItsBeginToWhateverEndsIt}, {@code RaftObserverTest#readRoundsAreToldAndReadsThatAreLostWithTheLeadership}</td></tr>
  * <tr><td>descriptions of every value</td><td>{@code DescriptionTest#everyValueIsToldInOneLineWithoutTheDataOfUsers}, {@code DescriptionTest#everyKindOfMessageIsThere}</td></tr>

@@ -2,8 +2,14 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The shipped engine under faults. {@code -Dsim.seed=N} repeats one seed, {@code -Dsim.minutes=M}
@@ -31,8 +37,31 @@ class SimulationTest {
     System.out.println(campaign.report());
     assertThat(campaign.failures()).extracting(Campaign.Failure::report).isEmpty();
     assertThat(campaign.coverage().writesAcknowledged).isPositive();
-    assertThat(campaign.coverage().of(Rare.SNAPSHOT_INSTALLED)).isPositive();
-    assertThat(campaign.coverage().of(Rare.VALUES_DELETED)).isPositive();
+  }
+
+  @Test
+  @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  void fixedSeeds() {
+    Coverage coverage = new Coverage();
+    LongStream.of(2, 85).forEach(seed -> coverage.add(repeat(seed).coverage));
+
+    assertThat(
+            List.of(
+                Rare.SNAPSHOT_INSTALLED,
+                Rare.VALUES_DELETED,
+                Rare.WRITE_REPEATED,
+                Rare.READ_AT_FOLLOWER,
+                Rare.POWER_LOST_IN_CALL))
+        .as("states that the runs must reach")
+        .allMatch(state -> coverage.of(state) > 0);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(longs = {1, 22, 1_000, 20_086, 500_065, 14_257_681_072_265L})
+  @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  void moreFixedSeeds(long seed) {
+    repeat(seed);
   }
 
   private static Simulation repeat(long seed) {

@@ -26,7 +26,7 @@
  * <td>{@link io.balsa.sim.Elections}</td>
  * <td>{@code raft.explore.ExplorerTest}, {@code raft.paper}</td></tr>
  * <tr><td>all members find the same entries committed, and have the same state and configuration
- * at each index</td><td>{@link io.balsa.sim.Oracle}</td><td>{@code engine.EngineTest}</td></tr>
+ * at each index</td><td>{@link io.balsa.sim.Oracle}</td><td>{@code cluster.ChaosTest}</td></tr>
  * <tr><td>what a disk said to be stored is there after each start</td>
  * <td>{@link io.balsa.sim.Promises}</td>
  * <td>{@code storage.CrashTest}, {@code cluster.DurabilityOrderTest}</td></tr>
@@ -40,7 +40,7 @@
  * <tr><td>a write with a name is applied once, and answered the same each time</td>
  * <td>{@link io.balsa.sim.KeyClient}</td><td>{@code cluster.SessionCounterTest}</td></tr>
  * <tr><td>hashes and backups of each member hold the state at their revision, with all values</td>
- * <td>{@link io.balsa.sim.CopyClient}</td><td>{@code engine.ReplicaMaintenanceTest}</td></tr>
+ * <td>{@link io.balsa.sim.CopyClient}</td><td>{@code engine.replica.ReplicaMaintenanceTest}</td></tr>
  * <tr><td>a watch is told every change once and in order, whatever member it goes on at</td>
  * <td>{@link io.balsa.sim.WatchClient}</td><td>{@code cluster.ChaosTest}</td></tr>
  * <tr><td>a lease does not end early, but for the rate of the fastest clock</td>
@@ -67,38 +67,11 @@
  * counting (Raft paper figure 8), which {@code raft.explore.ExplorerTest} finds, and answers of
  * earlier terms that count ({@code raft.paper.TermTest}).
  *
- * <h2>What it found</h2>
- *
- * <table border="1">
- * <caption>Defects of the shipped code; a change of the simulator changes what a seed does</caption>
- * <tr><th>seed</th><th>defect</th><th>repaired in</th></tr>
- * <tr><td>2 (simulator of 760e394)</td><td>a sync failed, the process ended and was started again: it read the log back
- * from the memory of the machine, took it for durable and acknowledged it; a later loss of power
- * took it away</td><td>{@code storage.wal.Wal}: what no later record vouches for is written
- * again</td></tr>
- * <tr><td>20086 (simulator of 54117bc)</td><td>a member whose log ended before its leader was added did not know where the
- * leader is, could not answer it, and was never caught up</td>
- * <td>{@code verticle.peer.PeerTransport}: who dials is answered</td></tr>
- * <tr><td>500065 (simulator of 46200c8)</td><td>a process ended between giving a new segment its name and
- * making the name durable; the next one wrote to it, and a loss of power took it away whole</td>
- * <td>{@code storage.DataDir}: names are synced at a start</td></tr>
- * <tr><td>22, looking for FAILED_SYNC_IS_TRIED_AGAIN (an early simulator)</td><td>a forwarded proposal that came twice was
- * refused once and taken once: a client was told "refused" of a write that took effect</td>
- * <td>{@code engine.RaftLoop}: it is judged once</td></tr>
- * <tr><td>14257681072265 (simulator of 607f82b)</td><td>the same, when the leader had taken the first copy
- * and refused the second after it had stepped down: the sender sent it once more, and the write took
- * effect twice</td><td>{@code engine.RaftLoop}: who does not lead does not refuse</td></tr>
- * <tr><td>39 (simulator of 760e394)</td><td>an identity file with a damaged last line ended the start with an exception
- * that says nothing</td><td>{@code storage.Identity}</td></tr>
- * <tr><td>1 (first simulator with small segments of values)</td><td>two values that a watch needed together took turns in being
- * missing, and were read from the disk for ever</td><td>{@code engine.StoredValues}: what work has
- * used stays at hand until it is done</td></tr>
- * <tr><td>1000 (the same)</td><td>a snapshot named values that an earlier process had left
- * unforced; a loss of power took them away, and the member refused to start</td>
- * <td>{@code engine.Recovery}: only those count that the snapshot before names</td></tr>
- * </table>
- *
  * <h2>How to run it</h2>
+ *
+ * <p>Every build runs some fixed seeds and some fresh ones; {@code .ci/run} runs more fixed ones. A
+ * change of the engine or the simulator changes what a seed does, so a seed is no regression test:
+ * give each defect that it finds a test of its own.
  *
  * <p>{@code src/test/slow/run simulation} tries fresh seeds on all processors for an hour, {@code
  * -Dsim.minutes=M} for another time, {@code -Dsim.seed=N} repeats one. A failure prints its seed
