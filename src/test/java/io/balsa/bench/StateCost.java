@@ -32,9 +32,10 @@ class StateCost {
   private static final int VALUE_BYTES = 256;
   private static final int IN_FLIGHT = 1_000;
 
-  /** Beside the heap: the JVM's own choice of collector and compiler, which tests restrict. */
+  /** Beside the heap: the JVM's own collector, compiler and processors, which tests restrict. */
   private static final List<String> JVM_OPTIONS =
-      List.of("-Xmx512m", "-XX:-UseSerialGC", "-XX:TieredStopAtLevel=4");
+      List.of(
+          "-Xmx512m", "-XX:-UseSerialGC", "-XX:TieredStopAtLevel=4", "-XX:ActiveProcessorCount=-1");
 
   private static final boolean HAS_PROC = Files.exists(Path.of("/proc/self/io"));
   private static final Pattern PAUSE = Pattern.compile("(?m) GC\\(\\d+\\) Pause .* ([\\d.]+)ms$");

@@ -25,4 +25,8 @@ final class Alarms {
   static boolean isAlarm(String line) {
     return ALARM.matcher(line).find();
   }
+
+  static boolean isBlockedLoop(String line) {
+    return line.contains("has been blocked for");
+  }
 }

@@ -66,8 +66,10 @@ final class BalsaJar {
       List<String> arguments) {
     try {
       Files.createDirectories(directory);
+      List<String> jvm = new ArrayList<>(List.of(Processors.jvmOption()));
+      jvm.addAll(jvmOptions);
       List<String> command = new ArrayList<>(place.entrance());
-      command.addAll(command(jar, directory, jvmOptions, arguments));
+      command.addAll(command(jar, directory, jvm, arguments));
       Process process =
           new ProcessBuilder(command)
               .directory(directory.toFile())

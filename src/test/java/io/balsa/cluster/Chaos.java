@@ -84,6 +84,7 @@ final class Chaos {
   private final Optional<Network> network;
   private final Optional<SmallDisk> diskOfLast;
   private final Random random;
+  private final Set<Fault> possible = EnumSet.allOf(Fault.class);
   private final long startNanos = System.nanoTime();
 
   private final Set<ServerProcess> harmed = new HashSet<>();
@@ -109,42 +110,37 @@ final class Chaos {
     this.network = network;
     this.diskOfLast = diskOfLast;
     this.random = random;
-  }
-
-  /** Goes on for at least {@code span}, those of {@code faults} that are possible in turn. */
-  void run(Set<Fault> faults, Duration span) {
-    List<Fault> order = new ArrayList<>();
-    while (System.nanoTime() - startNanos < span.toNanos()) {
-      if (order.isEmpty()) {
-        order.addAll(faults);
-        if (faults.contains(Fault.KILL_LEADER)) {
-          order.addAll(Collections.nCopies(2, Fault.KILL_LEADER)); // For a median of some worth.
-        }
-        order.retainAll(possible());
-        Collections.shuffle(order, random);
-      }
-      round(order.remove(0));
-    }
-  }
-
-  /** Does each of these that is possible once. */
-  void runEach(List<Fault> faults) {
-    faults.stream().filter(possible()::contains).forEach(this::round);
-  }
-
-  /** What this machine allows. */
-  Set<Fault> possible() {
-    Set<Fault> faults = EnumSet.allOf(Fault.class);
     if (network.isEmpty()) {
-      faults.removeAll(CUTS);
+      possible.removeAll(CUTS);
     }
     if (diskOfLast.isEmpty()) {
-      faults.remove(Fault.FILL_DISK);
+      possible.remove(Fault.FILL_DISK);
     }
-    if (!Strace.isInstalled()) {
-      faults.removeAll(OF_SYNCS);
+    if (!Strace.canAttach(cluster.members().get(0))) {
+      possible.removeAll(OF_SYNCS);
     }
-    return faults;
+  }
+
+  /**
+   * Runs each possible fault once, in a random order, and repeats that until {@code span} is over.
+   * In the middle of each pass all members are killed, and restart with the other number of {@link
+   * Processors}.
+   */
+  void run(Set<Fault> faults, Duration span) {
+    List<Fault> order = new ArrayList<>(faults);
+    if (order.retainAll(possible)) {
+      say(
+          "SKIPPED on this machine: %s",
+          faults.stream().filter(fault -> !possible.contains(fault)).toList());
+    }
+    order.remove(Fault.KILL_ALL);
+    do {
+      Collections.shuffle(order, random);
+      order.subList(0, order.size() / 2).forEach(this::round);
+      Processors.swap();
+      round(Fault.KILL_ALL);
+      order.subList(order.size() / 2, order.size()).forEach(this::round);
+    } while (System.nanoTime() - startNanos < span.toNanos());
   }
 
   private void round(Fault first) {
@@ -160,7 +156,7 @@ final class Chaos {
     boolean alone = harmed.size() > 1 || random.nextInt(3) > 0;
     if (!alone) {
       List<Fault> seconds = new ArrayList<>(SECOND);
-      seconds.retainAll(possible());
+      seconds.retainAll(possible);
       if (isCut) {
         seconds.removeAll(CUTS);
       }

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,20 +39,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * linearizable, one order of revisions, no acknowledged write lost, nothing done that was refused,
  * no gap and no repeat in a watch, and all members equal soon after.
  *
- * <p>The long one: {@code mvn verify -DexcludedGroups= -Dit.test=ChaosTest#standsUnderManyFaults
- * -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dchaos.minutes=10 -Dchaos.members=3}; as
- * root on Linux with {@code strace} it also fills a disk, and slows syncs down or lets them fail;
- * with {@code ip}, and in a network namespace of its own ({@code unshare --net} with the loopback
- * up), it cuts networks. {@code -Dseed=} chooses their order, {@code
- * -Dchaos.faults=PAUSE_LEADER,KILL_ALL} which ones.
+ * <p>As root on Linux it also fills a disk; with {@code strace} it slows syncs down or lets them
+ * fail; with {@code ip}, in the network namespace that {@code src/test/slow/run chaos} makes, it
+ * cuts networks. {@code -Dchaos.minutes=0} runs each fault once, {@code -Dseed=} chooses their
+ * order, {@code -Dchaos.faults=PAUSE_LEADER,KILL_ONE} which ones.
  */
+@Tag("slow")
 class ChaosTest {
   private static final int CLIENTS = 8;
   private static final int KEYS = 8;
   private static final Duration PAUSE = Duration.ofMillis(20);
   private static final int DISK_MEGABYTES = 512;
 
-  /** So few entries in the log that a member that was away needs a snapshot. */
+  /** Frequent snapshots, so that faults meet them. */
   private static final List<String> OPTIONS =
       List.of("--snapshot-count", "100", "--history-bytes", "67108864");
 
@@ -64,27 +62,6 @@ class ChaosTest {
 
   private final Random random = Seed.random(getClass());
 
-  @Test
-  @Tag("slow")
-  void standsUnderAFewFaults() throws Exception {
-    stands(
-        3,
-        Optional.empty(),
-        chaos ->
-            chaos.runEach(List.of(Fault.KILL_LEADER, Fault.PAUSE_LEADER, Fault.CUT_OFF_LEADER)));
-  }
-
-  @Test
-  @Tag("slow")
-  void standsUnderManyFaults() throws Exception {
-    Duration span = Duration.ofMinutes(Integer.getInteger("chaos.minutes", 10));
-    int size = Integer.getInteger("chaos.members", 3);
-    Optional<SmallDisk> disk =
-        SmallDisk.mount(servers.directory().resolve("n" + size).resolve("data"), DISK_MEGABYTES);
-    disk.ifPresent(servers::closeLater);
-    stands(size, disk, chaos -> chaos.run(chosenFaults(), span));
-  }
-
   private static Set<Fault> chosenFaults() {
     String names = System.getProperty("chaos.faults");
     return names == null
@@ -94,11 +71,12 @@ class ChaosTest {
             .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fault.class)));
   }
 
-  /**
-   * @param diskOfLast that the last member keeps its data on
-   */
-  private void stands(int size, Optional<SmallDisk> diskOfLast, Consumer<Chaos> faults)
-      throws Exception {
+  @Test
+  void standsUnderManyFaults() throws Exception {
+    int size = Integer.getInteger("chaos.members", 3);
+    Optional<SmallDisk> diskOfLast =
+        SmallDisk.mount(servers.directory().resolve("n" + size).resolve("data"), DISK_MEGABYTES);
+    diskOfLast.ifPresent(servers::closeLater);
     Optional<Network> network = Network.open(size);
     network.ifPresent(servers::closeLater);
     List<Place> places = network.map(Network::places).orElse(Collections.nCopies(size, Place.HERE));
@@ -121,7 +99,7 @@ class ChaosTest {
 
     watches.forEach(ResumingWatch::start);
     clients.start();
-    faults.accept(chaos);
+    chaos.run(chosenFaults(), Duration.ofMinutes(Integer.getInteger("chaos.minutes", 10)));
 
     long ended = System.nanoTime();
     List<Operation> history = clients.finish();
@@ -153,7 +131,7 @@ class ChaosTest {
           .as("log of %s", member)
           .isEmpty();
     }
-    assertThat(equalAfter).isLessThan(EQUAL_LIMIT.toSeconds());
+    assertThat(equalAfter).isLessThan(TimeLimits.of(EQUAL_LIMIT.toSeconds()));
   }
 
   private static MemberStatus awaitAllEqual(TestCluster cluster) {
@@ -168,7 +146,7 @@ class ChaosTest {
 
   /** A process that was stopped by us finds its loops blocked. */
   private static boolean isTraceOfOurs(String line) {
-    return Alarms.STACK_TRACE.matcher(line).find() && !line.contains("has been blocked for");
+    return Alarms.STACK_TRACE.matcher(line).find() && !Alarms.isBlockedLoop(line);
   }
 
   /** For a look at what a violation is about. */

@@ -2,17 +2,20 @@ package io.balsa.cluster;
 
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Real members on small disks that fill up while clients write: the others go on, the full one says
@@ -21,9 +24,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class DiskFillsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final long DISK_BYTES = 640L << 20;
-  // Below the reserve: neither the log nor snapshots may grow.
-  private static final long LEFT_BYTES = 8L << 20;
+  private static final int DISK_MEGABYTES = 640;
+  // Neither the log nor snapshots may grow.
+  private static final long BELOW_THE_RESERVE = 8L << 20;
   // A full member holds, beside the store, what it cannot write: up to 128 MiB of the log.
   private static final long HEAP_BYTES = 384L << 20;
   private static final String VALUE = "x".repeat(512 << 10);
@@ -33,7 +36,7 @@ class DiskFillsTest {
 
   @RegisterExtension static final Servers servers = new Servers();
 
-  private static final Map<ServerProcess, Tmpfs> disks = new LinkedHashMap<>();
+  private static final Map<ServerProcess, SmallDisk> disks = new LinkedHashMap<>();
   private static final Map<String, String> acknowledged = new LinkedHashMap<>();
   private static TestCluster cluster;
   private static Map<ServerProcess, Long> pids;
@@ -48,7 +51,9 @@ class DiskFillsTest {
             List.of("-Xmx" + HEAP_BYTES),
             List.of("--history-bytes", "16777216"));
     for (ServerProcess member : cluster.members()) {
-      disks.put(member, servers.closeLater(Tmpfs.mount(member.dataDirectory(), DISK_BYTES)));
+      Optional<SmallDisk> disk = SmallDisk.mount(member.dataDirectory(), DISK_MEGABYTES);
+      assumeTrue(disk.isPresent(), "mounting a tmpfs needs root and Linux");
+      disks.put(member, servers.closeLater(disk.get()));
     }
     servers.closeLater(cluster);
     cluster.start();
@@ -61,10 +66,11 @@ class DiskFillsTest {
     return found;
   }
 
-  @Test
-  void aFollowerLagsWithAFullDiskAndCatchesUpByItself() {
+  @ParameterizedTest
+  @ValueSource(longs = {0, BELOW_THE_RESERVE})
+  void aFollowerLagsWithAFullDiskAndCatchesUpByItself(long leftBytes) {
     ServerProcess full = cluster.followers().get(0);
-    disks.get(full).fill(LEFT_BYTES);
+    disks.get(full).fill(leftBytes);
     int before = written;
 
     writeUntil(() -> refusal(full) != null);
@@ -72,6 +78,7 @@ class DiskFillsTest {
 
     System.out.printf("puts while a follower's disk was full: %d%n", written - before);
     assertThat(lag(full)).as("the full member lags").isPositive();
+    assertThat(full.logText()).containsIgnoringCase("disk full");
     assertThat(full.endpoint().get(ClientPort.kv("key0") + "?consistency=serializable").status())
         .as("reads go on")
         .isEqualTo(200);
@@ -79,13 +86,18 @@ class DiskFillsTest {
     awaitAllIsWell(full);
   }
 
-  @Test
-  void leadershipMovesFromAFullDiskAndWritesGoOn() {
+  @ParameterizedTest
+  @ValueSource(longs = {0, BELOW_THE_RESERVE})
+  void leadershipMovesFromAFullDiskAndWritesGoOn(long leftBytes) {
     ServerProcess full = cluster.leader();
-    disks.get(full).fill(LEFT_BYTES);
+    write(KEYS);
+    disks.get(full).fill(leftBytes);
 
     writeUntil(() -> refusal(full) != null);
     long since = System.nanoTime();
+    assertThat(full.endpoint().get(ClientPort.kv("key0")).status())
+        .as("reads go on")
+        .isEqualTo(200);
     until(
         "another leads",
         LIMIT,
@@ -108,13 +120,14 @@ class DiskFillsTest {
     cluster.awaitAgreement();
     System.out.printf("caught up after ms=%d%n", (System.nanoTime() - since) / 1_000_000);
     assertThat(pids()).isEqualTo(pids);
-    for (Map.Entry<String, String> each : acknowledged.entrySet()) {
-      Answer answer = full.endpoint().get(ClientPort.kv(each.getKey()));
-      assertThat(answer.text().equals(each.getValue())).as(each.getKey()).isTrue();
+    for (ServerProcess member : cluster.members()) {
+      acknowledged.forEach(
+          (key, value) ->
+              assertThat(member.endpoint().get(ClientPort.kv(key)).text().equals(value))
+                  .as("%s of %s", key, member)
+                  .isTrue());
+      assertThat(member.alarms()).as("log of %s", member).isEmpty();
     }
-    cluster
-        .members()
-        .forEach(member -> assertThat(member.alarms()).as("log of %s", member).isEmpty());
   }
 
   private long lag(ServerProcess member) {

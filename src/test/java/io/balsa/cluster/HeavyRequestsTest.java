@@ -47,7 +47,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class HeavyRequestsTest {
   private static final int MIB = 1 << 20;
   private static final Duration LIMIT = Duration.ofMinutes(3);
-  private static final long WAIT_MILLIS_MAX = 2_000;
+  private static final long WAIT_MILLIS_MAX = TimeLimits.of(2_000);
+  // That no request causes an election is a claim about time too.
+  private static final long ELECTION_MILLIS = TimeLimits.APPLY ? 1_000 : 5_000;
   private static final int TXN_OPS_MAX = 128;
   private static final int LEASE_KEYS = 50_000;
 
@@ -97,7 +99,9 @@ class HeavyRequestsTest {
   @Test
   void noRequestAndNoGrowthEndsOrStallsAMember() {
     // Some reads compare every value before they answer.
-    cluster = servers.cluster(3, JVM_OPTIONS, "--request-timeout=60s");
+    cluster =
+        servers.cluster(
+            3, JVM_OPTIONS, "--request-timeout=60s", "--election-timeout=" + ELECTION_MILLIS);
     client = new CountingClient(vertx);
     cluster.awaitQuiet();
     long term = status().term();

@@ -22,10 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Members fall behind, come, lead and go while a client writes all the time. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipTest {
-  // With fewer, as in all other tests on a small machine, verticles share a loop.
   // How much log a leader keeps for who lags behind follows its heap.
-  private static final List<String> SMALL_OF_FOUR =
-      List.of("-XX:ActiveProcessorCount=4", "-Xmx192m");
+  private static final List<String> SMALL_HEAP = List.of("-Xmx192m");
 
   /** The counter of {@code GET /metrics} for snapshots that came from a leader. */
   private static final Pattern SNAPSHOT_INSTALLED =
@@ -37,7 +35,7 @@ class MembershipTest {
 
   @BeforeAll
   static void start() {
-    cluster = servers.cluster(3, SMALL_OF_FOUR, "--snapshot-count", "500");
+    cluster = servers.cluster(3, SMALL_HEAP, "--snapshot-count", "500");
   }
 
   @Test

@@ -74,7 +74,9 @@ class RollingTest {
         "%s: writes paused for %d ms at most, one took %d ms, %d unknown%n",
         what, pauseMillis(), longest, unknown.size());
     assertThat(unknown).as("writes with an unknown outcome").isEmpty();
-    assertThat(pauseMillis()).as("milliseconds without a write").isLessThan(PAUSE_MILLIS_MAX);
+    assertThat(pauseMillis())
+        .as("milliseconds without a write")
+        .isLessThan(TimeLimits.of(PAUSE_MILLIS_MAX));
     cluster.awaitAgreement();
   }
 

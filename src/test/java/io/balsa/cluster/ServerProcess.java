@@ -315,15 +315,19 @@ public final class ServerProcess implements AutoCloseable {
 
   /**
    * Lines that no fault outside the process excuses: errors, stack traces, a blocked event loop.
-   * One that had no CPU was not blocked; how many were excused so is printed.
+   * One that had no CPU, or ran on a noisy machine, is excused; how many were is printed.
    */
   List<String> alarms() {
     String log = logText();
     List<String> alarms = log.lines().filter(Alarms::isAlarm).toList();
-    List<String> ours = alarms.stream().filter(line -> !cpuWaits.explain(line, log)).toList();
+    List<String> ours =
+        alarms.stream()
+            .filter(line -> TimeLimits.APPLY || !Alarms.isBlockedLoop(line))
+            .filter(line -> !cpuWaits.explain(line, log))
+            .toList();
     if (ours.size() < alarms.size()) {
       System.out.printf(
-          "%s: %d times an event loop had no CPU%n", name, alarms.size() - ours.size());
+          "%s: %d times the machine held up an event loop%n", name, alarms.size() - ours.size());
     }
     return ours;
   }

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import io.balsa.kit.Seed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,21 +31,20 @@ public final class Servers
   @Override
   public void beforeAll(ExtensionContext context) {
     shared = true;
-    directory = Path.of("target", "cluster", context.getRequiredTestClass().getSimpleName());
-    deleteAll(directory);
+    begin(context.getRequiredTestClass(), "");
   }
 
   @Override
   public void beforeEach(ExtensionContext context) {
     if (!shared) {
-      directory =
-          Path.of(
-              "target",
-              "cluster",
-              context.getRequiredTestClass().getSimpleName(),
-              context.getRequiredTestMethod().getName());
-      deleteAll(directory);
+      begin(context.getRequiredTestClass(), context.getRequiredTestMethod().getName());
     }
+  }
+
+  private void begin(Class<?> test, String method) {
+    directory = Path.of("target", "cluster", test.getSimpleName(), method);
+    deleteAll(directory);
+    Processors.choose(test.getSimpleName() + method, Seed.of(test));
   }
 
   @Override

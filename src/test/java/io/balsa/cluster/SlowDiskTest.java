@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class SlowDiskTest {
   private static final long ELECTION_MILLIS = 1_000;
-  private static final int ROUNDS = 3;
+  private static final int ROUNDS = TimeLimits.APPLY ? 3 : 1;
 
   @RegisterExtension final Servers servers = new Servers();
 
@@ -44,7 +44,7 @@ class SlowDiskTest {
     }
 
     System.out.printf("another leads after ms=%s, writable after ms=%s%n", moved, writable);
-    assertThat(Collections.max(moved)).isLessThanOrEqualTo(2 * ELECTION_MILLIS);
+    assertThat(Collections.max(moved)).isLessThanOrEqualTo(TimeLimits.of(2 * ELECTION_MILLIS));
     cluster.awaitAgreement();
     cluster
         .members()

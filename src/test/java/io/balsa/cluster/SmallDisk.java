@@ -39,9 +39,14 @@ final class SmallDisk implements AutoCloseable {
 
   /** Takes all space that is left. */
   void fill() {
+    fill(0);
+  }
+
+  /** Takes space until less than {@code leftBytes} is left. */
+  void fill(long leftBytes) {
     byte[] block = new byte[BLOCK_BYTES];
     try (OutputStream out = Files.newOutputStream(ballast())) {
-      while (true) {
+      while (directory.toFile().getUsableSpace() >= leftBytes) {
         out.write(block);
       }
     } catch (IOException full) {

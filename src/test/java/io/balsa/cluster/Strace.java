@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.opentest4j.TestAbortedException;
 
 /** Puts itself between a server and its disk, with the Debian package {@code strace}. */
 final class Strace implements AutoCloseable {
@@ -21,12 +21,13 @@ final class Strace implements AutoCloseable {
     this.process = process;
   }
 
-  /** Whether there is one at all. */
-  static boolean isInstalled() {
+  /** Whether it is installed and allowed to attach; prints why not. */
+  static boolean canAttach(ServerProcess server) {
     try {
-      Command.run(List.of("strace", "--version"));
+      slowSyncs(server, Duration.ofMillis(1)).close();
       return true;
-    } catch (IOException e) {
+    } catch (TestAbortedException e) {
+      System.out.println(e.getMessage());
       return false;
     }
   }
@@ -60,11 +61,9 @@ final class Strace implements AutoCloseable {
               .redirectOutput(log.toFile())
               .start();
       Strace strace = new Strace(process);
-      until(
-          "strace is attached",
-          Duration.ofSeconds(10),
-          () -> !process.isAlive() || text(log).contains(" attached"));
-      assumeTrue(process.isAlive(), () -> "strace cannot attach: " + text(log));
+      until("strace is attached", () -> !process.isAlive() || text(log).contains(" attached"));
+      // It ends with its server, which a failed sync may have ended already.
+      assumeTrue(text(log).contains(" attached"), () -> "strace cannot attach: " + text(log));
       return strace;
     } catch (IOException notInstalled) {
       assumeTrue(false, "no strace: " + notInstalled.getMessage());

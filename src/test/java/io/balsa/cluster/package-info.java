@@ -16,6 +16,9 @@
  * by the checkers of {@link io.balsa.history}. {@link io.balsa.cluster.JetcdTest} has a client of
  * etcd, of which {@link io.balsa.jetcd} tells more.
  *
+ * <p>The seed also decides how many {@link io.balsa.cluster.Processors} the servers of a test see.
+ * Claims about time go through {@link io.balsa.cluster.TimeLimits}.
+ *
  * <p>One test: {@code src/test/slow/run ZoneinfoLoadTest}. The slow ones: {@code src/test/slow/run
  * slow-processes}.
  */

@@ -4,16 +4,17 @@ import java.util.Random;
 
 /** The random choices of one test: all from one number, which is printed. */
 public final class Seed {
+  private static final long SEED = Long.getLong("seed", new Random().nextInt(1_000_000));
+
   private Seed() {}
 
-  /** That of {@code -Dseed=} if it is given, otherwise a new one. */
+  /** That of {@code -Dseed=} if it is given, otherwise a new one for each JVM. */
   public static long of(Class<?> test) {
-    long seed = Long.getLong("seed", new Random().nextInt(1_000_000));
     String name = test.getSimpleName();
     boolean needsJar = test.getPackageName().equals("io.balsa.cluster");
     String run = needsJar ? "verify -Dit.test" : "test -Dtest";
-    System.out.printf("%s: seed %d; repeat: mvn %s=%s -Dseed=%d%n", name, seed, run, name, seed);
-    return seed;
+    System.out.printf("%s: seed %d; repeat: mvn %s=%s -Dseed=%d%n", name, SEED, run, name, SEED);
+    return SEED;
   }
 
   public static Random random(Class<?> test) {

@@ -21,7 +21,7 @@ class SlowSuitesTest {
 
   /** Properties of Maven and pom.xml. */
   private static final Set<String> OF_THE_BUILD =
-      Set.of("excludedGroups", "groups", "test", "it.test", "test.heap");
+      Set.of("excludedGroups", "groups", "test", "it.test", "test.heap", "test.jvm");
 
   private static List<Path> classes;
   private static List<String> suites;
@@ -81,6 +81,13 @@ class SlowSuitesTest {
         assertThat(named).contains(file.getFileName().toString().replace(".java", ""));
       }
     }
+  }
+
+  @Test
+  void theRoundOfCiBuildsNothing() throws IOException {
+    assertThat(Files.readString(Path.of(".ci/run"))).contains(SCRIPT + " promises ");
+    assertThat(command("promises"))
+        .contains("mvn -B -ntp failsafe:integration-test failsafe:verify -D");
   }
 
   @Test

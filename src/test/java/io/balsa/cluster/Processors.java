@@ -1,0 +1,39 @@
+package io.balsa.cluster;
+
+/**
+ * How many processors the servers of the running test see, whatever the machine has. With four,
+ * peers, replica and raft each have their own event loop; with two, they share one. About half of
+ * the tests get each number, and the next seed swaps the halves. {@code -Dprocessors=N} gives all
+ * tests the same.
+ */
+final class Processors {
+  static final int OF_SHARED_LOOP = 2;
+  static final int OF_SEPARATE_LOOPS = 4;
+
+  // The tests of one JVM run one at a time.
+  private static volatile int count = OF_SHARED_LOOP;
+
+  private Processors() {}
+
+  /** Chooses for a test that begins. */
+  static void choose(String test, long seed) {
+    int drawn = (seed + test.hashCode()) % 2 == 0 ? OF_SHARED_LOOP : OF_SEPARATE_LOOPS;
+    use(Integer.getInteger("processors", drawn));
+  }
+
+  /** Servers that start from now on see the other number. */
+  static void swap() {
+    int other = count == OF_SHARED_LOOP ? OF_SEPARATE_LOOPS : OF_SHARED_LOOP;
+    use(Integer.getInteger("processors", other));
+  }
+
+  /** Servers that start from now on see this number. */
+  static void use(int processors) {
+    count = processors;
+    System.out.printf("servers see %d processors%n", processors);
+  }
+
+  static String jvmOption() {
+    return "-XX:ActiveProcessorCount=" + count;
+  }
+}
