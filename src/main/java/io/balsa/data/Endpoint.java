@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 public record Endpoint(boolean tls, String host, int port) {
   /** The rule in words, to stand behind "must be" or "expected". */
   public static final String RULE =
-      "http://host:port or https://host:port with nothing behind the port";
+      "http://host:port or https://host:port with nothing after the port";
 
   private static final Pattern URL =
       Pattern.compile(

@@ -319,7 +319,7 @@ public final class Member {
           .recovered()
           .report()
           .tornTail()
-          .ifPresent(torn -> LOG.warn("torn tail of the log cut off: {}", torn));
+          .ifPresent(torn -> LOG.warn("truncated a torn tail of the log: {}", torn));
       store.recovered().report().quarantined().forEach(why -> LOG.warn("{}", why));
       ValueOptions values = ValueOptions.ofBudget(config.budget());
       List<MemberInfo> founders = config.initialCluster().members();

@@ -126,7 +126,7 @@ record MemberOptions(MemberConfig config, Identity identity) {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     Gauge.builder("balsa.store.quota", () -> quotaBytes)
         .baseUnit("bytes")
-        .description("Estimated bytes of keys and values beyond which puts are refused")
+        .description("Quota for the estimated bytes of keys and values")
         .register(registry);
     return registry;
   }

@@ -283,7 +283,7 @@ public class Fields {
                 && Character.isLowSurrogate(text.charAt(i + 1));
         if (!pair) {
           throw ProblemException.invalid(
-              what + ": half a surrogate pair at character " + i + ", which is not UTF-8");
+              what + ": unpaired surrogate at character " + i + ", which is not UTF-8");
         }
         i++;
       }

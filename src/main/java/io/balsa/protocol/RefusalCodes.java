@@ -74,7 +74,7 @@ public record RefusalCodes(int http, String kind, String title, GrpcCode grpc) {
       case DIVERGED -> codes(503, "diverged", "member diverged", GrpcCode.UNAVAILABLE);
       case NO_LEADER -> codes(503, "no-leader", "no leader", GrpcCode.UNAVAILABLE);
       case STOPPING -> codes(503, "stopping", "member stopping", GrpcCode.UNAVAILABLE);
-      case TIMEOUT -> codes(504, "timeout", "no answer in time", GrpcCode.UNAVAILABLE);
+      case TIMEOUT -> codes(504, "timeout", "no response in time", GrpcCode.UNAVAILABLE);
       case SPACE_EXCEEDED ->
           codes(507, "space-exceeded", "store full", GrpcCode.RESOURCE_EXHAUSTED);
       case DISK_FULL -> codes(507, "disk-full", "disk full", GrpcCode.RESOURCE_EXHAUSTED);

@@ -68,7 +68,7 @@ final class StrictJson {
       }
       Object value = value();
       if (parser.nextToken() != null) {
-        throw refused("text behind the document", parser.currentTokenLocation());
+        throw refused("trailing text after the document", parser.currentTokenLocation());
       }
       return value;
     } catch (StreamConstraintsException e) {

@@ -60,7 +60,7 @@ class LivePageTest {
     browser.go(follower.endpoint().base().toString());
     browser.await("All 3 members are up");
     browser.await(leader.name() + " is the leader");
-    assertThat(browser.text()).contains("The last ten minutes of " + follower.name());
+    assertThat(browser.text()).contains("The last ten minutes on " + follower.name());
     assertThat(browser.texts(".figures > div"))
         .satisfiesExactly(
             keys -> assertThat(keys).matches("Keys [\\d,]+"),
@@ -178,7 +178,7 @@ class LivePageTest {
         .endsWith("d=4");
 
     browser.append("[name=key]", "leased\n");
-    browser.await("Not done: the key exists");
+    browser.await("Rejected: the key exists");
   }
 
   @Test
@@ -297,7 +297,7 @@ class LivePageTest {
     browser.await("Received all changes");
 
     member.pause();
-    browser.await("Interrupted: the member does not answer");
+    browser.await("Interrupted: the member does not respond");
     until(
         "a write without it",
         () -> others.get(0).endpoint().put("resumed/a", "meanwhile").isApplied());
@@ -308,13 +308,13 @@ class LivePageTest {
     browser.await("Interrupted: ");
     assertThat(browser.texts("[role=status]")).singleElement().asString().contains("leader");
     browser.click("Cluster");
-    browser.await("No majority: " + member.name() + " reaches 1 of 3 voters");
+    browser.await("No quorum: " + member.name() + " reaches 1 of 3 voters");
     others.forEach(LivePageTest::launch);
     others.forEach(ServerProcess::awaitReady);
     browser.await("All 3 members are up");
 
     member.pause();
-    browser.await(member.name() + " does not answer");
+    browser.await(member.name() + " does not respond");
     assertThat(browser.texts(".dot")).as("stale states").isEmpty();
     member.resume();
     browser.await("All 3 members are up");

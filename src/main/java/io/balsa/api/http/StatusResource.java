@@ -217,7 +217,7 @@ final class StatusResource {
     }
     return reply instanceof Reply.Refused refused
         ? List.of(refused.detail())
-        : List.of("the replica did not answer within " + PROBE_MILLIS + " ms");
+        : List.of("the replica did not respond within " + PROBE_MILLIS + " ms");
   }
 
   /** Asks for the status; gives null where the replica is too busy to answer. */

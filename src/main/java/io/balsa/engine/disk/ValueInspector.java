@@ -43,8 +43,8 @@ public final class ValueInspector {
   private static final String ADVICE =
       "values: %d corrupt in total: a running member repairs a corrupt value from another member"
           + " when it reads it; for a missing or truncated segment, remove the member from the"
-          + " cluster, empty the directory and let it join anew; without other members, overwrite"
-          + " or delete the keys that cannot be read, or restore a backup";
+          + " cluster, empty the directory and let it rejoin; without other members, overwrite or"
+          + " delete the keys that cannot be read, or restore a backup";
 
   private final ValueFiles files;
   private final SortedMap<Long, Long> segments = new TreeMap<>(); // Their lengths.

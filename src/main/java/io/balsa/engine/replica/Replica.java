@@ -459,7 +459,7 @@ public final class Replica {
 
   private String noLeader() {
     return state.knowsLeader()
-        ? "the leader did not answer in time: is it connected to a majority of the voters?"
+        ? "the leader did not respond in time: is it connected to a majority of the voters?"
         : "no leader is known: is a majority of the voters running and connected?";
   }
 

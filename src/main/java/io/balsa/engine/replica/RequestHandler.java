@@ -235,7 +235,7 @@ final class RequestHandler {
       String reason =
           "revision "
               + watch.startRevision()
-              + " is of another restore of this cluster, which is at "
+              + " belongs to another restore of this cluster, which is at "
               + revision
               + ": read the keys again";
       answers.event(address, new WatchEvent.Ended(watch.watch(), reason, Refusal.FUTURE_REVISION));
@@ -274,7 +274,7 @@ final class RequestHandler {
 
   private void waitForRead(ClientRequest asked) {
     if (reads.size() >= state.options().readsMax) {
-      String detail = Text.format("%d reads are waiting, no more are taken", reads.size());
+      String detail = Text.format("%d reads are waiting, which is the limit", reads.size());
       answers.refuse(asked, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     } else {
       reads.add(asked);
@@ -328,7 +328,7 @@ final class RequestHandler {
     } else if (unanswered.size() + deferred.size() >= state.options().readsMax) {
       String detail =
           Text.format(
-              "%d reads are waiting for the disk, no more are taken", state.options().readsMax);
+              "%d reads are waiting for the disk, which is the limit", state.options().readsMax);
       answers.answer(asked.caller(), new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     } else if (request instanceof Request.Read read) {
       readKeys(asked, read);
@@ -392,7 +392,8 @@ final class RequestHandler {
       return reader.members(leader);
     }
     if (transfers.isFull()) {
-      return new Reply.Refused(Refusal.TOO_MANY_REQUESTS, "leadership is being moved already");
+      return new Reply.Refused(
+          Refusal.TOO_MANY_REQUESTS, "a leadership transfer is already in progress");
     }
     transfers.add(asked.caller(), asked.deadlineNanos(), target, leader);
     return null;
@@ -425,7 +426,7 @@ final class RequestHandler {
       answers.answer(late.caller(), notApplied);
     }
     for (Transfers.Transfer late : transfers.takeIf(each -> each.isLate(now))) {
-      Reply unknown = new Reply.Refused(Refusal.TIMEOUT, true, "leadership has not moved in time");
+      Reply unknown = new Reply.Refused(Refusal.TIMEOUT, true, "the leadership transfer timed out");
       answers.answer(late.caller(), late.isAsked() ? unknown : refused);
     }
     backups.tick(now);

@@ -45,6 +45,8 @@ public record WriteKind(
     return new Reply.Refused(
         Refusal.IDEMPOTENCY_KEY_REUSED,
         false,
-        "idempotency key: found that of another kind of request: " + once + ", expected a new one");
+        "idempotency key: already used for a different kind of request: "
+            + once
+            + ", expected a new one");
   }
 }

@@ -299,7 +299,7 @@ final class MessageLink implements OutboundStream.Listener {
   private void checkGone(Cause cause) {
     if (cause == Cause.ABSENCE && streamUrl.equals(lostUrl)) {
       lostUrl = null;
-      LOG.warn("process ended peer={} url={}", name(), ForeignText.of(streamUrl));
+      LOG.warn("process exited peer={} url={}", name(), ForeignText.of(streamUrl));
       gone.run();
     }
   }

@@ -275,7 +275,7 @@ class HttpApiTest {
 
     assertThat(live.status()).isEqualTo(503);
     assertThat(live.text())
-        .isEqualTo("{\"live\":false,\"reasons\":[\"the replica did not answer within 1000 ms\"]}");
+        .isEqualTo("{\"live\":false,\"reasons\":[\"the replica did not respond within 1000 ms\"]}");
     assertThat(client.send("GET", "/metrics").text()).contains("balsa_answers 0.0\n");
   }
 
@@ -359,7 +359,7 @@ class HttpApiTest {
     "TOO_MANY_REQUESTS, 429, too many requests",
     "NO_LEADER, 503, no leader",
     "STOPPING, 503, member stopping",
-    "TIMEOUT, 504, no answer in time",
+    "TIMEOUT, 504, no response in time",
     "SPACE_EXCEEDED, 507, store full",
     "DISK_FULL, 507, disk full"
   })
@@ -506,20 +506,20 @@ class HttpApiTest {
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[5]} | peerUrls[0]: found 5, expected"
             + " a string",
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[\"http://h\"]} | peerUrls[0]: found"
-            + " 'http://h', expected http://host:port or https://host:port with nothing behind the"
+            + " 'http://h', expected http://host:port or https://host:port with nothing after the"
             + " port",
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[\"http://h:1\",\"ftp://h:1\"]} |"
-            + " peerUrls[1]: found 'ftp://h:1', expected http://host:port or https://host:port with"
-            + " nothing behind the port",
+            + " peerUrls[1]: found 'ftp://h:1', expected http://host:port or https://host:port"
+            + " with nothing after the port",
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[\"http://h:99999\"]} | peerUrls[0]:"
-            + " found 'http://h:99999', expected http://host:port or https://host:port with nothing"
-            + " behind the port",
+            + " found 'http://h:99999', expected http://host:port or https://host:port with"
+            + " nothing after the port",
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[\"http://h:1/x\"]} | peerUrls[0]:"
             + " found 'http://h:1/x', expected http://host:port or https://host:port with nothing"
-            + " behind the port",
+            + " after the port",
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[\"http://h:1/\"]} | peerUrls[0]:"
             + " found 'http://h:1/', expected http://host:port or https://host:port with nothing"
-            + " behind the port",
+            + " after the port",
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[\"http://0.0.0.0:1\"]} | peerUrls[0]:"
             + " found 'http://0.0.0.0:1', expected an address that others can call",
         "POST   | /v1/members | {\"name\":\"n 1\",\"peerUrls\":[\"http://h:1\"]} | name: found 'n"
@@ -527,7 +527,7 @@ class HttpApiTest {
             + " slashes and equals signs",
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[\"http://a b:1\"]} | peerUrls[0]:"
             + " found 'http://a b:1', expected http://host:port or https://host:port with nothing"
-            + " behind the port",
+            + " after the port",
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[\"http://h:1\"],\"learner\":1} |"
             + " learner: found 1, expected true or false",
         "POST   | /v1/members | {\"name\":\"n\",\"peerUrls\":[\"http://h:1\"],\"lerner\":true} |"

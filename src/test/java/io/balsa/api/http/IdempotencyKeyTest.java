@@ -238,8 +238,8 @@ class IdempotencyKeyTest {
       assertProblem(
           answer,
           422,
-          "idempotency key: found that of another kind of request: write 1 of session 7000,"
-              + " expected a new one");
+          "idempotency key: already used for a different kind of request: write 1 of session"
+              + " 7000, expected a new one");
     }
     assertThat(client.send("PUT", "/v1/kv/a", bytes("1"), key(2)).status()).isEqualTo(422);
     assertThat(client.send("GET", "/v1/kv/a").status()).isEqualTo(200);

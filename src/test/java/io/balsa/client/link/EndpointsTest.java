@@ -56,7 +56,7 @@ class EndpointsTest {
         .hasMessage(
             "endpoints: found '"
                 + text
-                + "', expected http://host:port or https://host:port with nothing behind the port");
+                + "', expected http://host:port or https://host:port with nothing after the port");
   }
 
   @Test

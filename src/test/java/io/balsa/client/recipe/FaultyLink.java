@@ -209,7 +209,7 @@ final class FaultyLink implements Link {
   }
 
   private static <T> Future<T> unknown() {
-    return Future.failedFuture(new OutcomeUnknownException(504, "timeout", "no answer in time"));
+    return Future.failedFuture(new OutcomeUnknownException(504, "timeout", "no response in time"));
   }
 
   @Override

@@ -103,7 +103,8 @@ public final class HashChecks {
       divergedIndex = round.index();
       LOG.error(
           "state differs from the majority's, no longer serving member={} index={} agreedIndex={}"
-              + " hash={} majority={} cure=remove the member, move its directory aside and let it join anew",
+              + " hash={} majority={} cure=remove the member, move its directory aside and let it"
+              + " rejoin",
           Long.toHexString(self),
           divergedIndex,
           agreedIndex,

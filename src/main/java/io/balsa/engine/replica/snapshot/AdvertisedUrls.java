@@ -53,7 +53,7 @@ public final class AdvertisedUrls {
     try {
       return note.read().orElse(List.of());
     } catch (StorageException e) {
-      LOG.warn("using the peer URLs of the settings reason={}", e.getMessage());
+      LOG.warn("using the configured peer URLs reason={}", e.getMessage());
       return List.of();
     }
   }

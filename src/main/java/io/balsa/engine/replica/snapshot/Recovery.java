@@ -140,7 +140,7 @@ public record Recovery(
       if (length < segment.getValue()) {
         throw new DamagedException(
             Text.format(
-                "storage: value segment %x is missing or cut off: expected %d bytes, found %d",
+                "storage: value segment %x is missing or truncated: expected %d bytes, found %d",
                 segment.getKey(), segment.getValue(), length),
             "values",
             length);

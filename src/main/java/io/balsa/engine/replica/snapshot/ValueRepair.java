@@ -230,8 +230,7 @@ final class ValueRepair {
   private void giveUp(long place, Case lost) {
     waiting.remove(place);
     if (!values.isUnreadable(place)) {
-      String message =
-          Text.format("%s, and no other member has given a copy: %s", lost.reason, CURE);
+      String message = Text.format("%s, and no peer has supplied a copy: %s", lost.reason, CURE);
       LOG.warn(
           "corrupt value not repaired revision={} reason={}",
           lost.put == null ? "none" : lost.put.revision(),

@@ -121,7 +121,7 @@ final class SelfCheck {
     return warning(
         micros > SYNC_MICROS_MAX,
         Warning.FSYNC_SLOW,
-        "the disk takes %d ms to sync the log, on average over the last minute",
+        "the log's fsync latency averaged %d ms over the last minute",
         micros / 1_000);
   }
 
@@ -136,7 +136,7 @@ final class SelfCheck {
                   leftMillis < 0 ? Warning.CERTIFICATE_ENDED : Warning.CERTIFICATE_ENDS,
                   "the certificate of the %s port %s at %s",
                   first.port(),
-                  leftMillis < 0 ? "ended" : "ends",
+                  leftMillis < 0 ? "expired" : "expires",
                   Instant.ofEpochMilli(first.endsMillis()).truncatedTo(ChronoUnit.SECONDS));
             });
   }

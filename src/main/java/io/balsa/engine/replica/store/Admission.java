@@ -309,7 +309,7 @@ public final class Admission {
     if (proposals.bytes() >= state.options().pendingBytesMax) {
       return new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS,
-          Text.format("requests of %d bytes are waiting, no more are taken", proposals.bytes()));
+          Text.format("requests of %d bytes are waiting, which is the limit", proposals.bytes()));
     }
     return null;
   }

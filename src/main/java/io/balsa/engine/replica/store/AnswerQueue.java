@@ -181,7 +181,8 @@ public final class AnswerQueue {
     for (Job late : take(List.of(parked), isLate)) {
       giveUp(
           late,
-          new Reply.Refused(Refusal.TOO_MANY_REQUESTS, "other large answers take the memory"));
+          new Reply.Refused(
+              Refusal.TOO_MANY_REQUESTS, "other large responses are using the memory"));
     }
     for (Job late : take(all, isLate)) {
       slow.timedOut(late.asked, now);

@@ -51,7 +51,7 @@ public final class Backups {
   public Reply open(String address, StateMachine state, long nowNanos) {
     if (open.size() >= OPEN_MAX || (!open.isEmpty() && !index.hasRoomForCopies(open.size() + 1))) {
       return new Reply.Refused(
-          Refusal.TOO_MANY_REQUESTS, open.size() + " snapshots are being read, no more are begun");
+          Refusal.TOO_MANY_REQUESTS, open.size() + " snapshots are being read, which is the limit");
     }
     EtcdBackupWriter writer =
         new EtcdBackupWriter(

@@ -96,7 +96,9 @@ public final class LeaseNote {
         times = times(Content.decode(found.get()), store.recovered(), clock, nowNanos);
       }
     } catch (StorageException | MalformedException | IllegalArgumentException e) {
-      LOG.warn("times of leases cannot be read, their records count reason={}", e.getMessage());
+      LOG.warn(
+          "cannot read the remaining lease times, using the checkpoints in the log reason={}",
+          e.getMessage());
     }
     return new LeaseNote(clock, times);
   }

@@ -17,7 +17,8 @@ import java.util.function.Predicate;
  */
 final class OpenAnswers {
   static final Reply.Refused COMPACTED =
-      new Reply.Refused(Refusal.COMPACTED, "the revision was compacted before the answer was read");
+      new Reply.Refused(
+          Refusal.COMPACTED, "the revision was compacted before the response was read");
 
   private record Open(String address, KeyAnswer work) {}
 

@@ -94,7 +94,7 @@ public final class StateReader {
                 + keys.size()
                 + " keys of the lease would take more than "
                 + max
-                + " bytes of memory: ask without them, or read them as a range");
+                + " bytes of memory: omit the keys, or read them as a range");
   }
 
   private Reply identity(Credentials by) {

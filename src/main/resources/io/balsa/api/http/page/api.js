@@ -18,7 +18,7 @@ export class Problem extends Error {
 
 /** Reports a lost connection or a timeout as a problem; an abort by the page stays what it is. */
 function lost(failure) {
-  throw failure.name === "AbortError" ? failure : new Problem(0, NO_ANSWER, "This member does not answer.");
+  throw failure.name === "AbortError" ? failure : new Problem(0, NO_ANSWER, "This member does not respond.");
 }
 
 /** A signal that also fires after a time: a frozen member accepts requests, and never answers. */

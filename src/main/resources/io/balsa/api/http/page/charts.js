@@ -33,7 +33,7 @@ const CHARTS = [
     unit: bytes,
     lines: [["quota used", size("liveBytes")], ["values and history", size("inUseBytes")], ["all files", size("diskBytes")]],
   },
-  { title: "Heap for the store", unit: bytes, lines: [["heap", size("memoryBytes")]] },
+  { title: "Store heap usage", unit: bytes, lines: [["heap", size("memoryBytes")]] },
 ];
 
 /** The values without a neighbour: no line shows them, so they get a point. */

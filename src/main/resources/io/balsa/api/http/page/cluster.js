@@ -45,14 +45,14 @@ export function show({ view, signal, report }) {
     showFindings(findings(cluster));
     figures.replaceChildren(...totals(cluster));
     members.replaceChildren(element("h2", {}, "Members"), memberTable(cluster));
-    chartsTitle.textContent = `The last ten minutes of ${own.self.name}, which serves this page`;
+    chartsTitle.textContent = `The last ten minutes on ${own.self.name}, which serves this page`;
     memory.replaceChildren(element("h2", {}, "Memory budget"), memoryTable(all));
   }
 
   /** Takes the figures away: old ones would show a healthy cluster. */
   function showFailure(problem) {
     const isSilent = problem.kind === NO_ANSWER;
-    headline([isSilent ? `${last?.cluster.own.self.name ?? "This member"} does not answer` : "The cluster's state is unknown"]);
+    headline([isSilent ? `${last?.cluster.own.self.name ?? "This member"} does not respond` : "The cluster's state is unknown"]);
     [about, figures, members, memory].forEach((each) => each.replaceChildren());
     showFindings(isSilent && last ? [silence(last)] : []);
     report(isSilent && last ? null : problem);
@@ -83,7 +83,7 @@ function silence({ cluster, date }) {
     .filter(({ id, clientUrls }) => id !== cluster.own.self.id && /^https?:/.test(clientUrls[0]))
     .flatMap(({ name, clientUrls }) => [" ", element("a", { href: clientUrls[0] }, name)]);
   return {
-    title: `${cluster.own.self.name} serves this page, and answered last at ${moment(date)}`,
+    title: `${cluster.own.self.name} serves this page, and last responded at ${moment(date)}`,
     text: `Start it, or check the network.${links.length > 0 ? " Other members have the same page:" : ""}`,
     links,
   };

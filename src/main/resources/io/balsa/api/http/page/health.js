@@ -6,7 +6,7 @@ const ANSWER_MILLIS = 5000;
 /**
  * Asks the member that serves this page for all members and their status.
  *
- * Each member gets a status, null if it does not answer; and down, null unless it does not answer
+ * Each member gets a status, null if it does not respond; and down, null unless it does not respond
  * and no other member is connected to it.
  */
 export async function readCluster(signal) {
@@ -45,7 +45,7 @@ export function stateOf(member, cluster) {
     return `down since ${moment(member.down.since)} (${duration(member.down.millis)})`;
   }
   if (!member.status) {
-    return "no answer";
+    return "no response";
   }
   const role = member === cluster.leader ? "leader" : member.learner ? "learner" : "follower";
   return member.hasDiverged ? `${role}, diverged` : role;
@@ -61,7 +61,7 @@ export function troubles(cluster) {
   return [
     ...(cluster.leader ? [] : ["No leader"]),
     ...these((member) => member.down, "is down", "are down"),
-    ...these((member) => !member.status && !member.down, "does not answer", "do not answer"),
+    ...these((member) => !member.status && !member.down, "does not respond", "do not respond"),
     ...these((member) => member.hasDiverged, "has diverged", "have diverged"),
     ...(cluster.reports.some((status) => status.hashes?.undecided) ? ["The members' states differ"] : []),
     ...(warned > 0 ? [counted(warned, "warning")] : []),
@@ -80,13 +80,13 @@ function majority({ members, own }) {
   const needed = Math.floor(voters.length / 2) + 1;
   if (up < needed) {
     return [{
-      title: `No majority: ${own.self.name} reaches ${up} of ${voters.length} voters, and needs ${needed}`,
-      text: `It cannot serve writes or consistent reads. Start the other members; if they run, check the network of ${own.self.name}.`,
+      title: `No quorum: ${own.self.name} reaches ${up} of ${voters.length} voters, and needs ${needed}`,
+      text: `It cannot serve writes or linearizable reads. Start the other members; if they are running, check the network of ${own.self.name}.`,
     }];
   }
   return up === needed && up < voters.length ? [{
     title: `Only ${up} of ${voters.length} voters are up`,
-    text: "One more failure stops the cluster: do not restart another member now.",
+    text: "One more failure loses quorum: do not restart another member now.",
   }] : [];
 }
 
@@ -96,7 +96,7 @@ function downFinding({ name, down, clientUrls }) {
     text: `Start it with --initial-cluster-state existing, or remove it: balsa member remove ${name}`,
   } : {
     title: `${name} is down since ${moment(down.since)}${down.trouble && ` (${down.trouble})`}`,
-    text: `Start ${name}, or restart it if it hangs. If it is lost for good, remove it and add a new member.`
+    text: `Start ${name}, or restart it if it hangs. If it is permanently lost, remove it and add a new member.`
       + " For the cause and the exact commands, run: balsa doctor",
   };
 }

@@ -137,7 +137,7 @@ export function show({ view, signal, report, query }) {
           location.hash = target;
         }
       },
-    }, field("Begins with", prefixInput, "grow"), field("Contains", partInput, "grow"),
+    }, field("Prefix", prefixInput, "grow"), field("Contains", partInput, "grow"),
     element("button", { class: "main" }, "Search"));
   }
 

@@ -15,7 +15,7 @@ export async function describe(key, signal, { saved, deleted }) {
   const newest = await read(key, 0, signal);
   const title = element("h2", {}, element("code", {}, textOf(key)));
   if (newest === null) {
-    return [title, element("p", {}, "The key does not exist any more.")];
+    return [title, element("p", {}, "The key no longer exists.")];
   }
   return [title, about(newest), writes ? editor(key, newest, saved, deleted) : shown(newest), await earlier(key, newest, signal)];
 }
@@ -46,7 +46,7 @@ function editor(key, item, saved, deleted) {
   const trouble = element("p", { class: "bad", role: "alert" });
   const attempt = (write, done) => write.then(done, (problem) => {
     trouble.textContent = problem.status === 412 || problem.kind === "lease-not-found"
-      ? "Not done: the key was changed or deleted after you opened it. Open it again to see its new state."
+      ? "Rejected: the key was changed or deleted after you opened it. Open it again to see its new state."
       : writeFailure(problem);
   });
   const deleteButton = element("button", {
@@ -54,7 +54,7 @@ function editor(key, item, saved, deleted) {
     onclick: () => confirm(`Delete ${textOf(key)}?`) && attempt(remove(key, item), deleted),
   }, "Delete");
   if (text === null || otherEnds.length > 0) {
-    const reason = text === null ? "is not text" : "has line ends of several kinds";
+    const reason = text === null ? "is not text" : "has mixed line endings";
     return element("div", {},
       shown(item),
       element("p", { class: "quiet" }, `This value ${reason}, so it cannot be edited here.`),
@@ -77,7 +77,7 @@ function editor(key, item, saved, deleted) {
 
 /** What to tell the user of a write that failed. */
 export function writeFailure(problem) {
-  return problem.isRefused ? `Not done: ${problem.message}` : `The change may or may not have been made: ${problem.message}`;
+  return problem.isRefused ? `Rejected: ${problem.message}` : `The change may or may not have been made: ${problem.message}`;
 }
 
 /** The versions before, as far as the history goes, and what differs between two of them. */

@@ -27,7 +27,7 @@ export function show({ view, signal, report, query }) {
           start();
         }
       },
-    }, field("Keys that begin with", prefix, "grow"), button),
+    }, field("Key prefix", prefix, "grow"), button),
     element("div", { class: "card" }, state, events),
   );
 
@@ -49,7 +49,7 @@ export function show({ view, signal, report, query }) {
           return;
         }
         if (TEMPORARY.includes(problem.kind)) {
-          interrupted(problem.kind === NO_ANSWER ? "the member does not answer" : problem.message);
+          interrupted(problem.kind === NO_ANSWER ? "the member does not respond" : problem.message);
         } else {
           stop();
           report(problem);
@@ -68,7 +68,7 @@ export function show({ view, signal, report, query }) {
 
   function interrupted(reason) {
     const missing = revision === null ? "" : ` Changes after revision ${revision} will follow.`;
-    tell(`Interrupted: ${reason}. Trying again.${missing}`, "bad");
+    tell(`Interrupted: ${reason}. Reconnecting.${missing}`, "bad");
   }
 
   function tell(text, className = "quiet") {
@@ -90,9 +90,9 @@ export function show({ view, signal, report, query }) {
       case "ended":
         throw new Problem(503, "no-leader", data.reason);
       case "slow":
-        throw new Problem(429, "too-many-requests", "changes come faster than this page reads them");
+        throw new Problem(429, "too-many-requests", "changes arrive faster than this page can read them");
       case "compacted":
-        throw new Error(`The watch ended: changes before revision ${data.compactRevision} were compacted before it got them.`);
+        throw new Error(`The watch ended: changes before revision ${data.compactRevision} were compacted before they were delivered.`);
       default:
         throw new Problem(data.status, data.kind, `The watch ended: ${data.detail ?? type}`);
     }

@@ -42,8 +42,7 @@ class SelfCheckTest {
                 "disk-full",
                 "the disk is full, puts and lease grants are refused: 12 MiB free; delete keys and compact, or enlarge the disk"),
             new Warning(
-                "fsync-slow",
-                "the disk takes 82 ms to sync the log, on average over the last minute"));
+                "fsync-slow", "the log's fsync latency averaged 82 ms over the last minute"));
   }
 
   @Test
@@ -93,12 +92,12 @@ class SelfCheckTest {
         .containsExactly(
             new Warning(
                 "certificate-ends",
-                "the certificate of the peer port ends at 2026-12-27T12:00:00Z"));
+                "the certificate of the peer port expires at 2026-12-27T12:00:00Z"));
     assertThat(SelfCheck.warnings(AGREED, store(1), DISK, MEMORY, 0, over, id -> "n2"))
         .containsExactly(
             new Warning(
                 "certificate-ended",
-                "the certificate of the client port ended at 2026-12-24T11:00:00Z"));
+                "the certificate of the client port expired at 2026-12-24T11:00:00Z"));
   }
 
   @Test
