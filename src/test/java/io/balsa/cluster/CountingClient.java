@@ -6,6 +6,7 @@ import static io.balsa.kit.Await.until;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.balsa.kit.RawGrpc;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -17,7 +18,6 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,9 +37,7 @@ final class CountingClient {
     http1 = vertx.createHttpClient(new HttpClientOptions().setMaxChunkSize(WINDOW_BYTES));
     http2 =
         vertx.createHttpClient(
-            new HttpClientOptions()
-                .setProtocolVersion(HttpVersion.HTTP_2)
-                .setHttp2ClearTextUpgrade(false)
+            RawGrpc.h2c()
                 .setHttp2ConnectionWindowSize(WINDOW_BYTES)
                 .setInitialSettings(new Http2Settings().setInitialWindowSize(WINDOW_BYTES)));
   }
@@ -116,7 +114,7 @@ final class CountingClient {
   /** Calls a method, such as {@code KV/Range}; a watch is left open for more requests. */
   Received grpc(ServerProcess member, String method, Message message) {
     byte[] bytes = message.toByteArray();
-    Buffer frame = Buffer.buffer().appendByte((byte) 0).appendInt(bytes.length).appendBytes(bytes);
+    Buffer frame = RawGrpc.frame(bytes);
     return send(http2, member, HttpMethod.POST, "/etcdserverpb." + method, frame);
   }
 

@@ -9,13 +9,9 @@ import io.balsa.deploy.Dockerfile;
 import io.balsa.deploy.ExposedMetrics;
 import io.balsa.deploy.Monitoring;
 import io.balsa.kit.Ports;
+import io.balsa.kit.RawGrpc;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,20 +154,12 @@ class DeployedImageTest {
 
   private static void putOverGrpc() {
 
-    HttpClient client =
-        vertx.createHttpClient(
-            new HttpClientOptions()
-                .setProtocolVersion(HttpVersion.HTTP_2)
-                .setHttp2ClearTextUpgrade(false));
-    Buffer keyA = Buffer.buffer(new byte[] {0, 0, 0, 0, 3, 0x0a, 1, 'a'});
-    client
-        .request(HttpMethod.POST, PORT, "127.0.0.1", "/etcdserverpb.KV/Put")
-        .onSuccess(request -> request.putHeader("content-type", "application/grpc").end(keyA));
+    new RawGrpc(vertx)
+        .call(PORT, "/etcdserverpb.KV/Put", null, RawGrpc.frame(new byte[] {0x0a, 1, 'a'}));
     until(
         "the call is counted",
         READY_LIMIT,
         () -> MEMBER.get("/metrics").text().contains("grpc_server_handled_total{"));
-    client.close();
   }
 
   private static boolean isRoot() {

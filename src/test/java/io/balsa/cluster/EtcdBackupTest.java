@@ -1,9 +1,9 @@
 package io.balsa.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
 import io.balsa.parity.EtcdProcess;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -92,11 +91,7 @@ class EtcdBackupTest {
 
   @BeforeEach
   void skipWithoutEtcd() throws Exception {
-    boolean isInstalled = EtcdProcess.areInstalled("etcd", "etcdctl", "etcdutl");
-    if (!isInstalled) {
-      System.out.println("skipped: no etcd, etcdctl and etcdutl on the path");
-    }
-    assumeTrue(isInstalled, "etcd, etcdctl and etcdutl");
+    Subprocess.assumeInstalled("etcd", "etcdctl", "etcdutl");
     Files.createDirectories(servers.directory());
   }
 
@@ -126,20 +121,16 @@ class EtcdBackupTest {
     store.call("auth/enable");
   }
 
-  private String run(String... command) throws Exception {
-    Path output = servers.directory().resolve("run.log");
-    ProcessBuilder builder = new ProcessBuilder(command).directory(servers.directory().toFile());
-    builder.environment().put("ETCDCTL_API", "3");
-    Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).as(String.join(" ", command)).isTrue();
-    String text = Files.readString(output);
-    assertThat(process.exitValue()).as(text).isZero();
-    return text;
+  private String run(String... command) {
+    return Subprocess.run(new ProcessBuilder(command).directory(servers.directory().toFile())).ok();
   }
 
   private void save(ClientPort store, String file) throws Exception {
     String url = store.base().toString();
-    run("etcdctl", "--endpoints", url, "--user", "root:rootpw", "snapshot", "save", file);
+    Subprocess.run(
+            Subprocess.etcdctl(url, "--user", "root:rootpw", "snapshot", "save", file)
+                .directory(servers.directory().toFile()))
+        .ok();
   }
 
   private void assertUsersCount(ClientPort store) {

@@ -3,7 +3,9 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -23,12 +25,16 @@ class EtcdctlMembersTest {
 
   @BeforeEach
   void needsEtcdctl() {
-    EtcdctlCommand.assumeInstalled();
+    Subprocess.assumeInstalled("etcdctl");
   }
 
-  private static EtcdctlCommand ctl(TestCluster cluster, String... arguments) {
-    return EtcdctlCommand.run(
-        cluster.running().stream().map(ServerProcess::endpoint).toList(), arguments);
+  private static Output ctl(TestCluster cluster, String... arguments) {
+    return ctl(cluster.running(), arguments);
+  }
+
+  private static Output ctl(List<ServerProcess> members, String... arguments) {
+    List<String> urls = members.stream().map(each -> each.endpoint().base().toString()).toList();
+    return Subprocess.run(Subprocess.etcdctl(String.join(",", urls), arguments));
   }
 
   private static String id(ServerProcess member) {
@@ -65,8 +71,7 @@ class EtcdctlMembersTest {
     until(
         "n4 tells its name and is a learner",
         LIMIT,
-        () ->
-            ctl(cluster, "member", "list").text().lines().anyMatch(line(fresh, id, true)::equals));
+        () -> ctl(cluster, "member", "list").out().lines().anyMatch(line(fresh, id, true)::equals));
     until("n4 is promoted", LIMIT, () -> ctl(cluster, "member", "promote", id).exitCode() == 0);
     fresh.awaitReady();
     assertThat(ctl(cluster, "member", "list").ok().lines()).contains(line(fresh, id, false));
@@ -98,8 +103,7 @@ class EtcdctlMembersTest {
 
     fresh.start();
     fresh.awaitReady();
-    assertThat(EtcdctlCommand.run(List.of(fresh.endpoint()), "get", "before").ok())
-        .isEqualTo("before\n1\n");
+    assertThat(ctl(List.of(fresh), "get", "before").ok()).isEqualTo("before\n1\n");
     until(
         "n4 has told its name",
         LIMIT,
@@ -197,8 +201,7 @@ class EtcdctlMembersTest {
     assertThat(ctl(cluster, "move-leader", id(follower)).ok())
         .isEqualTo("Leadership transferred from %s to %s%n".formatted(id(leader), id(follower)));
     assertThat(cluster.leader()).isEqualTo(follower);
-    assertThat(EtcdctlCommand.run(List.of(leader.endpoint()), "move-leader", id(leader)).exitCode())
-        .isNotZero();
+    assertThat(ctl(List.of(leader), "move-leader", id(leader)).exitCode()).isNotZero();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.kit.Subprocess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,11 +66,7 @@ class ExhaustionTest {
         () -> client.put("k", "after").status() == 200);
   }
 
-  private static void limitOpenFiles(ServerProcess server, int limit) throws Exception {
-    Process process =
-        new ProcessBuilder("prlimit", "--pid", "" + server.pid(), "--nofile=" + limit + ":")
-            .inheritIO()
-            .start();
-    assertThat(process.waitFor()).isZero();
+  private static void limitOpenFiles(ServerProcess server, int limit) {
+    Subprocess.run("prlimit", "--pid", "" + server.pid(), "--nofile=" + limit + ":").ok();
   }
 }

@@ -9,13 +9,13 @@ import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.kit.Await;
 import io.balsa.kit.Seed;
+import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -123,13 +123,10 @@ class LockTest {
 
   private Process contender(String name, int contenders, List<String> endpoints)
       throws IOException {
-    return new ProcessBuilder(
-            Optional.ofNullable(System.getProperty("java.home")).orElseThrow() + "/bin/java",
+    return Subprocess.java(
             "-Xmx128m",
             "-XX:TieredStopAtLevel=1",
             "-Djava.io.tmpdir=" + servers.directory(),
-            "-cp",
-            System.getProperty("java.class.path"),
             LockContender.class.getName(),
             name,
             Integer.toString(contenders),

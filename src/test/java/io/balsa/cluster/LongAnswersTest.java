@@ -1,20 +1,16 @@
 package io.balsa.cluster;
 
 import static io.balsa.kit.Await.await;
-import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
+import io.balsa.kit.RawGrpc;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,12 +54,7 @@ class LongAnswersTest {
       String value = Character.toString('a' + i % 26).repeat(VALUE_BYTES);
       assertThat(server.endpoint().put("long/" + i, value).status()).isEqualTo(200);
     }
-    HttpClient client =
-        held(
-            vertx.createHttpClient(
-                new HttpClientOptions()
-                    .setProtocolVersion(HttpVersion.HTTP_2)
-                    .setHttp2ClearTextUpgrade(false)));
+    RawGrpc client = new RawGrpc(vertx);
     long begun = System.nanoTime();
     List<Future<Received>> answers = new ArrayList<>();
     for (int i = 0; i < READERS; i++) {
@@ -82,7 +73,7 @@ class LongAnswersTest {
     assertThat(server.alarms()).isEmpty();
   }
 
-  private static Future<Received> list(HttpClient client, int port) {
+  private static Future<Received> list(RawGrpc client, int port) {
     byte[] message =
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("long/"))
@@ -91,17 +82,10 @@ class LongAnswersTest {
             .toByteArray();
     Received received = new Received();
     return client
-        .request(HttpMethod.POST, port, "127.0.0.1", "/etcdserverpb.KV/Range")
+        .request(port, "/etcdserverpb.KV/Range", null)
         .compose(
             request ->
-                request
-                    .putHeader("content-type", "application/grpc")
-                    .send(
-                        Buffer.buffer()
-                            .appendByte((byte) 0)
-                            .appendInt(message.length)
-                            .appendBytes(message))
-                    .compose(response -> read(response, received)));
+                request.send(RawGrpc.frame(message)).compose(response -> read(response, received)));
   }
 
   private static Future<Received> read(HttpClientResponse response, Received received) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.kit.Seed;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -113,7 +114,7 @@ class LostDataTest {
 
   /** Does what the last line says, word for word. */
   private void comeBack(String steps) throws Exception {
-    assumeTrue(io.balsa.deploy.Command.exists("curl"), "no curl, so the steps are not followed");
+    assumeTrue(Subprocess.isInstalled("curl"), "no curl, so the steps are not followed");
     List<String> commands = CURL.matcher(steps).results().map(MatchResult::group).toList();
     assertThat(commands).hasSize(3);
     shell(commands.get(0));
@@ -136,14 +137,6 @@ class LostDataTest {
 
   private String tryShell(String command) {
     String other = cluster.leader().endpoint().base().getAuthority();
-    try {
-      Process process =
-          new ProcessBuilder("sh", "-c", command.replace("OTHER", other) + " -sS")
-              .redirectErrorStream(true)
-              .start();
-      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new AssertionError(command, e);
-    }
+    return Subprocess.run("sh", "-c", command.replace("OTHER", other) + " -sS").out();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.replica.SampleBackup;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -122,12 +123,14 @@ class RestoredClusterTest {
 
   @Test
   void whatEtcdctlSavedIsRestoredAndNothingIsOverwritten() throws IOException {
-    EtcdctlCommand.assumeInstalled();
+    Subprocess.assumeInstalled("etcdctl");
     TestCluster old = servers.cluster(1);
     ClientPort source = old.leader().endpoint();
     source.put("k", "v");
     Path snapshot = servers.directory().resolve("by-etcdctl.db");
-    EtcdctlCommand.run(List.of(source), "snapshot", "save", snapshot.toString()).ok();
+    Subprocess.run(
+            Subprocess.etcdctl(source.base().toString(), "snapshot", "save", snapshot.toString()))
+        .ok();
     ServerProcess used = old.members().get(0);
     used.kill();
 

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,15 +15,7 @@ final class Signals {
   /** Sends a signal, named without SIG. */
   static void send(Process process, String signal) {
     // By the shell's own command: the program of that name is in a package that may be missing.
-    String command = "kill -s " + signal + " " + process.pid();
-    try {
-      int code = new ProcessBuilder("sh", "-c", command).start().waitFor();
-      if (code != 0) {
-        throw new AssertionError(command + " failed with " + code);
-      }
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(command, e);
-    }
+    Subprocess.run("sh", "-c", "kill -s " + signal + " " + process.pid()).ok();
   }
 
   /**

@@ -10,16 +10,15 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.mvccpb.Event;
+import io.balsa.kit.RawGrpc;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -83,9 +82,7 @@ final class UnreadWatches implements AutoCloseable {
     for (int i = 0; i < CONNECTIONS; i++) {
       clients.add(
           vertx.createHttpClient(
-              new HttpClientOptions()
-                  .setProtocolVersion(HttpVersion.HTTP_2)
-                  .setHttp2ClearTextUpgrade(false)
+              RawGrpc.h2c()
                   .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
                   .setInitialSettings(
                       new Http2Settings().setInitialWindowSize(STREAM_WINDOW_BYTES))));
@@ -186,7 +183,7 @@ final class UnreadWatches implements AutoCloseable {
           return Buffer.buffer(JsonFormat.printer().preservingProtoFieldNames().print(message));
         }
         byte[] bytes = message.toByteArray();
-        return Buffer.buffer().appendByte((byte) 0).appendInt(bytes.length).appendBytes(bytes);
+        return RawGrpc.frame(bytes);
       } catch (InvalidProtocolBufferException e) {
         throw new AssertionError(e);
       }

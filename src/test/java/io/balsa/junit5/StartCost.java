@@ -1,13 +1,10 @@
 package io.balsa.junit5;
 
 import static io.balsa.kit.Await.await;
-import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Subprocess;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.RepeatedTest;
@@ -22,19 +19,9 @@ class StartCost {
 
   /** In a JVM of its own, where no class is loaded yet. */
   @RepeatedTest(3)
-  void inANewJvm() throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
-                "-cp",
-                System.getProperty("java.class.path"),
-                StartCost.class.getName())
-            .redirectErrorStream(true)
-            .start();
-    String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(text).isZero();
-    System.out.print(text);
+  void inANewJvm() {
+    String tmp = "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir");
+    System.out.print(Subprocess.run(Subprocess.java(tmp, StartCost.class.getName())).ok());
   }
 
   public static void main(String[] none) {

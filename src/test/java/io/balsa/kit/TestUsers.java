@@ -3,10 +3,6 @@ package io.balsa.kit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -16,17 +12,16 @@ import java.util.Base64;
  * write what begins with {@code k}. The password of each is its name and {@code pw}.
  */
 public record TestUsers(String url) {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /** Makes them, and has them enforced. */
-  public TestUsers enable() throws Exception {
+  public TestUsers enable() {
     make();
     post(null, "auth/enable", "{}");
     return this;
   }
 
   /** Makes them. */
-  public TestUsers make() throws Exception {
+  public TestUsers make() {
     post(null, "auth/user/add", "{'name':'root','password':'rootpw'}");
     post(null, "auth/user/grant", "{'user':'root','role':'root'}");
     post(null, "auth/user/add", "{'name':'u','password':'upw'}");
@@ -37,7 +32,7 @@ public record TestUsers(String url) {
   }
 
   /** Lets u see and write what begins with k. */
-  public void permit(String by) throws Exception {
+  public void permit(String by) {
     post(
         by,
         "auth/role/grant",
@@ -46,7 +41,7 @@ public record TestUsers(String url) {
   }
 
   /** Takes that away. */
-  public void forbid(String by) throws Exception {
+  public void forbid(String by) {
     post(
         by,
         "auth/role/revoke",
@@ -54,7 +49,7 @@ public record TestUsers(String url) {
   }
 
   /** A token of a user. */
-  public String token(String user) throws Exception {
+  public String token(String user) {
     String body = "{'name':'%s','password':'%spw'}".formatted(user, user);
     return new JsonObject(post(null, "auth/authenticate", body)).getString("token");
   }
@@ -65,15 +60,9 @@ public record TestUsers(String url) {
    * @param token null for none
    * @param body with single quotes for double ones
    */
-  public String post(String token, String path, String body)
-      throws IOException, InterruptedException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(url + "/v3/" + path))
-            .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
-    if (token != null) {
-      request.header("Authorization", token);
-    }
-    HttpResponse<String> answer = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+  public String post(String token, String path, String body) {
+    HttpResponse<String> answer =
+        Http.send("POST", url + "/v3/" + path, body.replace('\'', '"'), "Authorization", token);
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     return answer.body();
   }

@@ -14,13 +14,14 @@ import io.balsa.config.Settings;
 import io.balsa.discovery.Discovery;
 import io.balsa.discovery.Sighting;
 import io.balsa.engine.backup.Progress;
+import io.balsa.kit.Http;
+import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.restore.LostMajority;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
-import io.balsa.verticle.TestPeer;
 import io.balsa.verticle.peer.ClusterDescription;
 import io.balsa.verticle.peer.PeerDirectory;
 import io.vertx.core.Future;
@@ -66,8 +67,8 @@ class DiscoveredJoiningTest {
     final Vertx vertx = Vertx.vertx();
     final String name;
     final Path data;
-    final String peerUrl = "http://127.0.0.1:" + TestPeer.freePort();
-    final String clientUrl = "http://127.0.0.1:" + TestPeer.freePort();
+    final String peerUrl = Ports.freeUrl();
+    final String clientUrl = Ports.freeUrl();
     final Future<Member> started;
 
     Process(String name, String data, Discovery discovery) {
@@ -252,7 +253,7 @@ class DiscoveredJoiningTest {
         "--data-dir",
         directory.resolve(name).toString(),
         "--initial-advertise-peer-urls",
-        "http://127.0.0.1:" + TestPeer.freePort());
+        Ports.freeUrl());
   }
 
   private static void run(String... arguments) {
@@ -448,18 +449,8 @@ class DiscoveredJoiningTest {
   }
 
   private static String request(Process asked, String method, String path) {
-    try {
-      HttpResponse<String> response =
-          HttpClient.newHttpClient()
-              .send(
-                  HttpRequest.newBuilder(URI.create(asked.clientUrl + path))
-                      .method(method, HttpRequest.BodyPublishers.noBody())
-                      .build(),
-                  HttpResponse.BodyHandlers.ofString());
-      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-      return response.body();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(method + " " + path, e);
-    }
+    HttpResponse<String> response = Http.send(method, asked.clientUrl + path, "");
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return response.body();
   }
 }

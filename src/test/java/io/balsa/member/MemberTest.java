@@ -12,6 +12,7 @@ import io.balsa.client.GetOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LocalLink;
+import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.verticle.RawBus;
@@ -19,11 +20,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
@@ -58,7 +54,7 @@ class MemberTest {
     until(
         "the traffic",
         () -> {
-          String metrics = metrics(port);
+          String metrics = Http.get(port, "/metrics").body();
           return metrics.matches("(?s).*\nbalsa_peer_sent_bytes_total\\{member" + other + "[1-9].*")
               && metrics.matches(
                   "(?s).*\netcd_network_peer_sent_bytes_total\\{To" + other + "[1-9].*")
@@ -67,17 +63,6 @@ class MemberTest {
               && metrics.contains(
                   "\netcd_network_snapshot_send_inflights_total{To" + other + "0.0\n");
         });
-  }
-
-  private static String metrics(int port) {
-    try {
-      URI uri = URI.create("http://127.0.0.1:" + port + "/metrics");
-      return HttpClient.newHttpClient()
-          .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
-          .body();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
   }
 
   @Test

@@ -1,19 +1,15 @@
 package io.balsa.parity;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +58,7 @@ class AuthRpcTest {
   @Test
   @Tag("slow")
   void etcdAnswersAsWritten() throws Exception {
-    assumeTrue(EtcdProcess.areInstalled("etcd"), "skipped: not installed: etcd");
+    Subprocess.assumeInstalled("etcd");
     int port = Ports.free();
     try (EtcdProcess etcd =
         new EtcdProcess(
@@ -146,16 +142,10 @@ class AuthRpcTest {
 
   private void plain(AuthWire wire, String method, String path, String body, List<String> expected)
       throws Exception {
-    HttpClient http = HttpClient.newHttpClient();
     List<String> answers = new ArrayList<>();
     for (String token : wire.tokens()) {
-      HttpRequest.Builder request =
-          HttpRequest.newBuilder(URI.create(wire.url() + "/v1/" + path))
-              .method(method, BodyPublishers.ofString(body));
-      if (token != null) {
-        request.header("Authorization", token);
-      }
-      HttpResponse<String> answer = http.send(request.build(), BodyHandlers.ofString());
+      HttpResponse<String> answer =
+          Http.send(method, wire.url() + "/v1/" + path, body, "Authorization", token);
       String text = Integer.toString(answer.statusCode());
       if (answer.statusCode() >= 400) {
         JsonObject problem = new JsonObject(answer.body());

@@ -17,6 +17,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.v3electionpb.LeaderRequest;
 import io.balsa.api.etcd.proto.v3lockpb.LockRequest;
+import io.balsa.kit.RawGrpc;
 import io.balsa.kit.TestUsers;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -24,11 +25,9 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +52,7 @@ final class AuthWire {
 
   private final int port;
   private final Context context;
-  private final HttpClient grpc;
+  private final RawGrpc grpc;
   private final HttpClient http;
   private final List<String> tokens = new ArrayList<>();
   private String peerUrl;
@@ -64,11 +63,7 @@ final class AuthWire {
   AuthWire(Vertx vertx, int port) {
     this.port = port;
     this.context = vertx.getOrCreateContext();
-    this.grpc =
-        vertx.createHttpClient(
-            new HttpClientOptions()
-                .setProtocolVersion(HttpVersion.HTTP_2)
-                .setHttp2ClearTextUpgrade(false));
+    this.grpc = new RawGrpc(vertx);
     this.http = vertx.createHttpClient();
   }
 
@@ -181,19 +176,13 @@ final class AuthWire {
   }
 
   private Future<Came> ask(MethodDescriptor method, Message message, String token) {
-    byte[] bytes = message.toByteArray();
-    Buffer frame = Buffer.buffer().appendByte((byte) 0).appendInt(bytes.length).appendBytes(bytes);
+    Buffer frame = RawGrpc.frame(message.toByteArray());
     String path = "/" + method.getService().getFullName() + "/" + method.getName();
     return onLoop(
         () ->
-            grpc.request(HttpMethod.POST, port, HOST, path)
+            grpc.request(port, path, token)
                 .compose(
                     request -> {
-                      request.putHeader("content-type", "application/grpc");
-                      request.putHeader("te", "trailers");
-                      if (token != null) {
-                        request.putHeader("token", token);
-                      }
                       if (method.isClientStreaming()) {
                         request.setChunked(true).write(frame);
                       } else {

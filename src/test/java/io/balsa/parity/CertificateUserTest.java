@@ -3,7 +3,6 @@ package io.balsa.parity;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.balsa.BalsaOptions;
@@ -19,6 +18,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestKeys;
 import io.balsa.kit.TestMember;
@@ -83,7 +83,7 @@ class CertificateUserTest {
   @Test
   @Tag("slow")
   void etcdKnowsThem() throws Exception {
-    assumeTrue(EtcdProcess.areInstalled("etcd"), "skipped: not installed: etcd");
+    Subprocess.assumeInstalled("etcd");
     try (EtcdProcess etcd =
         new EtcdProcess(
             directory.resolve("etcd"),

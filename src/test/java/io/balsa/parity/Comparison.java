@@ -1,5 +1,6 @@
 package io.balsa.parity;
 
+import io.balsa.kit.Output;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A member of a real etcd, in a process of its own. */
 public final class EtcdProcess implements AutoCloseable {
@@ -42,16 +41,6 @@ public final class EtcdProcess implements AutoCloseable {
     Thread reader = new Thread(this::read, "etcd-output");
     reader.setDaemon(true);
     reader.start();
-  }
-
-  /** Whether all these programs can be started here. */
-  public static boolean areInstalled(String... programs) {
-    String path = System.getenv().getOrDefault("PATH", "");
-    return Stream.of(programs)
-        .allMatch(
-            program ->
-                Stream.of(path.split(":"))
-                    .anyMatch(each -> Path.of(each, program).toFile().canExecute()));
   }
 
   /** Waits until it takes requests. */

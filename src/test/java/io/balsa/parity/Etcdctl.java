@@ -3,17 +3,15 @@ package io.balsa.parity;
 import static io.balsa.kit.Await.until;
 
 import io.balsa.kit.Await;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.util.ArrayList;
+import io.balsa.kit.Http;
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * The real {@code etcdctl}, talking to one server. Some of its runs go on in the background, each
@@ -22,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
 final class Etcdctl implements AutoCloseable {
   private final Side side;
   private final Names names = new Names();
-  private final Map<String, EtcdctlProcess> running = new HashMap<>();
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final Map<String, Subprocess> running = new HashMap<>();
 
   Etcdctl(Side side) {
     this.side = side;
@@ -36,7 +33,7 @@ final class Etcdctl implements AutoCloseable {
 
   /** Runs a command to its end; the answer comes then. */
   CompletableFuture<Output> run(List<String> command, String input) {
-    EtcdctlProcess process = begin(command);
+    Subprocess process = begin(command);
     process.tell(names.filled(input));
     process.tellNoMore();
     return output(process);
@@ -49,21 +46,20 @@ final class Etcdctl implements AutoCloseable {
     }
   }
 
-  private EtcdctlProcess begin(List<String> command) {
-    List<String> words = new ArrayList<>(List.of("etcdctl"));
-    words.addAll(List.of("--command-timeout=20s", "--dial-timeout=20s"));
-    if (command.stream().noneMatch(word -> word.startsWith("--endpoints="))) {
-      words.add("--endpoints=127.0.0.1:" + side.clientPort(1));
-    }
-    command.forEach(word -> words.add(names.filled(word)));
-    return new EtcdctlProcess(words);
+  private Subprocess begin(List<String> command) {
+    Stream<String> words =
+        Stream.concat(
+            Stream.of("--command-timeout=20s", "--dial-timeout=20s"),
+            command.stream().map(names::filled));
+    return new Subprocess(
+        Subprocess.etcdctl("127.0.0.1:" + side.clientPort(1), words.toArray(String[]::new)));
   }
 
-  private CompletableFuture<Output> output(EtcdctlProcess process) {
+  private CompletableFuture<Output> output(Subprocess process) {
     return process.output().thenApply(output -> output.map(names::masked));
   }
 
-  private EtcdctlProcess running(String name) {
+  private Subprocess running(String name) {
     return running.get(name);
   }
 
@@ -79,23 +75,17 @@ final class Etcdctl implements AutoCloseable {
 
   /** Waits until the server has so many watches. */
   void awaitWatches(int count) {
-    until(count + " watches", EtcdctlProcess.LIMIT, () -> watches() == count);
+    until(count + " watches", Subprocess.LIMIT, () -> watches() == count);
   }
 
   private long watches() {
-    URI uri = URI.create("http://127.0.0.1:" + side.clientPort(1) + "/metrics");
-    try {
-      return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofLines())
-          .body()
-          .filter(line -> line.startsWith("etcd_debugging_mvcc_watcher_total "))
-          .mapToLong(line -> (long) Double.parseDouble(line.split(" ")[1]))
-          .findFirst()
-          .orElseThrow();
-    } catch (IOException e) {
-      throw new AssertionError("asking for " + uri, e);
-    } catch (InterruptedException e) {
-      throw new AssertionError("interrupted", e);
-    }
+    return Http.get(side.clientPort(1), "/metrics")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith("etcd_debugging_mvcc_watcher_total "))
+        .mapToLong(line -> (long) Double.parseDouble(line.split(" ")[1]))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Waits until a run ends by itself. */
@@ -119,7 +109,7 @@ final class Etcdctl implements AutoCloseable {
     return CompletableFuture.completedFuture(
         Await.value(
             String.join(" ", command),
-            EtcdctlProcess.LIMIT,
+            Subprocess.LIMIT,
             () ->
                 Optional.of(run(command, "").join())
                     .filter(output -> output.exitCode() == 0 && output.out().contains(text))));
@@ -137,6 +127,6 @@ final class Etcdctl implements AutoCloseable {
 
   @Override
   public void close() {
-    running.values().forEach(EtcdctlProcess::end);
+    running.values().forEach(Subprocess::end);
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.parity;
 
+import io.balsa.kit.Output;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

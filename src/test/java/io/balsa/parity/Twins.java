@@ -1,11 +1,11 @@
 package io.balsa.parity;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.BalsaOptions;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.kit.Subprocess;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -56,11 +56,7 @@ public final class Twins implements AutoCloseable {
   }
 
   private static Twins start(Supplier<BalsaOptions> options, String... programs) throws Exception {
-    if (!EtcdProcess.areInstalled(programs)) {
-      String reason = "skipped: not installed: " + String.join(", ", programs);
-      System.out.println(reason);
-      assumeTrue(false, reason);
-    }
+    Subprocess.assumeInstalled(programs);
     Twins twins = new Twins(options);
     try {
       twins.startBoth();

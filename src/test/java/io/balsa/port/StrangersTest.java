@@ -8,10 +8,10 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
-import io.balsa.BalsaOptions;
 import io.balsa.api.etcd.EtcdPaths;
 import io.balsa.api.http.HttpPaths;
 import io.balsa.kit.Ports;
+import io.balsa.kit.RawGrpc;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
@@ -24,10 +24,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -121,7 +119,7 @@ class StrangersTest {
   private final String peerUrl = "http://127.0.0.1:" + peerPort;
   @TempDir private Path directory;
   private HttpClient http;
-  private HttpClient http2;
+  private RawGrpc grpc;
 
   /** What the messages of etcd's API say, where an empty one would be refused for itself. */
   private final Map<String, String> messages =
@@ -181,17 +179,12 @@ class StrangersTest {
   void start() throws Exception {
     TestMember.start(
         vertx,
-        new BalsaOptions()
-            .setDataDir(directory.toString())
+        TestMember.options(directory)
             .setListenClientUrls(List.of("http://127.0.0.1:" + port))
             .setListenPeerUrl(peerUrl));
     // What is watched stays open until the end.
     http = vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(100));
-    http2 =
-        vertx.createHttpClient(
-            new HttpClientOptions()
-                .setProtocolVersion(HttpVersion.HTTP_2)
-                .setHttp2ClearTextUpgrade(false));
+    grpc = new RawGrpc(vertx);
   }
 
   @Test
@@ -339,20 +332,12 @@ class StrangersTest {
   }
 
   private Future<String> call(int at, String path, String token, byte[] message) {
-    Buffer frame =
-        Buffer.buffer().appendByte((byte) 0).appendInt(message.length).appendBytes(message);
-    return http2
-        .request(HttpMethod.POST, at, "127.0.0.1", path)
+    return grpc.request(at, path, token)
         .compose(
-            request -> {
-              request.putHeader("content-type", "application/grpc").putHeader("te", "trailers");
-              if (token != null) {
-                request.putHeader("token", token);
-              }
-              return request
-                  .send(frame)
-                  .compose(response -> answer(response, StrangersTest::hasMessage));
-            });
+            request ->
+                request
+                    .send(RawGrpc.frame(message))
+                    .compose(response -> answer(response, StrangersTest::hasMessage)));
   }
 
   /** A stream of JSON or of events has a message in each line. */

@@ -4,20 +4,19 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.RawGrpc;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
@@ -51,12 +50,7 @@ class FlushTogetherTest {
                 .connectionHandler(this::connected)
                 .requestHandler(request -> take(vertx, request))
                 .listen(0, "127.0.0.1"));
-    HttpClient client =
-        held(
-            vertx.createHttpClient(
-                new HttpClientOptions()
-                    .setProtocolVersion(HttpVersion.HTTP_2)
-                    .setHttp2ClearTextUpgrade(false)));
+    HttpClient client = held(vertx.createHttpClient(RawGrpc.h2c()));
     List<Future<Buffer>> answers = new ArrayList<>();
     for (int i = 0; i < REQUESTS; i++) {
       answers.add(

@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Http.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,11 +11,6 @@ import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import java.net.ConnectException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MetricsPortTest {
   @TempDir private Path directory;
   @TempVertx private Vertx vertx;
-  private final HttpClient http = HttpClient.newHttpClient();
   private final int port = Ports.free();
   private final int metrics = Ports.free();
   private Balsa member;
@@ -39,12 +34,6 @@ class MetricsPortTest {
                 TestMember.options(directory)
                     .setListenClientUrls(List.of("http://127.0.0.1:" + port))
                     .setListenMetricsUrls(List.of("http://127.0.0.1:" + metrics))));
-  }
-
-  private HttpResponse<String> get(int port, String path) throws Exception {
-    return http.send(
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
-        BodyHandlers.ofString());
   }
 
   @Test
@@ -65,6 +54,6 @@ class MetricsPortTest {
   @Test
   void endsWithTheMember() throws Exception {
     await(member.stop());
-    assertThatThrownBy(() -> get(metrics, "/health")).isInstanceOf(ConnectException.class);
+    assertThatThrownBy(() -> get(metrics, "/health")).hasCauseInstanceOf(ConnectException.class);
   }
 }

@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.joining.JoinGrants;
+import io.balsa.kit.RawGrpc;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.NoteFile;
 import io.balsa.storage.file.SimulatedFileSystem;
@@ -74,7 +75,7 @@ class PeerPortTest {
             .setName("n2")
             .build()
             .toByteArray();
-    return Buffer.buffer().appendByte((byte) 0).appendInt(message.length).appendBytes(message);
+    return RawGrpc.frame(message);
   }
 
   private static NoteFile note() throws StorageException {

@@ -1,16 +1,12 @@
 package io.balsa.verticle;
 
 import static io.balsa.kit.Await.await;
-import static io.balsa.kit.Held.held;
 
+import io.balsa.kit.RawGrpc;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClientAgent;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -59,16 +55,7 @@ final class RawCall {
 
   /** The request of a call, on a connection of its own. */
   static HttpClientRequest request(Vertx vertx, int port, String method) {
-    HttpClientAgent client =
-        held(
-            vertx.createHttpClient(
-                new HttpClientOptions()
-                    .setProtocolVersion(HttpVersion.HTTP_2)
-                    .setHttp2ClearTextUpgrade(false)));
-    return await(
-            client.request(HttpMethod.POST, port, "127.0.0.1", "/balsa.peer.v1.Peer/" + method))
-        .putHeader("content-type", "application/grpc")
-        .putHeader("te", "trailers");
+    return await(new RawGrpc(vertx).request(port, "/balsa.peer.v1.Peer/" + method, null));
   }
 
   void write(Buffer bytes) {

@@ -3,7 +3,6 @@ package io.balsa.api.etcd;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -33,11 +32,17 @@ import io.balsa.api.etcd.service.KeepAlives;
 import io.balsa.client.GetOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.config.MemberConfig;
+import io.balsa.kit.Http;
+import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
+import io.balsa.kit.RawGrpc;
+import io.balsa.kit.RawGrpc.Response;
+import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.member.Member;
 import io.balsa.mvcc.auth.Credentials;
+import io.balsa.parity.EtcdProcess;
 import io.balsa.port.SignedTokens;
 import io.etcd.jetcd.KV;
 import io.vertx.core.Future;
@@ -45,30 +50,17 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.ReplyException;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
-import java.io.File;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.net.URI;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,7 +75,7 @@ class AuthCallsTest {
   private int port = Ports.free();
   @TempDir private Path directory;
   private Balsa balsa;
-  private HttpClient http2;
+  private RawGrpc grpc;
 
   @BeforeEach
   void start() throws Exception {
@@ -93,11 +85,7 @@ class AuthCallsTest {
                 vertx,
                 TestMember.options(directory.resolve("balsa"))
                     .setListenClientUrls(List.of("http://127.0.0.1:" + port))));
-    http2 =
-        vertx.createHttpClient(
-            new HttpClientOptions()
-                .setProtocolVersion(HttpVersion.HTTP_2)
-                .setHttp2ClearTextUpgrade(false));
+    grpc = new RawGrpc(vertx);
   }
 
   @Test
@@ -108,95 +96,31 @@ class AuthCallsTest {
   @Test
   @Tag("slow")
   void theTableIsWhatEtcdAnswers() throws Exception {
-    assumeTrue(find("etcd") != null, "etcd is not installed");
+    Subprocess.assumeInstalled("etcd");
     int client = Ports.free();
-    int peer = Ports.free();
-    Process etcd =
-        new ProcessBuilder(
-                find("etcd"),
-                "--data-dir=" + directory.resolve("etcd"),
-                "--listen-client-urls=http://127.0.0.1:" + client,
-                "--advertise-client-urls=http://127.0.0.1:" + client,
-                "--listen-peer-urls=http://127.0.0.1:" + peer,
-                "--initial-advertise-peer-urls=http://127.0.0.1:" + peer,
-                "--initial-cluster=default=http://127.0.0.1:" + peer)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("etcd.log").toFile())
-            .start();
-    try {
-      until("etcd serves", () -> isHealthy(client));
+    try (EtcdProcess etcd =
+        new EtcdProcess(directory.resolve("etcd"), "default", client, Ports.free(), List.of())) {
+      etcd.awaitReady();
       new AuthTable(client).run();
-    } finally {
-      etcd.destroyForcibly().waitFor();
     }
   }
 
-  private static boolean isHealthy(int port) {
-    try {
-      return get(port, "/health", null).body().contains("true");
-    } catch (IOException | InterruptedException notYet) {
-      return false;
-    }
-  }
-
-  private static HttpResponse<String> get(int port, String path, String token)
-      throws IOException, InterruptedException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
-    if (token != null) {
-      request.header("Authorization", token);
-    }
-    return java.net.http.HttpClient.newHttpClient()
-        .send(request.build(), HttpResponse.BodyHandlers.ofString());
-  }
-
-  private static String find(String program) {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .map(folder -> new File(folder, program))
-        .filter(File::canExecute)
-        .map(File::getPath)
-        .findFirst()
-        .orElse(null);
+  private HttpResponse<String> get(String path, String token) {
+    return Http.get(port, path, "Authorization", token);
   }
 
   // ---- gRPC
 
-  private record Answer(int code, String text, byte[] body) {}
-
-  private Answer call(String method, Message message, String token) throws Exception {
+  private Response call(String method, Message message, String token) throws Exception {
     return await(send(method, message, token));
   }
 
-  private Future<Answer> send(String method, Message message, String token) {
-    byte[] bytes = message.toByteArray();
-    Buffer frame = Buffer.buffer().appendByte((byte) 0).appendInt(bytes.length).appendBytes(bytes);
-    return http2
-        .request(HttpMethod.POST, port, "127.0.0.1", method)
-        .compose(
-            request -> {
-              request.putHeader("content-type", "application/grpc").putHeader("te", "trailers");
-              if (token != null) {
-                request.putHeader("token", token);
-              }
-              // The body is asked for on the event loop, before any of it can come.
-              return request
-                  .send(frame)
-                  .compose(response -> response.body().map(body -> answer(response, body)));
-            });
-  }
-
-  private static Answer answer(HttpClientResponse response, Buffer body) {
-    String status = response.getHeader("grpc-status");
-    return status == null
-        ? new Answer(
-            Integer.parseInt(response.getTrailer("grpc-status")),
-            "",
-            body.getBytes(5, body.length()))
-        : new Answer(Integer.parseInt(status), response.getHeader("grpc-message"), new byte[0]);
+  private Future<Response> send(String method, Message message, String token) {
+    return grpc.call(port, method, token, RawGrpc.frame(message.toByteArray()));
   }
 
   private void ok(String method, Message message) throws Exception {
-    Answer answer = call(AUTH + method, message, null);
+    Response answer = call(AUTH + method, message, null);
     assertThat(answer.code()).as("%s: %s", method, answer.text()).isZero();
   }
 
@@ -223,13 +147,12 @@ class AuthCallsTest {
   }
 
   private String login(String name) throws Exception {
-    Answer answer =
+    Response answer =
         call(
             AUTH + "Authenticate",
             AuthenticateRequest.newBuilder().setName(name).setPassword(name + "pw").build(),
             null);
-    assertThat(answer.code()).as(answer.text()).isZero();
-    return AuthenticateResponse.parseFrom(answer.body()).getToken();
+    return AuthenticateResponse.parseFrom(answer.only()).getToken();
   }
 
   private static PutRequest put(String key) {
@@ -242,7 +165,7 @@ class AuthCallsTest {
 
   private void assertRefused(String method, Message message, String token, int code, String text)
       throws Exception {
-    Answer answer = call(method, message, token);
+    Response answer = call(method, message, token);
     assertThat(answer.code() + " " + answer.text())
         .as("%s by %s", method, token)
         .isEqualTo(code + " etcdserver: " + text);
@@ -269,9 +192,9 @@ class AuthCallsTest {
         login("root"),
         3,
         "permission not given");
-    Answer status =
+    Response status =
         call(AUTH + "AuthStatus", AuthStatusRequest.getDefaultInstance(), login("root"));
-    AuthStatusResponse found = AuthStatusResponse.parseFrom(status.body());
+    AuthStatusResponse found = AuthStatusResponse.parseFrom(status.only());
     assertThat(found.getEnabled()).isTrue();
     assertThat(found.getAuthRevision()).isEqualTo(7);
     assertThat(found.getHeader().getRaftTerm()).isPositive();
@@ -315,7 +238,7 @@ class AuthCallsTest {
 
   private long count(RangeRequest keys, String token) {
     try {
-      return RangeResponse.parseFrom(call(KV + "Range", keys, token).body()).getCount();
+      return RangeResponse.parseFrom(call(KV + "Range", keys, token).only()).getCount();
     } catch (Exception e) {
       throw new AssertionError(e);
     }
@@ -327,9 +250,9 @@ class AuthCallsTest {
     enable();
     String root = login("root");
     LockRequest lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("l")).build();
-    Answer first = call("/v3lockpb.Lock/Lock", lock, root);
+    Response first = call("/v3lockpb.Lock/Lock", lock, root);
     assertThat(first.code()).as(first.text()).isZero();
-    Future<Answer> second = send("/v3lockpb.Lock/Lock", lock, root);
+    Future<Response> second = send("/v3lockpb.Lock/Lock", lock, root);
     RangeRequest queue =
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("l/"))
@@ -337,11 +260,11 @@ class AuthCallsTest {
             .build();
     until("both stand in the queue", () -> count(queue, root) == 2);
 
-    ByteString held = LockResponse.parseFrom(first.body()).getKey();
+    ByteString held = LockResponse.parseFrom(first.only()).getKey();
     Message unlock = UnlockRequest.newBuilder().setKey(held).build();
     assertThat(call("/v3lockpb.Lock/Unlock", unlock, root).code()).isZero();
 
-    Answer waited = await(second);
+    Response waited = await(second);
     assertThat(waited.code()).as(waited.text()).isZero();
   }
 
@@ -368,7 +291,7 @@ class AuthCallsTest {
     assertRefused(KV + "Put", put("x"), user, 7, "permission denied");
     assertRefused(KV + "Put", put("k"), user + "x", 16, "invalid auth token");
 
-    Answer changed =
+    Response changed =
         call(
             AUTH + "RoleAdd",
             AuthRoleAddRequest.newBuilder().setName("other").build(),
@@ -390,16 +313,13 @@ class AuthCallsTest {
     Message grant = LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build();
     assertThat(call("/etcdserverpb.Lease/LeaseGrant", grant, user).code()).isZero();
 
-    HttpClientRequest stream =
-        await(http2.request(HttpMethod.POST, port, "127.0.0.1", KeepAlives.METHOD));
+    HttpClientRequest stream = await(grpc.request(port, KeepAlives.METHOD, user)).setChunked(true);
     AtomicInteger answered = new AtomicInteger();
     stream
         .response()
         .onSuccess(response -> response.handler(chunk -> answered.addAndGet(chunk.length())));
-    stream.putHeader("content-type", "application/grpc").putHeader("token", user).setChunked(true);
     byte[] message = LeaseKeepAliveRequest.newBuilder().setID(7).build().toByteArray();
-    Buffer frame =
-        Buffer.buffer().appendByte((byte) 0).appendInt(message.length).appendBytes(message);
+    Buffer frame = RawGrpc.frame(message);
     await(stream.write(frame));
     until("kept alive", () -> answered.get() > 0);
     int once = answered.get();
@@ -448,18 +368,18 @@ class AuthCallsTest {
     enable();
     String user = login("u");
     assertThat(call(KV + "Put", put("k"), user).code()).isZero();
-    assertThat(get(port, "/v1/kv/k", user).statusCode()).isEqualTo(200);
-    assertThat(get(port, "/v1/kv/k", null).statusCode()).isEqualTo(401);
-    assertThat(get(port, "/v1/kv/k", "garbage").statusCode()).isEqualTo(401);
-    assertThat(get(port, "/v1/kv/x", user).statusCode()).isEqualTo(403);
-    assertThat(get(port, "/v1/kv?prefix=", user).statusCode()).isEqualTo(403);
-    assertThat(get(port, "/v1/kv/k", user).headers().firstValue("ETag")).isPresent();
-    assertThat(get(port, "/v1/watch?key=x", user).body())
+    assertThat(get("/v1/kv/k", user).statusCode()).isEqualTo(200);
+    assertThat(get("/v1/kv/k", null).statusCode()).isEqualTo(401);
+    assertThat(get("/v1/kv/k", "garbage").statusCode()).isEqualTo(401);
+    assertThat(get("/v1/kv/x", user).statusCode()).isEqualTo(403);
+    assertThat(get("/v1/kv?prefix=", user).statusCode()).isEqualTo(403);
+    assertThat(get("/v1/kv/k", user).headers().firstValue("ETag")).isPresent();
+    assertThat(get("/v1/watch?key=x", user).body())
         .isEqualTo(
             "event: denied\n"
                 + "data: {\"status\":403,\"kind\":\"permission-denied\","
                 + "\"detail\":\"permission denied\"}\n\n");
-    assertThat(get(port, "/readyz", null).statusCode()).isEqualTo(200);
+    assertThat(get("/readyz", null).statusCode()).isEqualTo(200);
   }
 
   @Test
@@ -500,7 +420,7 @@ class AuthCallsTest {
 
   @Test
   void etcdctlGoesThroughLifeWithUsers() throws Exception {
-    assumeTrue(find("etcdctl") != null, "etcdctl is not installed");
+    Subprocess.assumeInstalled("etcdctl");
     assertThat(etcdctl("user", "add", "root:rootpw")).isEqualTo("0 User root created");
     assertThat(etcdctl("user", "add", "u:upw")).isEqualTo("0 User u created");
     assertThat(etcdctl("role", "add", "r")).isEqualTo("0 Role r created");
@@ -532,16 +452,8 @@ class AuthCallsTest {
     assertThat(etcdctl("get", "k1")).isEqualTo("0 k1\nv");
   }
 
-  private String etcdctl(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of(find("etcdctl")));
-    command.add("--endpoints=127.0.0.1:" + port);
-    command.addAll(List.of(arguments));
-    Path said = directory.resolve("etcdctl.err");
-    ProcessBuilder builder = new ProcessBuilder(command).redirectError(said.toFile());
-    builder.environment().put("ETCDCTL_API", "3");
-    Process process = builder.start();
-    String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    int code = process.waitFor();
-    return code + " " + (code == 0 ? text : Files.readString(said)).strip();
+  private String etcdctl(String... arguments) {
+    Output ended = Subprocess.run(Subprocess.etcdctl("127.0.0.1:" + port, arguments));
+    return ended.exitCode() + " " + (ended.exitCode() == 0 ? ended.out() : ended.err()).strip();
   }
 }

@@ -2,12 +2,9 @@ package io.balsa.api.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -38,7 +35,6 @@ final class AuthTable {
       "3 etcdserver: authentication failed, invalid user ID or password";
   private static final String NO_KEY = "3 etcdserver: key is not provided";
 
-  private final HttpClient http = HttpClient.newHttpClient();
   private final String endpoint;
   private final Map<String, String> tokens = new TreeMap<>();
   private final SoftAssertions softly = new SoftAssertions();
@@ -314,15 +310,9 @@ final class AuthTable {
     };
   }
 
-  private HttpResponse<String> post(String who, String path, String body)
-      throws IOException, InterruptedException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(endpoint + path))
-            .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
-    if (tokens.containsKey(who)) {
-      request.header("Authorization", tokens.get(who));
-    }
-    return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+  private HttpResponse<String> post(String who, String path, String body) {
+    return Http.send(
+        "POST", endpoint + path, body.replace('\'', '"'), "Authorization", tokens.get(who));
   }
 
   /** Bytes as they are written in JSON. */

@@ -10,11 +10,11 @@ import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
+import io.balsa.kit.RawGrpc;
 import io.vertx.core.Future;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientBuilder;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
@@ -49,9 +49,7 @@ public final class EtcdClient implements AutoCloseable {
 
   /** With the windows of RFC 9113: what a client does not read waits at the server, not here. */
   public static HttpClientOptions http2() {
-    return new HttpClientOptions()
-        .setProtocolVersion(HttpVersion.HTTP_2)
-        .setHttp2ClearTextUpgrade(false)
+    return RawGrpc.h2c()
         .setHttp2ConnectionWindowSize(WINDOW_BYTES)
         .setInitialSettings(new Http2Settings().setInitialWindowSize(WINDOW_BYTES));
   }

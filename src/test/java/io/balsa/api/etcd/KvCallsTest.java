@@ -1,6 +1,7 @@
 package io.balsa.api.etcd;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.RawGrpc.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -10,19 +11,13 @@ import io.balsa.api.etcd.proto.etcdserverpb.PutResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.api.etcd.transport.GrpcCall;
+import io.balsa.kit.RawGrpc;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,56 +31,17 @@ class KvCallsTest {
 
   @TempVertx private static Vertx vertx;
   @TempMember private static TestMember member;
-  private static HttpClient http2;
+  private static RawGrpc grpc;
   private static HttpClient http1;
 
   @BeforeAll
   static void start() throws Exception {
-    http2 =
-        vertx.createHttpClient(
-            new HttpClientOptions()
-                .setProtocolVersion(HttpVersion.HTTP_2)
-                .setHttp2ClearTextUpgrade(false));
+    grpc = new RawGrpc(vertx);
     http1 = vertx.createHttpClient();
   }
 
-  /** How a call ended. */
-  private record Answer(int httpStatus, String status, String message, Buffer body) {
-    byte[] only() {
-      assertThat(status).as(message).isEqualTo("0");
-      assertThat(body.getByte(0)).isZero();
-      assertThat(body.getInt(1)).isEqualTo(body.length() - 5);
-      return body.getBytes(5, body.length());
-    }
-  }
-
-  private static Answer call(String path, Buffer... chunks) throws Exception {
-    return await(
-        http2
-            .request(HttpMethod.POST, member.port(), "127.0.0.1", path)
-            .compose(request -> send(request, chunks)));
-  }
-
-  private static Future<Answer> send(HttpClientRequest request, Buffer... chunks) {
-    request.putHeader(HttpHeaders.CONTENT_TYPE, "application/grpc").putHeader("te", "trailers");
-    Future<HttpClientResponse> answered = request.response();
-    request.setChunked(true);
-    for (Buffer chunk : chunks) {
-      request.write(chunk);
-    }
-    request.end();
-    return answered.compose(response -> response.body().map(body -> answer(response, body)));
-  }
-
-  private static Answer answer(HttpClientResponse response, Buffer body) {
-    String status = response.getHeader("grpc-status");
-    return status == null
-        ? new Answer(response.statusCode(), response.getTrailer("grpc-status"), null, body)
-        : new Answer(response.statusCode(), status, response.getHeader("grpc-message"), body);
-  }
-
-  private static Buffer frame(byte[] message) {
-    return Buffer.buffer().appendByte((byte) 0).appendInt(message.length).appendBytes(message);
+  private static RawGrpc.Response call(String path, Buffer... chunks) {
+    return await(grpc.call(member.port(), path, null, chunks));
   }
 
   private static byte[] put(String key, byte[] value) {
@@ -126,12 +82,12 @@ class KvCallsTest {
     Buffer tooLong = frame(message).appendByte((byte) 0);
     Buffer cut = frame(message).slice(0, 8);
 
-    assertThat(call(PUT, compressed).status()).isEqualTo("13");
-    assertThat(call(PUT, tooLong).status()).isEqualTo("13");
-    assertThat(call(PUT, cut).status()).isEqualTo("13");
-    assertThat(call(PUT).status()).isEqualTo("13");
-    assertThat(call(PUT, frame(new byte[] {10, 100, 1})).status()).isEqualTo("13");
-    assertThat(call("/etcdserverpb.KV/Nothing", frame(message)).status()).isEqualTo("12");
+    assertThat(call(PUT, compressed).code()).isEqualTo(13);
+    assertThat(call(PUT, tooLong).code()).isEqualTo(13);
+    assertThat(call(PUT, cut).code()).isEqualTo(13);
+    assertThat(call(PUT).code()).isEqualTo(13);
+    assertThat(call(PUT, frame(new byte[] {10, 100, 1})).code()).isEqualTo(13);
+    assertThat(call("/etcdserverpb.KV/Nothing", frame(message)).code()).isEqualTo(12);
   }
 
   @Test
@@ -142,12 +98,12 @@ class KvCallsTest {
     call(PUT, frame(put("large", largest))).only();
     assertThat(get("large").getKvs(0).getValue().size()).isEqualTo(largest.length);
 
-    Answer refused = call(PUT, frame(put("large", new byte[largest.length + 1])));
-    assertThat(refused.status()).isEqualTo("3");
-    assertThat(refused.message()).isEqualTo("etcdserver: request is too large");
-    Answer beyond = call(PUT, frame(put("large", new byte[3_000_000])));
-    assertThat(beyond.status()).isEqualTo("8");
-    assertThat(beyond.message()).startsWith("grpc: received message larger than max (");
+    RawGrpc.Response refused = call(PUT, frame(put("large", new byte[largest.length + 1])));
+    assertThat(refused.code()).isEqualTo(3);
+    assertThat(refused.text()).isEqualTo("etcdserver: request is too large");
+    RawGrpc.Response beyond = call(PUT, frame(put("large", new byte[3_000_000])));
+    assertThat(beyond.code()).isEqualTo(8);
+    assertThat(beyond.text()).startsWith("grpc: received message larger than max (");
   }
 
   @Test

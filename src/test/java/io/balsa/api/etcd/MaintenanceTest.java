@@ -40,6 +40,8 @@ import io.balsa.api.etcd.proto.etcdserverpb.SnapshotRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.SnapshotResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusResponse;
+import io.balsa.kit.Http;
+import io.balsa.kit.RawGrpc;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.restore.Restoration;
@@ -47,10 +49,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.SocketAddress;
@@ -60,11 +60,7 @@ import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.common.ServiceName;
 import java.io.ByteArrayOutputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,7 +78,6 @@ class MaintenanceTest {
   private static final long QUOTA_BYTES = 300_000;
 
   @TempVertx private Vertx vertx;
-  private final HttpClient http = HttpClient.newHttpClient();
   @TempDir private Path directory;
   private int port;
   private long self;
@@ -119,13 +114,10 @@ class MaintenanceTest {
     return await(maintenance.status(StatusRequest.getDefaultInstance()));
   }
 
-  private HttpResponse<String> send(String path, String body) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
-    if (body != null) {
-      request.POST(HttpRequest.BodyPublishers.ofString(body));
-    }
-    return http.send(request.build(), BodyHandlers.ofString());
+  private HttpResponse<String> send(String path, String body) {
+    return body == null
+        ? Http.get(port, path)
+        : Http.send("POST", "http://127.0.0.1:" + port + path, body);
   }
 
   private JsonObject json(String path, String body) throws Exception {
@@ -504,13 +496,10 @@ class MaintenanceTest {
   /** As etcdctl asks when it asks just one endpoint. */
   @Test
   void aUrlInTheAuthoritysPlaceIsTaken() throws Exception {
-    HttpClientOptions http2 =
-        new HttpClientOptions()
-            .setProtocolVersion(HttpVersion.HTTP_2)
-            .setHttp2ClearTextUpgrade(false);
+
     int status =
         await(
-            held(vertx.createHttpClient(http2))
+            held(vertx.createHttpClient(RawGrpc.h2c()))
                 .request(HttpMethod.GET, port, "127.0.0.1", "/version")
                 .compose(
                     request ->

@@ -2,10 +2,10 @@ package io.balsa.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -44,19 +44,12 @@ class LostThreadTest {
     return run(LoopThrower.class, lack);
   }
 
-  private static String run(Class<?> main, String what) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
-                what)
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return process.waitFor() + " " + said.strip();
+  private static String run(Class<?> main, String what) {
+    Output ended =
+        Subprocess.run(
+            Subprocess.java("-XX:TieredStopAtLevel=1", main.getName(), what)
+                .redirectErrorStream(true));
+    return ended.exitCode() + " " + ended.out().strip();
   }
 
   /** Lacks what its argument names on an event loop. */

@@ -8,6 +8,7 @@ import io.balsa.cli.SpanCollector;
 import io.balsa.cli.SpanCollector.Span;
 import io.balsa.config.ProcessConfig;
 import io.balsa.kit.Await;
+import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.verticle.trace.Traces;
@@ -15,9 +16,6 @@ import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +34,6 @@ class TraceExportTest {
   private static final String CLIENT = "b7ad6b7169203331";
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  private final HttpClient http = HttpClient.newHttpClient();
   private final List<Integer> ports = new ArrayList<>();
   @TempDir private Path directory;
   @TempVertx private Vertx untraced;
@@ -53,20 +50,10 @@ class TraceExportTest {
         .forEach(member -> ports.add(member.port()));
   }
 
-  private HttpResponse<String> send(int port, String path, String value, String parent) {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
-    if (parent != null) {
-      request.header("traceparent", parent);
-    }
-    if (value != null) {
-      request.PUT(HttpRequest.BodyPublishers.ofString(value));
-    }
-    try {
-      return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
+  private static HttpResponse<String> send(int port, String path, String value, String parent) {
+    return value == null
+        ? Http.get(port, path)
+        : Http.send("PUT", "http://127.0.0.1:" + port + path, value, "traceparent", parent);
   }
 
   private int followersPort() {

@@ -3,6 +3,7 @@ package io.balsa.storage.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kit.Subprocess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URL;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,19 +121,8 @@ class LocalFileSystemTest {
     assertThat(lockInAnotherProcess(path)).isEqualTo("locked");
   }
 
-  private static String lockInAnotherProcess(Path path) throws Exception {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Locker.class.getName(),
-                path.toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-    return said.strip();
+  private static String lockInAnotherProcess(Path path) {
+    return Subprocess.run(Subprocess.java(Locker.class.getName(), path.toString())).ok().strip();
   }
 
   /** Tries to lock the file that is its argument, and says how that went. */

@@ -1,25 +1,39 @@
-package io.balsa.parity;
+package io.balsa.kit;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What a run of {@code etcdctl} left behind. */
-record Output(int exitCode, String out, String err) {
+/** What a program that has ended left behind. */
+public record Output(int exitCode, String out, String err) {
   /** Of a step that prints nothing. */
-  static final Output NONE = new Output(0, "", "");
+  public static final Output NONE = new Output(0, "", "");
 
-  Output map(UnaryOperator<String> change) {
+  /** Standard output; the program must have succeeded. */
+  public String ok() {
+    assertThat(exitCode).as(toString()).isZero();
+    return out;
+  }
+
+  /** The last line of standard error; the program must have failed. */
+  public String refusal() {
+    assertThat(exitCode).as(toString()).isNotZero();
+    return err.lines().reduce("", (before, line) -> line);
+  }
+
+  public Output map(UnaryOperator<String> change) {
     return new Output(exitCode, change.apply(out), change.apply(err));
   }
 
   /** Without what matches. */
-  Output without(Pattern pattern) {
+  public Output without(Pattern pattern) {
     return map(text -> pattern.matcher(text).replaceAll("~"));
   }
 
   /** With its lines in the order of the alphabet. */
-  Output sorted() {
+  public Output sorted() {
     return map(text -> text.lines().sorted().collect(Collectors.joining("\n")));
   }
 

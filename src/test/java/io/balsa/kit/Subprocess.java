@@ -1,17 +1,23 @@
-package io.balsa.parity;
+package io.balsa.kit;
 
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** One run of {@code etcdctl}: what it prints is read while it runs. Any thread. */
-final class EtcdctlProcess {
+/** One run of a program that ends soon: what it prints is read while it runs. Any thread. */
+public final class Subprocess {
   /** What takes longer does not come. */
-  static final Duration LIMIT = Duration.ofSeconds(100);
+  public static final Duration LIMIT = Duration.ofSeconds(100);
 
   private final List<String> words;
   private final Process process;
@@ -21,10 +27,8 @@ final class EtcdctlProcess {
   private int expectedUpTo;
 
   /** Starts it. */
-  EtcdctlProcess(List<String> words) {
-    this.words = words;
-    ProcessBuilder builder = new ProcessBuilder(words);
-    builder.environment().put("ETCDCTL_API", "3");
+  public Subprocess(ProcessBuilder builder) {
+    words = builder.command();
     try {
       process = builder.start();
     } catch (IOException e) {
@@ -35,9 +39,64 @@ final class EtcdctlProcess {
             reading(process.getInputStream(), out), reading(process.getErrorStream(), err));
   }
 
+  /** Runs a program to its end, with standard error merged into standard output. */
+  public static Output run(String... command) {
+    return run(new ProcessBuilder(command).redirectErrorStream(true));
+  }
+
+  /** Runs a program to its end, without input; it must print UTF-8. */
+  public static Output run(ProcessBuilder builder) {
+    Subprocess process = new Subprocess(builder);
+    process.tellNoMore();
+    return process
+        .output()
+        .join()
+        .map(
+            bytes ->
+                new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
+  }
+
+  /** A JVM with the class path of the tests: its options, main class and arguments. */
+  public static ProcessBuilder java(String... arguments) {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            System.getProperty("java.home") + "/bin/java",
+            "-cp",
+            System.getProperty("java.class.path"));
+    builder.command().addAll(List.of(arguments));
+    return builder;
+  }
+
+  /** The real etcdctl, with the API of version 3. */
+  public static ProcessBuilder etcdctl(String endpoints, String... arguments) {
+    ProcessBuilder builder = new ProcessBuilder("etcdctl");
+    if (Stream.of(arguments).noneMatch(word -> word.startsWith("--endpoints="))) {
+      builder.command().add("--endpoints=" + endpoints);
+    }
+    builder.command().addAll(List.of(arguments));
+    builder.environment().put("ETCDCTL_API", "3");
+    return builder;
+  }
+
+  /** Whether the program is on the path. */
+  public static boolean isInstalled(String program) {
+    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+  }
+
+  /** Skips the test, and prints why, unless all these programs are on the path. */
+  public static void assumeInstalled(String... programs) {
+    for (String program : programs) {
+      if (!isInstalled(program)) {
+        System.out.println("skipped: not installed: " + program);
+        abort("not installed: " + program);
+      }
+    }
+  }
+
   private CompletableFuture<Void> reading(InputStream stream, StringBuilder text) {
     return CompletableFuture.runAsync(
-        () -> read(stream, text), task -> new Thread(task, "etcdctl-output").start());
+        () -> read(stream, text), task -> new Thread(task, "subprocess-output").start());
   }
 
   private void read(InputStream stream, StringBuilder text) {
@@ -55,7 +114,7 @@ final class EtcdctlProcess {
   }
 
   /** Gives it a text to read; it may not want it. */
-  void tell(String text) {
+  public void tell(String text) {
     try {
       process.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
       process.getOutputStream().flush();
@@ -65,7 +124,7 @@ final class EtcdctlProcess {
   }
 
   /** There is no more to read for it. */
-  void tellNoMore() {
+  public void tellNoMore() {
     try {
       process.getOutputStream().close();
     } catch (IOException ended) {
@@ -78,7 +137,7 @@ final class EtcdctlProcess {
    *
    * @throws AssertionError if it does not come
    */
-  synchronized void expect(String text) {
+  public synchronized void expect(String text) {
     String bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (true) {
@@ -100,24 +159,24 @@ final class EtcdctlProcess {
     }
   }
 
-  synchronized long printedLines() {
+  public synchronized long printedLines() {
     return out.chars().filter(printed -> printed == '\n').count();
   }
 
   /** Asks it to end. Not by its {@link Process}: that would close what is still to be read. */
-  void end() {
+  public void end() {
     process.toHandle().destroy();
   }
 
   /**
-   * Its exit code and all that it printed, when it has ended; it is killed when that takes long.
+   * Its exit code and all that it printed, one char for each byte. It is killed after the limit.
    */
-  CompletableFuture<Output> output() {
+  public CompletableFuture<Output> output() {
     return process
         .onExit()
-        .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
-        .whenComplete((ended, late) -> kill(late))
         .thenCombine(printed, (ended, none) -> ended.exitValue())
+        .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+        .whenComplete((exitCode, late) -> kill(late))
         .thenApply(exitCode -> new Output(exitCode, out.toString(), err.toString()));
   }
 
