@@ -85,52 +85,14 @@ class LayeringTest {
               List.of(
                   "data", "engine.request", "engine.ReplicaInput", "mvcc.auth", "mvcc.command")),
           entry("api", List.of()),
-          entry(
-              "port..",
-              List.of(
-                  "port..",
-                  "net",
-                  "data",
-                  "bus",
-                  "engine.request",
-                  "mvcc.auth",
-                  "mvcc.command",
-                  "protocol")),
-          entry(
-              "api.http",
-              List.of(
-                  "data",
-                  "bus",
-                  "engine.request",
-                  "logging",
-                  "mvcc.auth",
-                  "mvcc.command",
-                  "protocol",
-                  "port..",
-                  "api")),
-          entry(
-              "api.etcd..",
-              List.of(
-                  "data",
-                  "bus",
-                  "engine.request",
-                  "mvcc.auth",
-                  "mvcc.command",
-                  "protocol",
-                  "port..",
-                  "api",
-                  "api.etcd..")),
-          entry(
-              "api.eventbus",
-              List.of(
-                  "data",
-                  "bus",
-                  "engine.request",
-                  "mvcc.auth",
-                  "mvcc.command",
-                  "protocol",
-                  "port..",
-                  "api")),
+          entry("port.netty", List.of("data", "net", "protocol")),
+          entry("port", callsAnd("port.netty")),
+          entry("api.http", callsAnd("api", "logging")),
+          entry("api.eventbus", callsAnd("api")),
+          entry("api.etcd.transport", callsAnd("api.etcd.proto..", "port.netty.ShortAnswers")),
+          entry("api.etcd.service", callsAnd("api", "api.etcd.proto..", "api.etcd.transport")),
+          entry("api.etcd", callsAnd("api.etcd..", "port.netty.ShortAnswers")),
+          entry("client.recipe.DiscoveryBackend", List.of("port.netty.DefaultDiscovery")),
           entry(
               "client..",
               List.of(
@@ -205,6 +167,20 @@ class LayeringTest {
                   "logging",
                   "migration",
                   "verticle..")));
+
+  /** Who may use the {@code internal} packages of Vert.x: for contexts, close hooks and tracers. */
+  private static final List<String> VERTX_INTERNAL_USERS =
+      List.of(
+          "port.netty",
+          "StartedMember",
+          "member.Member",
+          "bus",
+          "client.link",
+          "client.recipe",
+          "load.Load",
+          "verticle.Turns",
+          "verticle.trace.Traces",
+          "verticle.peer.Frames");
 
   /** What the pure packages may import of Java. */
   private static final List<String> PURE_JAVA =
@@ -346,6 +322,25 @@ class LayeringTest {
   }
 
   @Test
+  void onePackageUsesTheImplementationOfVertx() {
+    // Vert.x generates the classes of rxjava3 itself.
+    assertThat(usesOfVertx("impl", List.of("port.netty", "rxjava3.."))).isEmpty();
+  }
+
+  @Test
+  void fewClassesUseTheInternalApiOfVertx() {
+    assertThat(usesOfVertx("internal", VERTX_INTERNAL_USERS)).isEmpty();
+  }
+
+  private static Stream<String> usesOfVertx(String part, List<String> except) {
+    return BALSA.stream()
+        .filter(type -> except.stream().noneMatch(each -> matches(type, each)))
+        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+        .filter(arrow -> target(arrow).getName().matches("io\\.vertx\\.(.*\\.)?" + part + "\\..*"))
+        .map(Dependency::getDescription);
+  }
+
+  @Test
   void thereAreNoCycles() {
     slices()
         .assignedFrom(new Parts())
@@ -424,6 +419,15 @@ class LayeringTest {
             "engine.disk",
             "engine.request");
     return Stream.concat(below, Stream.of(folders).map(name -> "engine.replica." + name)).toList();
+  }
+
+  /** What every way in for clients needs, and more. */
+  private static List<String> callsAnd(String... more) {
+    return Stream.concat(
+            Stream.of(
+                "data", "bus", "engine.request", "mvcc.auth", "mvcc.command", "protocol", "port"),
+            Stream.of(more))
+        .toList();
   }
 
   private static DescribedPredicate<JavaClass> isNot(Class<?> type) {

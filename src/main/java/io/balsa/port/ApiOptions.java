@@ -9,11 +9,11 @@ import io.vertx.core.net.ServerSSLOptions;
 import java.util.List;
 
 /**
- * The client port and its limits. The limits on what is in flight hold for each event loop.
+ * The client port and its limits. The package description says what each protects.
  *
  * @param listen the addresses to listen on, in cleartext or with TLS; port 0 picks a free one
  * @param tls certificates of the https addresses; null exactly if no address is https
- * @param memory bounds what all event loops have in flight together
+ * @param memory bounds the bytes that all event loops have in flight together
  * @param web which web pages may send requests
  * @param signedTokens checks tokens that are signed; null if the members store the tokens
  * @param version the version of Balsa to show
@@ -30,11 +30,6 @@ public record ApiOptions(
     SignedTokens signedTokens,
     String version,
     PrometheusMeterRegistry registry) {
-  private static final long HELD_REQUESTS_MIN = 4; // Half of it must fit a transaction in base64.
-
-  public static final long CALL_BYTES =
-      4 << 10; // What Vert.x and Netty keep of a call, without its body.
-
   /**
    * Limits on one request.
    *
@@ -77,20 +72,16 @@ public record ApiOptions(
   }
 
   /**
-   * Limits on what is in flight.
+   * Limits on the calls of each event loop.
    *
    * @param maxStreams calls at once on one HTTP/2 connection; a client keeps further ones back
    * @param maxRequests requests in flight, without watches; more are refused, and a client that is
    *     alone may have half of them
-   * @param maxHeldBytes bytes of requests until they are answered, and of long answers over HTTP
-   *     until the socket has taken them; more are refused. Incomplete requests and waiting answers
-   *     may use half of it. Answers of etcd's API have as much as this half for themselves; long
-   *     ranges wait for room in half of that
    * @param maxWatches open watches; more are refused
    * @param watchWindowBytes bytes of events that may wait for one watching client
    */
   public record FlightLimits(
-      long maxStreams, int maxRequests, long maxHeldBytes, int maxWatches, long watchWindowBytes) {}
+      long maxStreams, int maxRequests, int maxWatches, long watchWindowBytes) {}
 
   public ApiOptions {
     listen = List.copyOf(listen);
@@ -99,11 +90,6 @@ public record ApiOptions(
         listen.stream().anyMatch(Endpoint::tls) == (tls != null),
         "api: tls must be given exactly where an address is https: %s",
         listen);
-    Checks.argument(
-        inFlight.maxHeldBytes() >= request.maxBytes(),
-        "api: maxHeldBytes must hold one request: %d < %d",
-        inFlight.maxHeldBytes(),
-        request.maxBytes());
   }
 
   /**
@@ -121,9 +107,8 @@ public record ApiOptions(
         tls,
         new RequestLimits(1_572_864, 128),
         new Timeouts(7_000, 60_000, 5_000, 600_000),
-        new FlightLimits(
-            Http2Settings.DEFAULT_MAX_CONCURRENT_STREAMS, 8_192, 64 << 20, 1_000_000, 256 << 10),
-        PortMemory.unbounded(),
+        new FlightLimits(Http2Settings.DEFAULT_MAX_CONCURRENT_STREAMS, 8_192, 1_000_000, 256 << 10),
+        new PortMemory(64 << 20, 32 << 20, 1 << 30, 1, 0),
         WebAccess.OWN_PAGES,
         null,
         version,
@@ -140,12 +125,7 @@ public record ApiOptions(
             Math.max(timeouts.idleMillis, requestTimeoutMillis * 2),
             timeouts.drainMillis,
             timeouts.watchProgressMillis),
-        new FlightLimits(
-            inFlight.maxStreams,
-            inFlight.maxRequests,
-            Math.max(inFlight.maxHeldBytes, maxRequestBytes * HELD_REQUESTS_MIN),
-            inFlight.maxWatches,
-            inFlight.watchWindowBytes));
+        inFlight);
   }
 
   /** The same with another interval between two notices of progress. */
@@ -170,21 +150,15 @@ public record ApiOptions(
         request,
         timeouts,
         new FlightLimits(
-            maxStreams,
-            inFlight.maxRequests,
-            inFlight.maxHeldBytes,
-            inFlight.maxWatches,
-            inFlight.watchWindowBytes));
+            maxStreams, inFlight.maxRequests, inFlight.maxWatches, inFlight.watchWindowBytes));
   }
 
   /** The same with other limits on what is in flight. */
-  public ApiOptions withFlightLimits(
-      int maxRequests, long maxHeldBytes, int maxWatches, long watchWindowBytes) {
+  public ApiOptions withFlightLimits(int maxRequests, int maxWatches, long watchWindowBytes) {
     return with(
         request,
         timeouts,
-        new FlightLimits(
-            inFlight.maxStreams, maxRequests, maxHeldBytes, maxWatches, watchWindowBytes));
+        new FlightLimits(inFlight.maxStreams, maxRequests, maxWatches, watchWindowBytes));
   }
 
   private ApiOptions with(RequestLimits limits, Timeouts times, FlightLimits flight) {
@@ -210,7 +184,7 @@ public record ApiOptions(
   }
 
   /**
-   * The same with limits that fit the port's shares of the memory budget.
+   * The same with the port's shares of the memory budget. Set the request limits first.
    *
    * @param requestBytes for open calls and their bodies
    * @param answerBytes for answers that sockets have not taken
@@ -218,17 +192,9 @@ public record ApiOptions(
    * @param loops the number of event loops that divide the shares among them
    */
   public ApiOptions within(long requestBytes, long answerBytes, long watchBytes, int loops) {
-    long bodyBytes = request.maxBytes * HELD_REQUESTS_MIN;
-    PortMemory shares = new PortMemory(requestBytes, answerBytes, watchBytes, loops, bodyBytes / 2);
-    long heldBytes = Math.max(bodyBytes, Math.min(inFlight.maxHeldBytes, shares.calls.max()));
-    FlightLimits flight =
-        new FlightLimits(
-            inFlight.maxStreams,
-            inFlight.maxRequests,
-            heldBytes,
-            inFlight.maxWatches,
-            inFlight.watchWindowBytes);
+    long bodyBytes = 2L * request.maxBytes; // A transaction in base64.
+    PortMemory shares = new PortMemory(requestBytes, answerBytes, watchBytes, loops, bodyBytes);
     return new ApiOptions(
-        listen, tls, request, timeouts, flight, shares, web, signedTokens, version, registry);
+        listen, tls, request, timeouts, inFlight, shares, web, signedTokens, version, registry);
   }
 }

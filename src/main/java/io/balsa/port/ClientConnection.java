@@ -16,10 +16,14 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 public final class ClientConnection {
   private static final Buffer PING = Buffer.buffer("balsa up"); // Eight bytes, RFC 9113 §6.7.
 
+  // A dead client must lose its place in the queue of a lock sooner than an idle connection.
+  private static final int LONG_CALL_PINGS_PER_TIMEOUT = 3;
+
   private final HttpConnection connection;
   private final long number;
   private int calls;
-  private int requests; // Those of the calls that count as a request in flight.
+  int requests; // Those of the calls that count as a request in flight.
+  int longCalls; // Those that count as a watch.
   private long idleSinceNanos = System.nanoTime();
   private boolean isPinged; // And has not answered.
   private long pingedNanos;
@@ -49,40 +53,32 @@ public final class ClientConnection {
     }
   }
 
-  /** Counts a request in flight until {@link #leaveRequest}, or refuses it. */
-  void enterRequest(InFlightLimits limits) {
-    limits.enterRequest(requests);
-    requests++;
-  }
-
-  void leaveRequest(InFlightLimits limits) {
-    limits.leaveRequest();
-    requests--;
-  }
-
   /** The open writes of a connection of HTTP/2. */
   WriteBacklog backlog(EventLoopState loop) {
     if (backlog == null) {
-      backlog = WriteBacklog.install(connection, loop);
+      backlog =
+          WriteBacklog.install(
+              connection, loop.replica()::writeShare, loop.options().timeouts().unreadMillis());
     }
     return backlog;
   }
 
   /**
-   * Whether no call has been open for longer than {@code limitNanos}, and no ping was answered.
-   * Clients of gRPC keep a connection for later calls, and do not expect that it is closed. Call
-   * this several times within the limit: it also sends the pings.
+   * Whether the client is gone, or makes no use of the connection. Call this several times within
+   * the timeout: it also sends the pings. They keep a connection of HTTP/2 open while its long
+   * calls have nothing to send, and between calls, as clients of gRPC expect.
    */
-  boolean isAbandoned(long nowNanos, long limitNanos) {
-    if (calls > 0 || connection.protocolVersion() != HttpVersion.HTTP_2) {
-      return calls == 0 && nowNanos - idleSinceNanos > limitNanos;
+  boolean isAbandoned(long nowNanos, long timeoutNanos) {
+    if (connection.protocolVersion() != HttpVersion.HTTP_2 || (calls > 0 && longCalls == 0)) {
+      return calls == 0 && nowNanos - idleSinceNanos > timeoutNanos;
     }
     if (!isPinged) {
       isPinged = true;
       pingedNanos = nowNanos;
       connection.ping(PING).onSuccess(pong -> isPinged = false);
     }
-    return nowNanos - pingedNanos > limitNanos;
+    return nowNanos - pingedNanos
+        > timeoutNanos / (longCalls > 0 ? LONG_CALL_PINGS_PER_TIMEOUT : 1);
   }
 
   /**

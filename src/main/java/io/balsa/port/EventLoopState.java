@@ -3,33 +3,47 @@ package io.balsa.port;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.port.netty.OpenStreams;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
 
 /** What all calls on one event loop share, whichever API they use. */
 public record EventLoopState(
     Vertx vertx,
     ApiOptions options,
     ReplicaClient replica,
-    InFlightLimits limits,
-    OverloadRefusals refusals,
-    OpenStreams streams,
-    SlowClientTimeouts slowClients) {
-  /** The state of an event loop without calls. Must be called on that event loop. */
+    CallAdmission admission,
+    ResponsePool responses,
+    ClientConnections connections,
+    OpenStreams streams) {
+  /** The state of an event loop without calls. Call it in a verticle: its timers end with that. */
   public static EventLoopState of(Vertx vertx, ApiOptions options, ReplicaClient replica) {
+    PortMemory memory = options.memory();
+    long idleMillis = options.timeouts().idleMillis();
+    ResponsePool responses = new ResponsePool(memory);
+    ClientConnections connections = new ClientConnections(idleMillis);
+    vertx.setPeriodic(ResponsePool.CHECK_MILLIS, none -> responses.check(System.nanoTime()));
+    vertx.setPeriodic(
+        Math.max(1, idleMillis / ClientConnections.CHECKS_PER_TIMEOUT),
+        none -> connections.check());
     return new EventLoopState(
         vertx,
         options,
         replica,
-        new InFlightLimits(
-            options.inFlight().maxRequests(),
-            options.inFlight().maxHeldBytes(),
-            options.inFlight().maxWatches(),
-            options.memory()),
-        new OverloadRefusals(
-            options.inFlight().maxHeldBytes() / 2,
-            options.memory().refusals,
-            System::nanoTime,
-            (millis, step) -> vertx.setTimer(millis, none -> step.run())),
-        new OpenStreams(options.inFlight(), options.memory()),
-        new SlowClientTimeouts(vertx, options.timeouts().idleMillis()));
+        new CallAdmission(
+            options.inFlight().maxRequests(), options.inFlight().maxWatches(), memory),
+        responses,
+        connections,
+        new OpenStreams(memory.streams.used, memory.streams.max, memory.loops));
+  }
+
+  /** Puts a new connection under the limits. Call this before its first request. */
+  public void connected(HttpConnection connection) {
+    streams.watch(connection);
+    connections.of(connection);
+  }
+
+  /** Ends the long calls and refuses new ones, so that their clients go on with another member. */
+  public void stop() {
+    admission.stop();
+    connections.longCalls().forEach(InboundCall::serverStops);
   }
 }

@@ -1,5 +1,7 @@
 package io.balsa.port;
 
+import static io.balsa.port.netty.OpenStreams.STREAM_BYTES;
+
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
@@ -9,13 +11,11 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
-import java.util.concurrent.TimeUnit;
 
 /**
- * One call of a client, from its first byte to its end, and its account: the place that it takes of
- * the {@link InFlightLimits}, the bytes that it holds, and the time in which its request must be
- * complete. The account is closed once, whichever way the call ends. The documentation of this
- * package shows the states.
+ * One call of a client, from its first byte to its end, and its account: its place in the {@link
+ * CallAdmission}, the bytes that it holds, and the time for which it has waited for its client. The
+ * account is closed once, whichever way the call ends. The package description shows the states.
  *
  * <p>Confined to the event loop of its connection. A subclass knows one protocol: how a request is
  * read and how an answer is written.
@@ -32,6 +32,13 @@ public abstract class InboundCall {
     CLOSED
   }
 
+  /** What the call waits for, under the idle timeout. */
+  private enum Awaited {
+    NOTHING,
+    REST_OF_REQUEST,
+    READ_OF_ANSWER
+  }
+
   protected final EventLoopState loop;
   protected final HttpServerRequest request;
   protected final HttpServerResponse response;
@@ -39,8 +46,9 @@ public abstract class InboundCall {
   private State state = State.ARRIVED;
   private long heldBytes;
   private long slowBytes; // Included in heldBytes: the rest of the request has yet to arrive.
-  private boolean receiving; // Under the timeout for slow clients.
-  private long receivingSinceNanos;
+  private Awaited awaited = Awaited.NOTHING;
+  private long awaitedSinceNanos;
+  private Runnable atEnd; // Null for none.
   private boolean isWrite;
   private boolean invited; // The client was sent 100 (Continue).
   private Buffer body; // Null if there are no unread bytes.
@@ -51,7 +59,7 @@ public abstract class InboundCall {
     this.loop = loop;
     this.request = request;
     this.response = request.response();
-    this.client = loop.slowClients().of(request.connection());
+    this.client = loop.connections().of(request.connection());
     client.begin();
   }
 
@@ -82,22 +90,44 @@ public abstract class InboundCall {
    * @throws io.balsa.protocol.ProblemException if there are too many
    */
   protected final void enter() {
-    client.enterRequest(loop.limits());
+    loop.admission().enterRequest(client.requests, STREAM_BYTES);
+    client.requests++;
     state = State.REQUEST;
   }
 
   /**
-   * Counts the call as a watch, because it may take long. What it held as a request is released.
+   * Makes this a long call, which counts as a watch. What it held as a request is released.
    *
-   * @throws io.balsa.protocol.ProblemException if there are too many watches
+   * @throws io.balsa.protocol.ProblemException if there are too many watches, or the server stops
    */
   public final void enterWatch() {
-    loop.limits().enterWatch();
-    if (state == State.REQUEST) {
-      client.leaveRequest(loop.limits());
-    }
+    loop.admission().enterWatch();
+    leave();
     state = State.WATCH;
+    client.longCalls++;
+    loop.connections().longCalls.add(this);
+  }
+
+  private void leave() {
     release(heldBytes);
+    if (state == State.REQUEST) {
+      loop.admission().leaveRequest(STREAM_BYTES);
+      client.requests--;
+    } else if (state == State.WATCH) {
+      loop.admission().leaveWatch();
+      client.longCalls--;
+      loop.connections().longCalls.remove(this);
+    }
+  }
+
+  /** Ends a long call because the server stops. */
+  protected void serverStops() {
+    breakOff();
+  }
+
+  /** Lets a long call send something, several times within the idle timeout. */
+  protected void keepAlive() {
+    // Pings keep a connection of HTTP/2 open, and most long calls have messages of their own.
   }
 
   /** Asks the replica, in the turn of this client. A refusal is a reply like others. */
@@ -118,13 +148,13 @@ public abstract class InboundCall {
 
   /** Holds bytes of the request until the call is closed. */
   protected final void hold(long bytes) {
-    loop.limits().hold(bytes);
+    loop.admission().hold(bytes);
     heldBytes += bytes;
   }
 
   /** Holds bytes of a request that is still arriving. */
   protected final void holdSlow(long bytes) {
-    loop.limits().holdSlow(bytes);
+    loop.admission().holdSlow(bytes);
     heldBytes += bytes;
     slowBytes += bytes;
   }
@@ -137,8 +167,8 @@ public abstract class InboundCall {
   /** Releases bytes of the request, first those that count as slow. */
   protected final void release(long bytes) {
     long slow = Math.min(bytes, slowBytes);
-    loop.limits().settleSlow(slow);
-    loop.limits().release(bytes);
+    loop.admission().settleSlow(slow);
+    loop.admission().release(bytes);
     slowBytes -= slow;
     heldBytes -= bytes;
   }
@@ -147,39 +177,70 @@ public abstract class InboundCall {
    * Starts the time in which the client must complete what it sends, or {@link #late} is called.
    */
   protected final void startReceiving(long sinceNanos) {
-    if (!receiving) {
-      receiving = true;
-      receivingSinceNanos = sinceNanos;
-      loop.slowClients().add(this);
+    if (awaited == Awaited.NOTHING) {
+      await(Awaited.REST_OF_REQUEST, sinceNanos);
     }
   }
 
   /** The client owes nothing at the moment: what it sent is complete, or no longer awaited. */
   protected final void stopReceiving() {
-    if (receiving) {
-      receiving = false;
-      loop.slowClients().remove(this);
+    stopAwaiting(Awaited.REST_OF_REQUEST);
+  }
+
+  /** Aborts the call unless the client takes a write in time. One write at a time. */
+  public final Future<Void> inTime(Future<Void> written) {
+    await(Awaited.READ_OF_ANSWER, System.nanoTime());
+    return written.onComplete(none -> stopAwaiting(Awaited.READ_OF_ANSWER));
+  }
+
+  private void await(Awaited what, long sinceNanos) {
+    awaited = what;
+    awaitedSinceNanos = sinceNanos;
+    loop.connections().awaitingClient.add(this);
+  }
+
+  private void stopAwaiting(Awaited what) {
+    if (awaited == what) {
+      awaited = Awaited.NOTHING;
+      loop.connections().awaitingClient.remove(this);
     }
   }
 
   /** The whole request has arrived: what is held of it no longer depends on the client. */
   protected final void requestComplete() {
     stopReceiving();
-    loop.limits().settleSlow(slowBytes);
+    loop.admission().settleSlow(slowBytes);
     slowBytes = 0;
   }
 
-  /** Whether so many milliseconds have passed since the request began to arrive. */
-  protected final boolean hasTaken(long millis) {
-    return System.nanoTime() - receivingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(millis);
+  final long awaitedSinceNanos() {
+    return awaitedSinceNanos;
   }
 
-  final long receivingSinceNanos() {
-    return receivingSinceNanos;
+  final void timeOut() {
+    if (awaited == Awaited.REST_OF_REQUEST) {
+      late();
+    } else if (awaited == Awaited.READ_OF_ANSWER) {
+      stopAwaiting(awaited);
+      abort();
+    }
   }
 
   /** The client did not complete its request in time. */
   protected abstract void late();
+
+  /** Closes the call without a complete answer. A client that is still there is told so. */
+  public abstract void breakOff();
+
+  /** Runs a step when the call is closed, and closes it if its client disconnects. */
+  public final void whenOver(Runnable step) {
+    atEnd = step;
+    if (canAnswer()) {
+      response.closeHandler(none -> breakOff());
+    } else {
+      breakOff();
+    }
+  }
 
   /**
    * Returns all that the call holds.
@@ -191,18 +252,16 @@ public abstract class InboundCall {
       return false;
     }
     stopReceiving();
-    release(heldBytes);
-    if (state == State.REQUEST) {
-      client.leaveRequest(loop.limits());
-    } else if (state == State.WATCH) {
-      loop.limits().leaveWatch();
-    }
+    leave();
     if (isWrite && request.version() == HttpVersion.HTTP_2) {
       client.backlog(loop).remove();
     }
     state = State.CLOSED;
     body = null;
     client.end();
+    if (atEnd != null) {
+      atEnd.run();
+    }
     return true;
   }
 
@@ -295,15 +354,21 @@ public abstract class InboundCall {
   // ---- The answer
 
   /**
-   * Writes the refusal of a closed call at the time that {@link OverloadRefusals} chooses.
+   * Writes the refusal of a closed call, later if there are many.
    *
-   * @param millisMax how long it may wait at most
+   * @param millisMax how long it may be delayed at most
    */
   protected final void refuseOverload(long millisMax, Runnable refusal) {
-    loop.refusals()
-        .write(
-            millisMax,
-            () -> {
+    long millis = loop.admission().delayRefusal(System.nanoTime(), millisMax);
+    if (millis == 0) {
+      refusal.run();
+      return;
+    }
+    loop.vertx()
+        .setTimer(
+            millis,
+            none -> {
+              loop.admission().delayEnded();
               if (canAnswer()) {
                 refusal.run();
               }
@@ -311,8 +376,8 @@ public abstract class InboundCall {
   }
 
   /**
-   * Ends the response with an answer that holds no bytes of the {@link InFlightLimits}. A
-   * connection of HTTP/1.1 serves its next request after that.
+   * Ends the response with an answer that holds no bytes of the {@link ResponsePool}. A connection
+   * of HTTP/1.1 serves its next request after that.
    *
    * @param answer null for none
    * @return completes when the socket has taken it
@@ -336,25 +401,27 @@ public abstract class InboundCall {
    * it in time is cut off.
    */
   protected final Future<Void> send(Buffer part) {
-    loop.slowClients().sending(this);
-    return response.write(part).onComplete(none -> loop.slowClients().sent(this));
+    return inTime(response.write(part));
   }
 
   /**
-   * Writes a long answer and ends the response when the socket has taken it: responses that are
-   * ended earlier would fill the memory if a client sent many requests and read no answer.
+   * Writes a long answer, which is held in the {@link ResponsePool} until the socket has taken it.
+   * Only then is the response ended: otherwise a client that sent many requests and read no answer
+   * would fill the memory.
    *
-   * @param over called when the answer is no longer in memory
+   * @param head sets the headers
+   * @return false if there is no room; nothing was done then
    */
-  protected final void endWhenTaken(Buffer answer, Runnable over) {
+  protected final boolean tryEndHeld(Buffer answer, Runnable head) {
+    int length = answer.length();
+    if (!loop.responses().tryHoldAnswer(length)) {
+      return false;
+    }
+    head.run();
     (request.version() == HttpVersion.HTTP_2 ? sendInParts(answer) : response.write(answer))
-        .onComplete(
-            written -> {
-              over.run();
-              if (written.succeeded()) {
-                response.end();
-              }
-            });
+        .onComplete(none -> loop.responses().releaseAnswer(length))
+        .onSuccess(none -> response.end());
+    return true;
   }
 
   /**

@@ -13,12 +13,12 @@ import java.util.List;
  * Sends an answer of any length, all of it as it was at one revision.
  *
  * <p>One part is in memory at a time. The next one is read when the client has taken it and there
- * is room in the {@link InFlightLimits}, for which calls wait in turn.
+ * is room in the {@link ResponsePool}, for which calls wait in turn.
  */
 public final class LongAnswer {
   /**
-   * An answer of this length needs room in the {@link InFlightLimits}. That of a write cannot be
-   * read again when there is none, so it comes in parts from here on.
+   * An answer of this length needs room in the {@link ResponsePool}. That of a write cannot be read
+   * again when there is none, so it comes in parts from here on.
    */
   public static final int BYTES_MIN = 16 << 10;
 
@@ -61,7 +61,7 @@ public final class LongAnswer {
   private final Call call;
   private final long answer;
   private final long appliedRevision; // 0 of a read.
-  private final InFlightLimits limits;
+  private final ResponsePool pool;
   private final long partBytes; // Held while a part is read: an item may be longer than others.
 
   private Format format;
@@ -72,7 +72,7 @@ public final class LongAnswer {
     this.appliedRevision = isWrite ? opened.result().revision() : 0;
     this.call = call;
     this.answer = opened.answer();
-    this.limits = call.loop().limits();
+    this.pool = call.loop().responses();
     this.partBytes =
         opened.result().sections().stream()
             .mapToLong(Result.Section::longestBytes)
@@ -98,13 +98,13 @@ public final class LongAnswer {
 
   private void next() {
     if (!call.isClosed()) {
-      limits.whenRoomForAnswer(partBytes, this::ask);
+      pool.whenRoomForAnswer(partBytes, this::ask);
     }
   }
 
   private void ask() {
     if (call.isClosed()) {
-      limits.releaseAnswer(partBytes);
+      pool.releaseAnswer(partBytes);
       return;
     }
     call.loop()
@@ -130,7 +130,7 @@ public final class LongAnswer {
       }
     }
     if (call.isClosed()) {
-      limits.releaseAnswer(partBytes);
+      pool.releaseAnswer(partBytes);
     } else {
       send(part, !isOpen);
     }
@@ -139,11 +139,11 @@ public final class LongAnswer {
   private void send(Buffer part, boolean isLast) {
     isBegun = true;
     long heldBytes = Math.max(partBytes, part.length()); // JSON may be longer than was measured.
-    limits.growAnswer(heldBytes - partBytes);
+    pool.growAnswer(heldBytes - partBytes);
     call.sendPart(part)
         .onComplete(
             sent -> {
-              limits.releaseAnswer(heldBytes);
+              pool.releaseAnswer(heldBytes);
               if (sent.failed()) {
                 call.breakOff();
               } else if (isLast) {

@@ -1,11 +1,18 @@
 /**
- * What the client APIs share: the options of the client port, and the life of a call on it.
+ * The client port: the life of a call, and all limits that keep a member alive and fair under any
+ * client. The APIs ({@code io.balsa.api}) know protocols; they decide neither what is admitted nor
+ * how much is buffered.
  *
- * <p>An API checks a request, maps it to a {@link io.balsa.engine.request.Request}, makes one call
- * through {@link io.balsa.bus.ReplicaClient} and maps the reply. It makes no decision about data.
+ * <p>Each event loop has one {@link io.balsa.port.EventLoopState} with three parts. {@link
+ * io.balsa.port.CallAdmission} admits or refuses what comes in. {@link io.balsa.port.ResponsePool}
+ * makes what goes out wait for room. {@link io.balsa.port.ClientConnections} pings clients and
+ * times them out. Each client stream with watches has a {@link io.balsa.port.WatchPump}. Calls are
+ * counted for each loop; bytes come from {@link io.balsa.port.PortMemory}, the port's half of the
+ * request, answer and watch shares of the member's memory budget. Limits that need Netty are in
+ * {@code io.balsa.port.netty}.
  *
- * <p>Every call is an {@link io.balsa.port.InboundCall}. Its states, and what it counts as in the
- * {@link io.balsa.port.InFlightLimits}:
+ * <p>Every call is an {@link io.balsa.port.InboundCall}, which returns all that it holds when it is
+ * closed. A <em>long call</em> is a stream, or a call that waits for a lock.
  *
  * <pre>
  *   state     counts as   next state
@@ -15,12 +22,53 @@
  *   CLOSED    nothing
  * </pre>
  *
- * <p>Until its request is complete, a call is under the {@link io.balsa.port.SlowClientTimeouts}.
+ * <p>"Refused" below is HTTP 429, or gRPC {@code RESOURCE_EXHAUSTED} with etcd's "too many
+ * requests". Numbers are defaults.
  *
- * <p>While clients compete, a connection with many open writes is not read ({@link
- * io.balsa.port.netty.WriteBacklog}). What is left of a closed call of HTTP/2 counts among the
- * {@link io.balsa.port.netty.OpenStreams}.
+ * <table>
+ *   <caption>The limits of the client port, in the order in which a call meets them</caption>
+ *   <tr><th>limit</th><th>where</th><th>protects</th><th>the client sees</th></tr>
+ *   <tr><td>150 file descriptors stay free</td><td>{@code DescriptorReserve}</td>
+ *       <td>the member's own files</td><td>a new connection is closed</td></tr>
+ *   <tr><td>16 KiB read per turn from a connection with 64 open calls</td>
+ *       <td>{@code ReadShare}</td><td>other clients' latency</td><td>TCP backpressure</td></tr>
+ *   <tr><td>a connection's share of open writes</td><td>{@code WriteBacklog}</td>
+ *       <td>short GC pauses</td><td>TCP backpressure, for 0.1 s at most</td></tr>
+ *   <tr><td>16 KiB of request line, 16 KiB of headers (HTTP/2: 80 KiB together)</td>
+ *       <td>{@code ClientServer}</td><td>the heap</td><td>414, 431</td></tr>
+ *   <tr><td>{@code --max-concurrent-streams}</td><td>{@code ClientServer}</td>
+ *       <td>other connections</td><td>its HTTP/2 library queues further calls</td></tr>
+ *   <tr><td>1,000,000 stream resets in 30 s</td><td>{@code ClientServer}</td>
+ *       <td>CPU</td><td>GOAWAY</td></tr>
+ *   <tr><td>8,192 requests per loop; for one connection as many as are still free</td>
+ *       <td>{@code CallAdmission}</td><td>latency, other clients</td><td>refused</td></tr>
+ *   <tr><td>{@code --max-request-bytes}</td><td>each API, as it reads a body</td>
+ *       <td>the heap, the log</td><td>413, or etcd's error</td></tr>
+ *   <tr><td>calls and bodies: 7/8 of the request bytes; half of that for slow clients</td>
+ *       <td>{@code CallAdmission}</td><td>the heap, fast clients</td><td>refused</td></tr>
+ *   <tr><td>watches: 1,000,000 per loop, 7/8 of the watch bytes</td>
+ *       <td>{@code CallAdmission}</td><td>the heap</td><td>refused</td></tr>
+ *   <tr><td>1,000 prompt refusals a second per loop</td><td>{@code CallAdmission}</td>
+ *       <td>CPU for admitted calls</td><td>further refusals come up to 1 s late</td></tr>
+ *   <tr><td>unread answers of 16 KiB or more: the answer bytes</td>
+ *       <td>{@code ResponsePool}, {@code LongAnswer}</td><td>the heap</td>
+ *       <td>a read waits and comes in parts, or is refused if it cannot; a write never is</td></tr>
+ *   <tr><td>256 KiB of unread events per watch</td><td>{@code WatchPump}</td><td>the heap</td>
+ *       <td>the watch pauses; after some seconds it is resumed from the history, or ends as slow
+ *       </td></tr>
+ *   <tr><td>unread messages: 64 KiB per stream; for all, the watch bytes that are free</td>
+ *       <td>{@code ResponseStream}, {@code ResponsePool}</td><td>the heap</td>
+ *       <td>the stream pauses; it is reset if it reads nothing for 10 s while others wait</td></tr>
+ *   <tr><td>HTTP/2 streams, also those of ended calls: the request bytes and 8 MiB</td>
+ *       <td>{@code OpenStreams}</td><td>the heap</td>
+ *       <td>the connection with the most is closed</td></tr>
+ *   <tr><td>60 s to complete a request or to take a part of an answer</td>
+ *       <td>{@code ClientConnections}</td><td>all shares</td><td>408, or the call ends</td></tr>
+ *   <tr><td>60 s without a call or an answered ping; 20 s for a ping beside a long call</td>
+ *       <td>{@code ClientConnections}</td><td>descriptors, lock queues</td>
+ *       <td>the connection is closed</td></tr>
+ * </table>
  *
- * <p>Start with {@link io.balsa.port.InboundCall}, then {@code io.balsa.api.http}.
+ * <p>Start with {@link io.balsa.port.InboundCall}, then {@link io.balsa.port.CallAdmission}.
  */
 package io.balsa.port;

@@ -8,6 +8,7 @@ import io.balsa.data.Endpoint;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.netty.ClientServer;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
@@ -55,9 +56,9 @@ final class MetricsVerticle extends VerticleBase {
       servers.add(
           vertx
               .createHttpServer(server)
-              .connectionHandler(loop.slowClients()::of)
+              .connectionHandler(loop::connected)
               .requestHandler(http)
-              .invalidRequestHandler(HttpApi::refuseMalformed));
+              .invalidRequestHandler(ClientServer::refuseMalformed));
       listening.add(
           ListenAddresses.listen(
               vertx,
@@ -71,7 +72,6 @@ final class MetricsVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    loop.slowClients().stop();
     return Future.join(servers.stream().map(HttpServer::close).toList())
         .eventually(loop.replica()::close);
   }

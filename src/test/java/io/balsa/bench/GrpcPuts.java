@@ -18,7 +18,7 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
-import io.balsa.verticle.ApiVerticle;
+import io.balsa.port.netty.ClientServer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Context;
@@ -211,9 +211,7 @@ public final class GrpcPuts {
             promise ->
                 loop.runOnContext(
                     none ->
-                        vertx
-                            .createHttpServer()
-                            .connectionHandler(ApiVerticle::flushTogether)
+                        ClientServer.create(vertx, null, Integer.MAX_VALUE, 60_000, each -> {})
                             .requestHandler(path.open())
                             .listen(0, "127.0.0.1")
                             .map(

@@ -121,7 +121,10 @@ class EventBusOutcomesTest {
     assertRefusedAfter(10, PUT, "10 requests are in flight, the limit is 10");
     JsonObject large = PUT.copy().put("value", "x".repeat(999));
     assertRefusedAfter(
-        5, large, "5000 bytes of bodies are in flight, the limit is 5000, wanted 1000");
+        5,
+        large,
+        "requests take 5000 bytes, the limit for all clients is 5000, wanted 1000;"
+            + " try again later, or raise the member's memory budget");
     assertRefusedAfter(10, PUT, "10 requests are in flight, the limit is 10");
   }
 

@@ -13,22 +13,21 @@ import io.balsa.api.etcd.service.LockService;
 import io.balsa.api.etcd.service.MaintenanceService;
 import io.balsa.api.etcd.service.Observation;
 import io.balsa.api.etcd.service.Reflection;
+import io.balsa.api.etcd.service.Snapshots;
 import io.balsa.api.etcd.service.WatchService;
 import io.balsa.api.etcd.transport.GrpcCall;
 import io.balsa.api.etcd.transport.GrpcMetrics;
 import io.balsa.api.etcd.transport.GrpcStream;
 import io.balsa.api.etcd.transport.JsonGateway;
-import io.balsa.api.etcd.transport.LongCalls;
-import io.balsa.api.etcd.transport.ShortAnswers;
+import io.balsa.api.etcd.transport.LeaderCheck;
 import io.balsa.api.etcd.transport.StatusException;
 import io.balsa.api.etcd.transport.StreamMethod;
 import io.balsa.api.etcd.transport.UnaryMethod;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.netty.ShortAnswers;
 import io.balsa.protocol.GrpcCode;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpVersion;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -37,42 +36,37 @@ import java.util.stream.Stream;
 
 /** The v3 API of etcd on one event loop: gRPC, and the same methods as JSON. */
 public final class EtcdApi {
-  private static final String GRPC = "application/grpc";
-  private static final String GRPC_WEB = "application/grpc-web"; // Another protocol.
   private static final int METHOD_NOT_ALLOWED = 405;
-
   private static final long METRICS_MILLIS = 1_000; // Less than between two scrapes.
 
   private final EventLoopState loop;
   private final GrpcMetrics metrics;
   private final ShortAnswers answers;
-  private final LongCalls calls;
   private final Map<String, UnaryMethod> unary = new HashMap<>();
   private final Map<String, StreamMethod> streaming = new HashMap<>();
   private final JsonGateway gateway;
-  private final long metricsTimer;
 
-  /** Must be called on the event loop that it will serve. */
+  /** Call it in the verticle that it will serve: its timers end with that. */
   public EtcdApi(EventLoopState loop) {
     this.loop = loop;
-    this.metrics = new GrpcMetrics(loop.options().registry());
+    this.metrics = new GrpcMetrics(loop.options().registry(), EtcdApi::type);
     this.answers = new ShortAnswers(loop.vertx());
-    this.calls = new LongCalls(loop);
     new KvService(loop).register(unary);
     new AuthService(loop).register(unary);
     new ClusterService().register(unary);
     new MaintenanceService().register(unary);
     new LeaseService().register(unary);
-    new LockService(calls).register(unary);
-    new ElectionService(calls).register(unary);
+    new LockService().register(unary);
+    new ElectionService().register(unary);
     new HealthService().register(unary);
     new WatchService(loop).register(streaming);
     streaming.put(KeepAlives.METHOD, KeepAlives::new);
     streaming.put(Observation.METHOD, Observation::new);
     streaming.put(HealthWatch.METHOD, HealthWatch::new);
     new Reflection().register(streaming);
-    this.gateway = new JsonGateway(loop, calls, unary, streaming);
-    this.metricsTimer = loop.vertx().setPeriodic(METRICS_MILLIS, none -> metrics.count());
+    this.gateway = new JsonGateway(loop, Reflection.SERVED, unary, streaming);
+    LeaderCheck.start(loop);
+    loop.vertx().setPeriodic(METRICS_MILLIS, none -> metrics.count());
   }
 
   /** The paths of all methods that are served over gRPC. */
@@ -94,7 +88,7 @@ public final class EtcdApi {
 
   /** Serves a request if it is gRPC; returns whether it is. */
   public boolean serveGrpc(HttpServerRequest request) {
-    if (!isGrpc(request)) {
+    if (!GrpcCall.isGrpc(request)) {
       return false;
     }
     if (!HttpMethod.POST.equals(request.method())) { // Status and text of gRPC for Go.
@@ -111,7 +105,7 @@ public final class EtcdApi {
       new GrpcCall(loop, answers, metrics.begin(request), request, method).begin();
     } else if (stream != null) {
       metrics.open(request);
-      new GrpcStream(loop, calls, request).begin(stream);
+      new GrpcStream(loop, request).begin(stream);
     } else {
       GrpcCall.refuse(
           request.response(), new StatusException(GrpcCode.UNIMPLEMENTED, unknown(request.path())));
@@ -131,17 +125,12 @@ public final class EtcdApi {
         : "unknown service " + service;
   }
 
-  /** Ends the long calls, which would keep the server from stopping. */
-  public void stop() {
-    loop.vertx().cancelTimer(metricsTimer);
-    calls.stop();
-  }
-
-  public static boolean isGrpc(HttpServerRequest request) {
-    String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
-    return type != null
-        && type.startsWith(GRPC)
-        && !type.startsWith(GRPC_WEB)
-        && request.version() == HttpVersion.HTTP_2;
+  /** The label {@code grpc_type} of a method. */
+  private static String type(String path) {
+    return switch (path) {
+      case WatchService.WATCH, KeepAlives.METHOD -> "bidi_stream";
+      case Snapshots.METHOD, Observation.METHOD, HealthWatch.METHOD -> "server_stream";
+      default -> path.startsWith(Reflection.PREFIX) ? "bidi_stream" : "unary";
+    };
   }
 }

@@ -7,7 +7,7 @@ import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
-import io.balsa.port.InFlightLimits;
+import io.balsa.port.CallAdmission;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.JsonText;
 import io.vertx.core.Future;
@@ -47,8 +47,8 @@ public final class EventBusApi {
             options.clustered()
                 ? Collector.Limit.encoded(JsonText::length)
                 : Collector.Limit.inProcess());
-    InFlightLimits admission =
-        new InFlightLimits(options.requestsMax(), options.heldBytesMax(), options.watchesMax());
+    CallAdmission admission =
+        new CallAdmission(options.requestsMax(), options.heldBytesMax(), options.watchesMax());
     kv = new KvRequests(options, collector, admission);
     String control = EventBusNames.WATCH + "." + UUID.randomUUID();
     watches = new WatchRequests(vertx, options, replica, collector, admission, control);

@@ -3,7 +3,7 @@ package io.balsa.api.eventbus;
 import io.balsa.bus.Collector;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.Once;
-import io.balsa.port.InFlightLimits;
+import io.balsa.port.CallAdmission;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.IdempotencyKey;
 import io.balsa.protocol.JsonTree;
@@ -18,20 +18,19 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Requests about keys and leases: each is read, asked of the replica, and answered once. */
 final class KvRequests {
   private final EventBusOptions options;
   private final Collector collector;
-  private final InFlightLimits admission;
+  private final CallAdmission admission;
   private final Requests.Limits limits;
   // In flight, with the bytes that each holds, in the order in which they came.
   private final Map<BusRequest, Long> open = new LinkedHashMap<>();
   private final Promise<Void> idle = Promise.promise();
   private boolean stopping;
 
-  KvRequests(EventBusOptions options, Collector collector, InFlightLimits admission) {
+  KvRequests(EventBusOptions options, Collector collector, CallAdmission admission) {
     this.options = options;
     this.collector = collector;
     this.admission = admission;
@@ -54,9 +53,7 @@ final class KvRequests {
     if (stopping) {
       throw new ProblemException(Problem.stopping(false));
     }
-    admission.enterRequest(0); // All senders have the limit together.
-    open.put(request, 0L);
-    admission.hold(bytes);
+    admission.enterRequest(0, bytes); // All senders have the limit together.
     open.put(request, bytes);
   }
 
@@ -66,8 +63,7 @@ final class KvRequests {
     if (bytes == null) {
       return false;
     }
-    admission.release(bytes);
-    admission.leaveRequest();
+    admission.leaveRequest(bytes);
     if (stopping && open.isEmpty()) {
       idle.tryComplete();
     }
@@ -116,7 +112,7 @@ final class KvRequests {
 
   private static ProblemException unknown(String op) {
     String known =
-        Stream.of(RequestKind.values()).map(RequestKind::busName).collect(Collectors.joining(", "));
+        RequestKind.onEventBus().map(RequestKind::busName).collect(Collectors.joining(", "));
     return ProblemException.invalid(
         "header op: found " + Problem.quote(op) + ", expected one of " + known);
   }

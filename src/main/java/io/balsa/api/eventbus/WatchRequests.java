@@ -4,7 +4,7 @@ import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
-import io.balsa.port.InFlightLimits;
+import io.balsa.port.CallAdmission;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;
@@ -24,7 +24,7 @@ final class WatchRequests {
   private final ReplicaClient replica;
   private final Collector collector;
   // A watch has its place until it is over and its events are answered.
-  private final InFlightLimits admission;
+  private final CallAdmission admission;
   private final String control;
   private final Map<String, WatchDelivery> open = new LinkedHashMap<>();
   private boolean stopping;
@@ -35,7 +35,7 @@ final class WatchRequests {
       EventBusOptions options,
       ReplicaClient replica,
       Collector collector,
-      InFlightLimits admission,
+      CallAdmission admission,
       String control) {
     this.vertx = vertx;
     this.options = options;

@@ -8,7 +8,6 @@ import io.balsa.mvcc.command.Once;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.InboundCall;
 import io.balsa.port.LongAnswer;
-import io.balsa.port.OverloadRefusals;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.IdempotencyKey;
 import io.balsa.protocol.JsonText;
@@ -55,7 +54,6 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   private Once once; // Null without an idempotency key.
   private boolean called; // The replica may have done what was asked.
   private Future<Void> answered; // Null until there is a whole answer.
-  private Runnable atEnd; // Null unless the answer comes in parts.
   private boolean refusedTooMuch; // The rest of a refused body is not read any more.
 
   /**
@@ -226,7 +224,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
 
   /** Whether {@link #replyHeld} has room for so many bytes. If not, read the answer in parts. */
   boolean hasRoomFor(int bytes) {
-    return !needsRoom(bytes) || loop.limits().hasRoomForAnswer(bytes);
+    return !needsRoom(bytes) || loop.responses().hasRoomForAnswer(bytes);
   }
 
   private boolean needsRoom(int bytes) {
@@ -235,23 +233,13 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
 
   /** Answers with a body that counts among the answers until the socket has taken it. */
   void replyHeld(CharSequence contentType, Buffer body) {
-    int length = body.length();
-    if (needsRoom(length) && loop.limits().tryHoldAnswer(length)) {
-      settle(OK);
-      head(OK, contentType, body);
-      endWhenTaken(body, () -> loop.limits().releaseAnswer(length));
-    } else {
+    Runnable head =
+        () -> {
+          settle(OK);
+          head(OK, contentType, body);
+        };
+    if (!needsRoom(body.length()) || !tryEndHeld(body, head)) {
       reply(OK, contentType, body);
-    }
-  }
-
-  @Override
-  public void whenOver(Runnable step) {
-    atEnd = step;
-    if (canAnswer()) {
-      response.closeHandler(none -> settle(CLIENT_GONE));
-    } else {
-      settle(CLIENT_GONE);
     }
   }
 
@@ -329,8 +317,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     if (problem.status() != TOO_MANY_REQUESTS) {
       reply(problem.status(), Problem.CONTENT_TYPE, body);
     } else if (settle(TOO_MANY_REQUESTS)) {
-      refuseOverload(
-          OverloadRefusals.WAIT_MILLIS, () -> write(TOO_MANY_REQUESTS, Problem.CONTENT_TYPE, body));
+      refuseOverload(Long.MAX_VALUE, () -> write(TOO_MANY_REQUESTS, Problem.CONTENT_TYPE, body));
     }
   }
 
@@ -344,9 +331,6 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
       return false;
     }
     metrics.record(route, method(), status, System.nanoTime() - startNanos);
-    if (atEnd != null) {
-      atEnd.run();
-    }
     return canAnswer();
   }
 

@@ -7,13 +7,9 @@ import static io.vertx.core.http.HttpMethod.PUT;
 
 import io.balsa.data.Bytes;
 import io.balsa.port.EventLoopState;
-import io.balsa.protocol.JsonText;
-import io.balsa.protocol.Problem;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Handler;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -117,31 +113,6 @@ public final class HttpApi implements Handler<HttpServerRequest> {
   @Override
   public void handle(HttpServerRequest request) {
     router.handle(request);
-  }
-
-  /** Answers a request whose first line is longer than the server takes. */
-  public static void refuseLongLine(HttpServerRequest request, int bytesMax) {
-    refuse(request, Problem.uriTooLong("request line: longer than " + bytesMax + " bytes"));
-  }
-
-  /** Answers a request with more headers than the server takes. */
-  public static void refuseLongHeaders(HttpServerRequest request, int bytesMax) {
-    refuse(request, Problem.headersTooLarge("headers: longer than " + bytesMax + " bytes"));
-  }
-
-  /** Answers what is not HTTP. */
-  public static void refuseMalformed(HttpServerRequest request) {
-    refuse(request, Problem.invalid("request: malformed HTTP"));
-  }
-
-  private static void refuse(HttpServerRequest request, Problem problem) {
-    request
-        .response()
-        .setStatusCode(problem.status())
-        .putHeader(HttpHeaders.CONTENT_TYPE, Problem.CONTENT_TYPE)
-        .end(JsonText.of(problem::write))
-        // Not close(), which lets the other streams of HTTP/2 continue for a while.
-        .onComplete(none -> request.connection().shutdown(0, TimeUnit.SECONDS));
   }
 
   /** Ends the watches, which would keep the server from stopping. */

@@ -2,9 +2,6 @@ package io.balsa.api.http;
 
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.JsonWriter;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServerResponse;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,22 +15,17 @@ final class JsonReply {
   private static final int OK = 200;
 
   private final Exchange exchange;
-  private final HttpServerResponse response;
   private final Iterator<Consumer<JsonWriter>> parts;
   private final JsonText json = new JsonText();
-  private final PacedResponse paced;
-  private boolean started;
 
   private JsonReply(Exchange exchange, List<Consumer<JsonWriter>> parts) {
     this.exchange = exchange;
-    this.response = exchange.response();
     this.parts = parts.iterator();
-    this.paced = new PacedResponse(response, () -> exchange.run(this::write));
   }
 
   /** Answers with one document, of which each of {@code parts} writes a piece. */
   static void send(Exchange exchange, List<Consumer<JsonWriter>> parts) {
-    new JsonReply(exchange, parts).paced.proceed();
+    new JsonReply(exchange, parts).write();
   }
 
   private void write() {
@@ -41,38 +33,24 @@ final class JsonReply {
       exchange.settle(OK);
       return;
     }
-    while (parts.hasNext()) {
+    while (parts.hasNext() && json.size() < PART_BYTES) {
       parts.next().accept(json);
-      if (json.size() >= PART_BYTES && parts.hasNext()) {
-        start();
-        if (exchange.method() == HttpMethod.HEAD) {
-          break;
-        }
-        paced.write(json.take(), () -> {});
-        if (!paced.hasRoom()) {
-          return;
-        }
-      }
     }
-    if (!started) {
+    if (parts.hasNext() || exchange.response().headWritten()) {
+      exchange.whenOver(() -> {}); // Notices a client that disconnects.
+      exchange.sendPart(json.take()).onComplete(sent -> proceed(sent.succeeded()));
+    } else {
       exchange.reply(OK, json);
-    } else if (exchange.settle(OK)) {
-      if (exchange.method() == HttpMethod.HEAD) {
-        response.end();
-      } else {
-        response.end(json.take());
-      }
     }
   }
 
-  private void start() {
-    if (!started) {
-      started = true;
-      response
-          .setStatusCode(OK)
-          .putHeader(HttpHeaders.CONTENT_TYPE, Exchange.JSON)
-          .setChunked(true);
-      response.closeHandler(none -> exchange.settle(OK));
+  private void proceed(boolean isSent) {
+    if (!isSent) {
+      exchange.breakOff();
+    } else if (parts.hasNext()) { // In another turn: a write may complete at once.
+      exchange.loop().vertx().runOnContext(none -> exchange.run(this::write));
+    } else {
+      exchange.replyEnd();
     }
   }
 }

@@ -5,7 +5,6 @@ import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.port.EventLoopState;
-import io.balsa.port.InFlightLimits;
 import io.balsa.port.PumpedWatch;
 import io.balsa.port.WatchPump;
 import io.balsa.protocol.ItemJson;
@@ -153,13 +152,11 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet {
 
   /** Counts what the replica no longer does, or drops the client if there is no room for that. */
   private void countUnread() {
-    InFlightLimits limits = loop.limits();
     long bytes = isGone ? 0 : uncountedBytes();
-    if (bytes > unreadBytes && limits.sendingBytes() > limits.sendingBytesMax() / 2) {
-      abort();
-    } else {
-      limits.countSending(bytes - unreadBytes);
+    if (loop.responses().tryCountUnread(bytes - unreadBytes)) {
       unreadBytes = bytes;
+    } else {
+      abort();
     }
   }
 

@@ -44,7 +44,7 @@ final class WatchResource {
     if (stopped) {
       throw new ProblemException(Problem.stopping(false));
     }
-    loop.limits().enterWatch();
+    loop.admission().enterWatch();
     SseWatch stream = new SseWatch(loop, exchange, keys, from, previous, aliveMillis);
     open.add(stream);
     stream.begin(() -> ended(stream));
@@ -58,6 +58,6 @@ final class WatchResource {
 
   private void ended(SseWatch stream) {
     open.remove(stream);
-    loop.limits().leaveWatch();
+    loop.admission().leaveWatch();
   }
 }

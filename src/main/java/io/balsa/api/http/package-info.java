@@ -10,10 +10,7 @@
  * library's {@code CorsHandler} knows nothing of DNS rebinding, and its {@code BodyHandler} cannot
  * count a body against the member's memory budget, so neither is used.
  *
- * <p>Memory is bounded: bodies ({@code Exchange}), requests in flight ({@code InFlightLimits}),
- * long answers ({@code LongAnswer}, {@code JsonReply}) and watches ({@code SseWatch}) cost a fixed
- * amount each, however slow or hostile the client is. A request must be complete in time ({@code
- * SlowClientTimeouts}), and slow clients may use half of the limits.
+ * <p>An {@code Exchange} is a call under the limits of {@link io.balsa.port}.
  *
  * <p>The live page at {@code /} is files without data ({@code PageResource}). It asks this API as
  * the user who looks at it: {@code /v1/history} for the last ten minutes of this member, and {@code

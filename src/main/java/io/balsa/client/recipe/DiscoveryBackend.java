@@ -1,11 +1,11 @@
 package io.balsa.client.recipe;
 
+import io.balsa.port.netty.DefaultDiscovery;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.servicediscovery.Record;
-import io.vertx.servicediscovery.impl.DefaultServiceDiscoveryBackend;
 import io.vertx.servicediscovery.spi.ServiceDiscoveryBackend;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -52,7 +52,7 @@ public final class DiscoveryBackend implements ServiceDiscoveryBackend {
         .filter(provider -> provider.type() != DiscoveryBackend.class)
         .findFirst()
         .map(ServiceLoader.Provider::get)
-        .orElseGet(DefaultServiceDiscoveryBackend::new);
+        .orElseGet(DefaultDiscovery::backend);
   }
 
   @Override

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * a connection only after its first request: too late to count connections without requests, or to
  * change how the first request is read.
  */
-public final class AcceptedConnections extends VertxWrapper {
+final class AcceptedConnections extends VertxWrapper {
   private final Transport transport;
 
   private AcceptedConnections(VertxInternal vertx, ChannelHandler acceptor) {
@@ -44,8 +44,7 @@ public final class AcceptedConnections extends VertxWrapper {
    * @param accept whether a connection may stay; called on a separate thread, one call at a time
    *     for each port
    */
-  public static HttpServer server(
-      Vertx vertx, HttpServerOptions options, Predicate<Channel> accept) {
+  static HttpServer server(Vertx vertx, HttpServerOptions options, Predicate<Channel> accept) {
     VertxInternal internal = (VertxInternal) vertx;
     return new CleanableHttpServer(
         internal,

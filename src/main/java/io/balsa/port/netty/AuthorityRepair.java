@@ -1,6 +1,5 @@
 package io.balsa.port.netty;
 
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -8,9 +7,7 @@ import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.HostAndPort;
-import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * Corrects the {@code :authority} of HTTP/2 requests from etcd clients. It should be host and port,
@@ -18,7 +15,7 @@ import io.vertx.core.net.impl.ConnectionBase;
  * one ({@code endpoint status}, {@code defrag}), and etcd's client 3.5.0 sends a list of all
  * endpoints. etcd accepts both.
  */
-public final class AuthorityRepair extends Http2FrameListenerDecorator {
+final class AuthorityRepair extends Http2FrameListenerDecorator {
   private static final String MARK = "://";
   private static final String NO_HOST = "invalid"; // Never resolves (RFC 2606).
 
@@ -29,9 +26,8 @@ public final class AuthorityRepair extends Http2FrameListenerDecorator {
   }
 
   /** Call this for a new connection, before its first request. */
-  public static void install(HttpConnection connection) {
-    ChannelHandler handler = ((ConnectionBase) connection).channelHandlerContext().handler();
-    if (handler instanceof Http2ConnectionHandler http2) {
+  static void install(ChannelHandlerContext context) {
+    if (context.handler() instanceof Http2ConnectionHandler http2) {
       http2.decoder().frameListener(new AuthorityRepair(http2.decoder().frameListener()));
     }
   }

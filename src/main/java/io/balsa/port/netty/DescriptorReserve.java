@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Counts all descriptors of the process. Any thread.
  */
-public final class DescriptorReserve {
+final class DescriptorReserve {
   /** The reserve of this process. */
-  public static final DescriptorReserve PROCESS = ofProcess();
+  static final DescriptorReserve PROCESS = ofProcess();
 
   private static final Logger LOG = LoggerFactory.getLogger(DescriptorReserve.class);
   private static final long RESERVED = 150; // As etcd: for files, other members and the JVM.
@@ -53,7 +53,7 @@ public final class DescriptorReserve {
   }
 
   /** Whether a connection that has just been accepted may stay. */
-  public synchronized boolean hasRoom() {
+  synchronized boolean hasRoom() {
     long now = nanos.getAsLong();
     long age = now - countedNanos;
     if (age >= COUNT_NANOS || free == 0 && (!full || age >= RECOUNT_NANOS)) {

@@ -2,6 +2,7 @@ package io.balsa.port.netty;
 
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -9,9 +10,8 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.impl.ShutdownEvent;
 import java.util.concurrent.TimeUnit;
 
@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * connections stay for a moment after the port is closed, and the next answer on each is its last.
  * {@link LastStreams} does this for HTTP/2.
  */
-public final class LastRequests extends ChannelDuplexHandler {
+final class LastRequests extends ChannelDuplexHandler {
   /** Longer than writes pause while another member takes over the lead. */
   private static final long STAY_MILLIS = 500;
 
@@ -29,17 +29,11 @@ public final class LastRequests extends ChannelDuplexHandler {
 
   private LastRequests() {}
 
-  /** Call this for a new connection, before its first request. */
-  public static void install(HttpConnection connection) {
-    ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
-    context
-        .pipeline()
-        .addBefore(
-            context.name(),
-            null,
-            context.handler() instanceof Http2ConnectionHandler
-                ? new LastStreams(connection, STAY_MILLIS)
-                : new LastRequests());
+  /** The handler for a new connection, in front of that of Vert.x. */
+  static ChannelHandler of(HttpConnection connection) {
+    return connection.protocolVersion() == HttpVersion.HTTP_2
+        ? new LastStreams(connection, STAY_MILLIS)
+        : new LastRequests();
   }
 
   @Override

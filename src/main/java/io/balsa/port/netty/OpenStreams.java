@@ -1,7 +1,5 @@
 package io.balsa.port.netty;
 
-import io.balsa.port.ApiOptions;
-import io.balsa.port.PortMemory;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -18,48 +16,47 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Bounds the memory of the streams of HTTP/2 on one event loop. A stream outlives its call, and the
- * call's place in the {@code InFlightLimits}, until the client has sent all of the request and
- * taken all of the answer. Refusals cannot bound that, because they are such answers too.
+ * call's admission, until the client has sent all of the request and taken all of the answer.
+ * Refusals cannot bound that, because they are such answers too.
  *
  * <p>Streams that lack only the rest of their request are reset without an error (RFC 9113 §8.1)
  * when there are many. Not always, because some clients then report a failure in place of the
  * answer. If all streams still take too much, the connection that takes most is closed.
  */
 public final class OpenStreams {
+  /** What Vert.x and Netty keep of a call, without its body. */
+  public static final long STREAM_BYTES = 4 << 10;
+
   private static final Logger LOG = LoggerFactory.getLogger(OpenStreams.class);
   private static final int STREAMS_OF_A_READ = 2_048; // They are open before any is answered.
-  private static final int SMALL_ANSWER_BYTES = 1 << 10; // ApiOptions.CALL_BYTES covers it.
+  private static final int SMALL_ANSWER_BYTES = 1 << 10; // STREAM_BYTES covers it.
   private static final String REASON = "too many calls whose answers are not read";
 
-  private final PortMemory memory;
-  private final long bytesMax;
+  private final AtomicLong sharedBytes;
+  private final long sharedBytesMax;
+  private final int loops;
   private final long unfinishedMax;
   private final Map<HttpConnection, Account> accounts = new HashMap<>();
   private final Set<Http2Stream> unfinished = new HashSet<>();
   private long bytes;
 
   /**
-   * Has room for all calls that the limits admit. Of as many bytes as bodies may have, half is for
-   * {@code OverloadRefusals}, a quarter for unfinished requests, and the rest for unread answers.
+   * For one of several event loops that share a limit. Unfinished requests may take a quarter of
+   * it.
+   *
+   * @param sharedBytes what the streams of all loops take
    */
-  public OpenStreams(ApiOptions.FlightLimits limits) {
-    this(limits, PortMemory.unbounded());
-  }
-
-  /** The same for one of the event loops that share some memory. */
-  public OpenStreams(ApiOptions.FlightLimits limits, PortMemory memory) {
-    this.memory = memory;
-    long streams = (long) limits.maxRequests() + limits.maxWatches() + STREAMS_OF_A_READ;
-    this.bytesMax = streams * ApiOptions.CALL_BYTES + limits.maxHeldBytes();
-    this.unfinishedMax =
-        Math.min(limits.maxHeldBytes(), memory.streams.max() / memory.loops)
-            / 4
-            / ApiOptions.CALL_BYTES;
+  public OpenStreams(AtomicLong sharedBytes, long bytesMax, int loops) {
+    this.sharedBytes = sharedBytes;
+    this.sharedBytesMax = bytesMax + STREAMS_OF_A_READ * STREAM_BYTES;
+    this.loops = loops;
+    this.unfinishedMax = bytesMax / loops / 4 / STREAM_BYTES;
   }
 
   /** Call this for a new connection, before its first request. */
@@ -83,9 +80,7 @@ public final class OpenStreams {
 
   /** An event loop that has less than its part of the shared memory closes nothing. */
   private boolean isFull() {
-    long sharedMax = memory.streams.max() + STREAMS_OF_A_READ * ApiOptions.CALL_BYTES;
-    return bytes > bytesMax
-        || (bytes > sharedMax / memory.loops && memory.streams.used() > sharedMax);
+    return bytes > sharedBytesMax / loops && sharedBytes.get() > sharedBytesMax;
   }
 
   /** What the streams of one connection take. */
@@ -147,11 +142,11 @@ public final class OpenStreams {
     }
 
     private void count() {
-      long now = http2.connection().numActiveStreams() * ApiOptions.CALL_BYTES + answerBytes;
+      long now = http2.connection().numActiveStreams() * STREAM_BYTES + answerBytes;
       long grown = (isClosing ? 0 : now) - counted;
       counted += grown;
       bytes += grown;
-      memory.streams.add(grown);
+      sharedBytes.addAndGet(grown);
     }
 
     private void reset(Http2Stream stream) {

@@ -10,7 +10,7 @@ import io.netty.util.UncheckedBooleanSupplier;
  * 1 MiB, which may be a large value, but also thousands of requests for which all others would
  * wait. So a connection with many open calls gets one read of 16 KiB.
  */
-public final class ReadShare extends AdaptiveRecvByteBufAllocator {
+final class ReadShare extends AdaptiveRecvByteBufAllocator {
   private static final int MANY_CALLS = 64;
   private static final int READ_BYTES_MIN = 64;
   private static final int FIRST_READ_BYTES = 2 << 10;
@@ -25,7 +25,7 @@ public final class ReadShare extends AdaptiveRecvByteBufAllocator {
   }
 
   /** Call this for a new connection, before its first read. */
-  public static void install(Channel channel) {
+  static void install(Channel channel) {
     channel.config().setRecvByteBufAllocator(new ReadShare(channel).maxMessagesPerRead(READS_MAX));
   }
 

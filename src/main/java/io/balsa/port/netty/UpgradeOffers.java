@@ -20,13 +20,13 @@ import java.util.Locale;
  * the body has come. A client that waits to be told to send it (Expect) begins with HTTP/2 instead,
  * and the first bytes of that would be taken for the body.
  */
-public final class UpgradeOffers extends ChannelInboundHandlerAdapter {
+final class UpgradeOffers extends ChannelInboundHandlerAdapter {
   private static final String GRPC = "application/grpc"; // Which HTTP/1.1 cannot carry.
 
   private UpgradeOffers() {}
 
   /** Call this for a cleartext connection that was just accepted. */
-  public static void install(Channel accepted) {
+  static void install(Channel accepted) {
     accepted.pipeline().addFirst(new FirstBytes());
   }
 

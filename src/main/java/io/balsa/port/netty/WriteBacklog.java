@@ -1,12 +1,12 @@
 package io.balsa.port.netty;
 
-import io.balsa.port.EventLoopState;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /**
  * Stops reading a connection of HTTP/2 while it has its share of open writes. Further writes would
@@ -14,23 +14,27 @@ import java.util.concurrent.TimeUnit;
  * collector copies them, and all clients wait for that.
  *
  * <p>A connection whose writes are not answered is read on, so that its pings and other calls are
- * served and the {@code InFlightLimits} refuse what is too much. Confined to one event loop.
+ * served and admission refuses what is too much. Confined to one event loop.
  */
 public final class WriteBacklog extends ChannelOutboundHandlerAdapter {
   private final ChannelHandlerContext http2;
-  private final EventLoopState loop;
+  private final IntSupplier share;
+  private final long pauseMillisMax;
   private int writes;
   private Future<?> pause; // Its timer; null while the connection is read.
   private boolean isStalled; // No write has ended since a pause took too long.
 
-  private WriteBacklog(ChannelHandlerContext http2, EventLoopState loop) {
+  private WriteBacklog(ChannelHandlerContext http2, IntSupplier share, long pauseMillisMax) {
     this.http2 = http2;
-    this.loop = loop;
+    this.share = share;
+    this.pauseMillisMax = pauseMillisMax;
   }
 
-  public static WriteBacklog install(HttpConnection connection, EventLoopState loop) {
+  /** For a connection that may have {@code share} open writes, which changes with the load. */
+  public static WriteBacklog install(
+      HttpConnection connection, IntSupplier share, long pauseMillisMax) {
     ChannelHandlerContext http2 = ((ConnectionBase) connection).channelHandlerContext();
-    WriteBacklog backlog = new WriteBacklog(http2, loop);
+    WriteBacklog backlog = new WriteBacklog(http2, share, pauseMillisMax);
     if (http2.channel().isActive()) { // A closed channel has no handlers.
       http2.pipeline().addBefore(http2.name(), null, backlog);
     }
@@ -41,8 +45,8 @@ public final class WriteBacklog extends ChannelOutboundHandlerAdapter {
   public void add() {
     writes++;
     if (hasItsShare() && pause == null && !isStalled) {
-      long millis = loop.options().timeouts().unreadMillis();
-      pause = http2.executor().schedule(this::stalled, millis, TimeUnit.MILLISECONDS);
+
+      pause = http2.executor().schedule(this::stalled, pauseMillisMax, TimeUnit.MILLISECONDS);
       http2.channel().config().setAutoRead(false);
     }
   }
@@ -58,7 +62,7 @@ public final class WriteBacklog extends ChannelOutboundHandlerAdapter {
   }
 
   private boolean hasItsShare() {
-    return writes >= loop.replica().writeShare();
+    return writes >= share.getAsInt();
   }
 
   private void stalled() {

@@ -2,6 +2,7 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
 import io.balsa.net.ForeignText;
+import io.balsa.port.netty.ConnectedGrpcClient;
 import io.balsa.verticle.peer.DescribeException.Kind;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
@@ -11,7 +12,6 @@ import io.vertx.core.http.HttpClientConnection;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientResponse;
-import io.vertx.grpc.client.impl.GrpcClientImpl;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
 import java.net.SocketException;
@@ -24,13 +24,6 @@ final class PeerCall<Q, R, T> {
   /** Converts the answer. */
   interface Reader<R, T> {
     T read(R response) throws MalformedException;
-  }
-
-  /** No factory of Vert.x takes both a connection and a limit for answers. */
-  private static final class Client extends GrpcClientImpl {
-    Client(Vertx vertx, HttpClientConnection connection, long answerBytesMax) {
-      super(vertx, new GrpcClientOptions().setMaxMessageSize(answerBytesMax), connection, false);
-    }
   }
 
   private final Vertx vertx;
@@ -106,7 +99,7 @@ final class PeerCall<Q, R, T> {
   private void request(HttpClientConnection connection, long answerBytesMax) {
     connection.closeHandler(none -> fail(Kind.NO_ANSWER, "connection closed"));
     connection.exceptionHandler(this::failed);
-    new Client(vertx, connection, answerBytesMax)
+    ConnectedGrpcClient.of(vertx, connection, answerBytesMax)
         .request(method)
         .compose(
             request -> {

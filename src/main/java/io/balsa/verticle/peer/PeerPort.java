@@ -7,6 +7,7 @@ import io.balsa.engine.joining.JoinRequest;
 import io.balsa.net.ForeignText;
 import io.balsa.net.ListenAddresses;
 import io.balsa.net.RefusedHandshakes;
+import io.balsa.port.netty.PeerRequest;
 import io.balsa.wire.proto.EnterRequest;
 import io.balsa.wire.proto.EnterResponse;
 import io.vertx.core.Future;

@@ -43,8 +43,6 @@ public record EtcdPaths(Map<String, Descriptor> grpc, Map<String, Descriptor> js
               EventLoopState.of(vertx, options, new ReplicaClient(vertx, Addresses.of(0)));
           EtcdApi api = new EtcdApi(loop);
           found.complete(new EtcdPaths(grpc(api), api.gatewayPaths()));
-          api.stop();
-          loop.slowClients().stop();
         });
     return found.future();
   }

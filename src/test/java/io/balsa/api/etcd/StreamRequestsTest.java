@@ -103,11 +103,7 @@ class StreamRequestsTest {
   @ValueSource(strings = {"/v3/watch", "/v3/maintenance/snapshot"})
   void whoIsRefusedInsteadIsNotHeardAnyMore(String path) throws Exception {
     server.close();
-    server =
-        ApiServer.start(
-            o ->
-                o.withFlightLimits(
-                    0, o.inFlight().maxHeldBytes(), 0, o.inFlight().watchWindowBytes()));
+    server = ApiServer.start(o -> o.withFlightLimits(0, 0, o.inFlight().watchWindowBytes()));
     try (RawHttp client = ask(path)) {
       RawHttp.Answer answer = client.read(true);
       assertThat(answer.status()).isEqualTo(429);

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.RawHttp2;
-import io.balsa.port.ApiOptions;
 import io.balsa.port.netty.OpenStreams;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
@@ -20,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -205,9 +205,7 @@ class BusyConnectionTest {
     server =
         ApiServer.start(
             options ->
-                options
-                    .withRequestLimits(200_000, 128, 7_000)
-                    .withFlightLimits(1_000, 400_000, 10, 1 << 16));
+                options.withRequestLimits(200_000, 128, 7_000).within(4 << 20, 200_000, 0, 1));
     try (RawHttp setter = server.client()) {
       assertThat(setter.send("PUT", "/v1/kv/a", new byte[bytes]).status()).isEqualTo(200);
     }
@@ -216,7 +214,7 @@ class BusyConnectionTest {
   @Test
   void itsEndIsNotReportedToEachCallForEachWriteThatWaits() throws IOException {
     server = ApiServer.start();
-    OpenStreams streams = new OpenStreams(new ApiOptions.FlightLimits(CALLS, CALLS, 1 << 26, 1, 1));
+    OpenStreams streams = new OpenStreams(new AtomicLong(), 1 << 26, 1);
     AtomicInteger calls = new AtomicInteger();
     AtomicInteger failures = new AtomicInteger();
     AtomicInteger ends = new AtomicInteger();
@@ -260,7 +258,8 @@ class BusyConnectionTest {
             options ->
                 options
                     .withRequestLimits(1_000, 128, 7_000)
-                    .withFlightLimits(1, 160 << 10, 10, 1 << 16));
+                    .withFlightLimits(1, 10, 1 << 16)
+                    .within(160 << 10, 0, 0, 1));
     server.replica.silent = true;
     try (RawHttp holder = server.client()) {
       holder.write("GET", "/v1/kv/a", null);

@@ -30,7 +30,7 @@ class OverloadTest {
 
   @Test
   void refusesRequestsBeyondItsLimitAtOnce() {
-    server = ApiServer.start(options -> options.withFlightLimits(3, 1 << 24, 10, 1 << 16));
+    server = ApiServer.start(options -> options.withFlightLimits(3, 10, 1 << 16));
     server.replica.silent = true;
     for (int i = 0; i < 3; i++) {
       client().write("GET", "/v1/kv/a", null);
@@ -47,7 +47,7 @@ class OverloadTest {
 
   @Test
   void aClientThatIsRefusedLeavesPlacesForOthers() throws IOException {
-    server = ApiServer.start(options -> options.withFlightLimits(8, 1 << 24, 10, 1 << 16));
+    server = ApiServer.start(options -> options.withFlightLimits(8, 10, 1 << 16));
     server.replica.silent = true;
     try (RawHttp2 busy = new RawHttp2(server.port)) {
       for (int stream = 1; stream <= 9; stream += 2) {
@@ -72,7 +72,7 @@ class OverloadTest {
     "/etcdserverpb.KV/Put, application/grpc"
   })
   void thousandsOfRefusalsAreSlowedDownAndAllArrive(String path, String type) throws IOException {
-    server = ApiServer.start(options -> options.withFlightLimits(1, 1 << 26, 10, 1 << 16));
+    server = ApiServer.start(options -> options.withFlightLimits(1, 10, 1 << 16));
     server.replica.silent = true;
     client().write("GET", "/v1/kv/a", null);
     until(() -> server.replica.requests.size() == 1);
@@ -139,7 +139,7 @@ class OverloadTest {
 
   @Test
   void takesRequestsAgainWhenOthersAreDone() {
-    server = ApiServer.start(options -> options.withFlightLimits(1, 1 << 24, 10, 1 << 16));
+    server = ApiServer.start(options -> options.withFlightLimits(1, 10, 1 << 16));
     RawHttp client = client();
 
     // Each kind of end must give back what was taken.
@@ -163,18 +163,16 @@ class OverloadTest {
   void refusesBodiesBeyondWhatItHolds() {
     server =
         ApiServer.start(
-            options ->
-                options
-                    .withRequestLimits(1_000, 128, 7_000)
-                    .withFlightLimits(100, 1_500, 10, 1 << 16));
+            options -> options.withRequestLimits(1_000, 128, 7_000).within(11_076, 0, 0, 1));
     server.replica.silent = true;
     client().write("PUT", "/v1/kv/a", new byte[1_000]);
     until(() -> server.replica.requests.size() == 1);
 
-    assertProblem(
+    assertProblem( // Each call counts as 4,096 bytes.
         client().send("PUT", "/v1/kv/b", new byte[501]),
         429,
-        "1000 bytes of bodies are in flight, the limit is 1500, wanted 501");
+        "requests take 9192 bytes, the limit for all clients is 9692, wanted 501;"
+            + " try again later, or raise the member's memory budget");
     client().write("PUT", "/v1/kv/c", new byte[500]);
 
     until(() -> server.replica.requests.size() == 2);
@@ -184,18 +182,16 @@ class OverloadTest {
   void slowClientsDoNotKeepOutThoseWhoAreDoneAtOnce() {
     server =
         ApiServer.start(
-            options ->
-                options
-                    .withRequestLimits(20_000, 128, 7_000)
-                    .withFlightLimits(100, 60_000, 10, 1 << 16));
+            options -> options.withRequestLimits(20_000, 128, 7_000).within(80_000, 0, 0, 1));
     RawHttp slow = client();
     slow.write("PUT", "/v1/kv/a", null, "Content-Length: 20000");
     slow.write(new byte[19_999]);
+    client().write("PUT", "/v1/kv/a", null, "Content-Length: 10000", "Expect: 100-continue");
 
     RawHttp chunked = client();
     until(() -> putChunked(chunked, 15_000).status() == 429);
     assertThat(putChunked(chunked, 15_000).text())
-        .contains("bytes of bodies are on their way, the limit is 30000, wanted");
+        .contains("slow clients take", "the limit for all clients is 40000, wanted");
     assertThat(client().send("PUT", "/v1/kv/b", new byte[1_000]).status()).isEqualTo(200);
     assertThat(putChunked(chunked, 4_000).status()).isEqualTo(200);
 
@@ -214,7 +210,7 @@ class OverloadTest {
 
   @Test
   void aReplyThatComesTooLateForItsClientIsDropped() {
-    server = ApiServer.start(options -> options.withFlightLimits(1, 1 << 24, 10, 1 << 16));
+    server = ApiServer.start(options -> options.withFlightLimits(1, 10, 1 << 16));
     server.replica.override = request -> new Reply.Refused(Refusal.NO_LEADER, false, "none");
     for (int i = 0; i < 20; i++) {
       RawHttp leaver = client();
@@ -276,10 +272,7 @@ class OverloadTest {
   void aWriteThatIsDoneIsNotRefusedForTheLengthOfItsAnswer() {
     server =
         ApiServer.start(
-            options ->
-                options
-                    .withRequestLimits(20_000, 128, 7_000)
-                    .withFlightLimits(100, 40_000, 10, 1 << 16));
+            options -> options.withRequestLimits(20_000, 128, 7_000).within(1 << 20, 20_000, 0, 1));
     RawHttp client = client();
     client.send("PUT", "/v1/kv/long", new byte[20_000]); // 120,000 as JSON.
     String half = "x".repeat(10_000);

@@ -125,9 +125,13 @@ class SlowClientTimeoutsTest {
     await(http2.close());
   }
 
-  @Test
-  void closesAnHttp2ConnectionWhoseClientAnswersNone() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void closesAnHttp2ConnectionWhoseClientAnswersNone(boolean watches) throws IOException {
     try (RawHttp2 client = new RawHttp2(server.port)) {
+      if (watches) {
+        client.call(1, "/etcdserverpb.Watch/Watch", new byte[0]);
+      }
       assertThatThrownBy(
               () -> {
                 while (client.next(0).type() != RawHttp2.GOAWAY) {}
@@ -154,12 +158,7 @@ class SlowClientTimeoutsTest {
   @Test
   void endsALongAnswerThatIsNotReadAndServesWhoWaitsForItsRoom() throws IOException {
     server.close();
-    server =
-        ApiServer.start(
-            o ->
-                impatient(o)
-                    .withRequestLimits(100_000, 128, 300)
-                    .withFlightLimits(100, 500_000, 10, 1 << 16));
+    server = ApiServer.start(o -> impatient(o).within(8 << 20, 250_000, 0, 1));
     byte[] value = new byte[1_000_000];
     KeyValue item = new KeyValue(Bytes.utf8("a"), Bytes.wrap(value), 2, 2, 1, 0);
     server.replica.override =

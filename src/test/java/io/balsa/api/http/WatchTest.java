@@ -23,7 +23,7 @@ class WatchTest {
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(options -> options.withFlightLimits(100, 1 << 24, 3, WINDOW_BYTES));
+    server = ApiServer.start(options -> options.withFlightLimits(100, 3, WINDOW_BYTES));
     client = server.client();
   }
 

@@ -4,15 +4,10 @@ import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.http.ApiServer;
-import io.balsa.bus.Addresses;
-import io.balsa.data.Endpoint;
 import io.balsa.kit.RawHttp;
-import io.balsa.port.ApiOptions;
-import io.balsa.verticle.ApiVerticle;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import java.net.Socket;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -70,17 +65,10 @@ class DescriptorReserveTest {
   @Test
   void aClientBeyondTheLimitIsClosedAtOnceAndOthersAreServed() throws Exception {
     DescriptorReserve descriptors = new DescriptorReserve(300, open::get, nanos::get);
-    ApiVerticle api =
-        new ApiVerticle(
-            ApiOptions.of(
-                List.of(new Endpoint(false, "127.0.0.1", 0)),
-                null,
-                "1.2.3",
-                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)),
-            Addresses.of(0xde5c),
-            descriptors);
-    String deployment = await(ApiServer.VERTX.deployVerticle(api));
-    int port = api.ports().get(0);
+    HttpServer server =
+        ClientServer.create(ApiServer.VERTX, new HttpServerOptions(), descriptors, each -> {})
+            .requestHandler(request -> request.response().end());
+    int port = await(server.listen(0, "127.0.0.1")).actualPort();
     try (RawHttp served = new RawHttp(port)) {
       assertThat(served.send("GET", "/version").status()).isEqualTo(200);
       open.set(151);
@@ -92,7 +80,7 @@ class DescriptorReserveTest {
       }
       assertThat(served.send("GET", "/version").status()).isEqualTo(200);
     } finally {
-      await(ApiServer.VERTX.undeploy(deployment));
+      await(server.close());
     }
   }
 }

@@ -11,7 +11,6 @@ import io.balsa.api.etcd.proto.v3electionpb.ResignRequest;
 import io.balsa.api.etcd.transport.Errors;
 import io.balsa.api.etcd.transport.EtcdCall;
 import io.balsa.api.etcd.transport.KvResponse;
-import io.balsa.api.etcd.transport.LongCalls;
 import io.balsa.api.etcd.transport.StatusException;
 import io.balsa.api.etcd.transport.UnaryCall;
 import io.balsa.api.etcd.transport.UnaryMethod;
@@ -36,12 +35,6 @@ public final class ElectionService {
   private static final String NAME = "/v3electionpb.Election/";
   private static final int ANSWER_BYTES = 128; // Without key and value.
 
-  private final LongCalls calls;
-
-  public ElectionService(LongCalls calls) {
-    this.calls = calls;
-  }
-
   public void register(Map<String, UnaryMethod> methods) {
     methods.put(NAME + "Campaign", UnaryMethod.of(CampaignRequest.parser(), this::campaign));
     methods.put(NAME + "Proclaim", UnaryMethod.of(ProclaimRequest.parser(), this::proclaim));
@@ -58,7 +51,7 @@ public final class ElectionService {
         request.getLease(),
         lease -> {
           StatusException lost = Errors.error(GrpcCode.UNKNOWN, "requested lease not found");
-          LockWaiter waiter = new LockWaiter(calls, call, name, value, lease, lost);
+          LockWaiter waiter = new LockWaiter(call, name, value, lease, lost);
           LongConsumer elected =
               revision ->
                   call.reply(

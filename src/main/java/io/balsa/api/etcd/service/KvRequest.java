@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.api.etcd.transport.Errors;
 import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Compare;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
@@ -13,6 +14,7 @@ import io.balsa.mvcc.command.Op.Range;
 import io.balsa.mvcc.command.Op.SortOrder;
 import io.balsa.mvcc.command.Op.SortTarget;
 import io.balsa.mvcc.command.Op.Txn;
+import io.balsa.mvcc.command.Ops;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,7 @@ import java.util.List;
  * Reads requests of the KV service directly into the store's own operations, because these calls
  * must be fast. The field numbers are those of {@code rpc.proto}.
  */
-public final class KvRequest {
+final class KvRequest {
   private static final SortOrder[] ORDERS = SortOrder.values();
   private static final SortTarget[] SORT_TARGETS = SortTarget.values();
   private static final Compare.Target[] TARGETS = Compare.Target.values();
@@ -29,7 +31,7 @@ public final class KvRequest {
   private static final int NESTED_MAX = 100; // The usual limit of protobuf.
 
   /** Stands for an operation without a kind. Invalid, and recognised by identity. */
-  public static final Op NOTHING = Put.of(Bytes.EMPTY, Bytes.EMPTY, 0);
+  private static final Op NOTHING = Put.of(Bytes.EMPTY, Bytes.EMPTY, 0);
 
   private static final KeyRange NO_KEYS = new KeyRange(Bytes.EMPTY, Bytes.EMPTY);
 
@@ -42,6 +44,15 @@ public final class KvRequest {
 
   private KvRequest(byte[] message) {
     this.in = CodedInputStream.newInstance(message);
+  }
+
+  /** Refuses an operation that breaks a rule which does not depend on the store. */
+  static void check(Op op, int txnOpsMax) {
+    Ops.Violation broken = Ops.check(op, txnOpsMax).orElse(null);
+    if (broken != null) {
+      throw Errors.of(
+          broken.op() == NOTHING ? Refusal.KEY_NOT_FOUND : broken.refusal(), broken.detail());
+    }
   }
 
   /** A request, and whether this member may answer all its reads from its own state. */

@@ -47,11 +47,7 @@ public final class KvService {
   }
 
   private void serve(UnaryCall call, byte[] message, KvRequest.Read read) {
-    Ops.check(read.op(), loop.options().request().maxTxnOps())
-        .ifPresent(
-            violation -> {
-              throw Errors.of(violation);
-            });
+    KvRequest.check(read.op(), loop.options().request().maxTxnOps());
     boolean isRead = Ops.isReadOnly(read.op());
     if (!isRead && message.length > loop.options().request().maxBytes()) {
       throw Errors.tooLarge();
@@ -94,7 +90,7 @@ public final class KvService {
   private static void reply(UnaryCall call, Request request, Reply.Done done) {
     ProtoWriter answer = KvResponse.of(call.header(), done.revision(), done.result());
     if (answer.size() >= LongAnswer.BYTES_MIN
-        && !call.loop().limits().hasRoomForAnswer(answer.size())
+        && !call.loop().responses().hasRoomForAnswer(answer.size())
         && request instanceof Request.Read read
         && read.inParts() != ALWAYS) {
       ask(call, read.with(ALWAYS), call.answerFormat());
@@ -106,11 +102,7 @@ public final class KvService {
   /** Reads a range as etcd 3.7 does, which takes neither another order nor filters. */
   private static void stream(UnaryCall call, KvRequest.Read read) {
     Op.Range range = (Op.Range) read.op();
-    Ops.check(range, 0)
-        .ifPresent(
-            violation -> {
-              throw Errors.of(violation);
-            });
+    KvRequest.check(range, 0);
     if (!range.isInKeyOrder() || range.isFiltered()) {
       throw new StatusException(
           GrpcCode.UNIMPLEMENTED, "etcdserver: a stream of a range has no other order or filters");

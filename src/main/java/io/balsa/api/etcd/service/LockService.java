@@ -5,7 +5,6 @@ import io.balsa.api.etcd.proto.v3lockpb.LockRequest;
 import io.balsa.api.etcd.proto.v3lockpb.LockResponse;
 import io.balsa.api.etcd.proto.v3lockpb.UnlockRequest;
 import io.balsa.api.etcd.transport.Errors;
-import io.balsa.api.etcd.transport.LongCalls;
 import io.balsa.api.etcd.transport.StatusException;
 import io.balsa.api.etcd.transport.UnaryCall;
 import io.balsa.api.etcd.transport.UnaryMethod;
@@ -21,12 +20,6 @@ import java.util.Map;
 public final class LockService {
   private static final String NAME = "/v3lockpb.Lock/";
 
-  private final LongCalls calls;
-
-  public LockService(LongCalls calls) {
-    this.calls = calls;
-  }
-
   public void register(Map<String, UnaryMethod> methods) {
     methods.put(NAME + "Lock", UnaryMethod.of(LockRequest.parser(), this::lock));
     methods.put(NAME + "Unlock", UnaryMethod.of(UnlockRequest.parser(), LockService::unlock));
@@ -39,7 +32,7 @@ public final class LockService {
         request.getLease(),
         lease -> {
           StatusException lost = new StatusException(GrpcCode.UNKNOWN, "mutex: session is expired");
-          LockWaiter waiter = new LockWaiter(calls, call, name, Bytes.EMPTY, lease, lost);
+          LockWaiter waiter = new LockWaiter(call, name, Bytes.EMPTY, lease, lost);
           waiter.enter(
               found ->
                   waiter.await(

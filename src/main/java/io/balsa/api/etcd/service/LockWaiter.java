@@ -1,7 +1,6 @@
 package io.balsa.api.etcd.service;
 
 import io.balsa.api.etcd.transport.Errors;
-import io.balsa.api.etcd.transport.LongCalls;
 import io.balsa.api.etcd.transport.StatusException;
 import io.balsa.api.etcd.transport.UnaryCall;
 import io.balsa.bus.ReplicaClient;
@@ -50,7 +49,6 @@ final class LockWaiter {
     FRONT
   }
 
-  private final LongCalls calls;
   private final UnaryCall call;
   private final Bytes prefix;
   private final Bytes key;
@@ -69,9 +67,7 @@ final class LockWaiter {
    *
    * @param lost the error if the key is deleted before it is in front
    */
-  LockWaiter(
-      LongCalls calls, UnaryCall call, Bytes name, Bytes value, long lease, StatusException lost) {
-    this.calls = calls;
+  LockWaiter(UnaryCall call, Bytes name, Bytes value, long lease, StatusException lost) {
     this.call = call;
     this.prefix = prefix(name);
     this.key = prefix.append(Bytes.utf8(Long.toString(lease, 16)));
@@ -234,7 +230,6 @@ final class LockWaiter {
     if (state == State.QUEUED) {
       call.enterWatch();
       state = State.WAITING;
-      calls.enter(call);
     }
   }
 
@@ -280,7 +275,6 @@ final class LockWaiter {
   private void over() {
     closeWatches();
     call.loop().vertx().cancelTimer(timer);
-    calls.leave(call);
     if (state == State.QUEUED || state == State.WAITING) {
       leave();
     }

@@ -54,7 +54,7 @@ public final class Snapshots {
     }
     int bytes = part.data().length();
     try {
-      call.loop().limits().holdSlow(bytes);
+      call.loop().admission().holdSlow(bytes);
     } catch (ProblemException e) {
       close(part);
       throw e;
@@ -66,13 +66,13 @@ public final class Snapshots {
   private void send(Reply.BackupPart part, boolean isConnected) {
     int bytes = part.data().length();
     if (call.isClosed() || !isConnected) {
-      call.loop().limits().releaseSlow(bytes);
+      call.loop().admission().releaseSlow(bytes);
       close(part);
       call.fail(Errors.error(GrpcCode.UNAVAILABLE, "connection lost"));
       return;
     }
     written = write(part);
-    written.onComplete(done -> call.loop().limits().releaseSlow(bytes));
+    written.onComplete(done -> call.loop().admission().releaseSlow(bytes));
     if (part.last()) {
       write(Bytes.wrap(digest.digest()), 0);
       call.replyEnd();

@@ -5,7 +5,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.transport.Errors;
-import io.balsa.api.etcd.transport.LongCalls;
 import io.balsa.api.etcd.transport.StreamCall;
 import io.balsa.api.etcd.transport.StreamMethod;
 import io.balsa.data.Bytes;
@@ -97,7 +96,7 @@ final class WatchSession implements StreamMethod.Session, WatchPump.Outlet {
       return;
     }
     try {
-      loop.limits().enterWatch(!watches.isEmpty(), EtcdWatch.bytes(keys));
+      loop.admission().enterWatch(!watches.isEmpty(), EtcdWatch.bytes(keys));
     } catch (ProblemException e) {
       refuse(Errors.of(e).getMessage());
       return;
@@ -168,7 +167,7 @@ final class WatchSession implements StreamMethod.Session, WatchPump.Outlet {
   private void release(EtcdWatch watch, boolean isFurther) {
     pump.close(watch);
     loop.vertx().cancelTimer(watch.noticeTimer);
-    loop.limits().leaveWatch(isFurther, EtcdWatch.bytes(watch.keys));
+    loop.admission().leaveWatch(isFurther, EtcdWatch.bytes(watch.keys));
   }
 
   private void refuse(String reason) {
@@ -209,7 +208,7 @@ final class WatchSession implements StreamMethod.Session, WatchPump.Outlet {
       call.fail(
           pump.isWithinRevision(watch)
               ? Errors.error(GrpcCode.UNAVAILABLE, "watch interrupted within a revision; resume it")
-              : LongCalls.serverStopped());
+              : Errors.serverStopped());
     } else if (last instanceof WatchEvent.Ended end) {
       cancelNow(
           watch,

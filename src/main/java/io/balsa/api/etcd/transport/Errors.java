@@ -1,9 +1,7 @@
 package io.balsa.api.etcd.transport;
 
-import io.balsa.api.etcd.service.KvRequest;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
-import io.balsa.mvcc.command.Ops;
 import io.balsa.port.InboundCall;
 import io.balsa.protocol.GrpcCode;
 import io.balsa.protocol.ProblemException;
@@ -15,6 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class Errors {
   private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
   private static final int TOO_MANY_REQUESTS = 429;
+  private static final int STOPPING = 503;
   private static final StatusException OVERLOAD = of(Refusal.TOO_MANY_REQUESTS, "");
 
   private Errors() {}
@@ -44,11 +43,9 @@ public final class Errors {
     return new StatusException(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
   }
 
-  /** A request that breaks a rule which does not depend on the store. */
-  public static StatusException of(Ops.Violation violation) {
-    return violation.op() == KvRequest.NOTHING
-        ? of(Refusal.KEY_NOT_FOUND, violation.detail())
-        : of(violation.refusal(), violation.detail());
+  /** Clients go on with another member. */
+  public static StatusException serverStopped() {
+    return error(GrpcCode.UNAVAILABLE, "server stopped");
   }
 
   /** A refusal by the replica, or an unknown outcome. */
@@ -64,7 +61,8 @@ public final class Errors {
     return kind.cast(reply);
   }
 
-  private static StatusException of(Refusal refusal, String detail) {
+  /** The error for a refusal; {@code detail} is its text where etcd has none. */
+  public static StatusException of(Refusal refusal, String detail) {
     String text = refusal.etcdText() == null ? detail : refusal.etcdText();
     return error(RefusalCodes.of(refusal).grpc(), text);
   }
@@ -93,7 +91,11 @@ public final class Errors {
 
   /** A refusal by a limit or a check of this API. */
   public static StatusException of(ProblemException e) {
-    return e.problem().status() == TOO_MANY_REQUESTS ? OVERLOAD : invalid(e.problem().detail());
+    return switch (e.problem().status()) {
+      case TOO_MANY_REQUESTS -> OVERLOAD;
+      case STOPPING -> serverStopped();
+      default -> invalid(e.problem().detail());
+    };
   }
 
   /** Whether there were too many requests, for this API or for the replica. */

@@ -2,7 +2,6 @@ package io.balsa.api.etcd.transport;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.balsa.api.etcd.EtcdApi;
 import io.balsa.api.etcd.proto.etcdserverpb.ResponseHeader;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Answers;
@@ -15,7 +14,6 @@ import io.balsa.port.InboundCall;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
 import io.vertx.core.http.ClientAuth;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -41,8 +39,22 @@ public abstract class EtcdCall extends InboundCall {
   /** Ends the call with an error. Without effect if it has ended. */
   abstract void fail(StatusException status);
 
+  /** Sets the headers of a response in parts, if they are not sent yet. */
+  abstract void head();
+
   /** The value of a name in gRPC's metadata; null for none. */
-  public abstract String metadata(CharSequence name);
+  public String metadata(CharSequence name) {
+    return request.getHeader(name);
+  }
+
+  /**
+   * How long the client waits, in milliseconds; 0 for no limit.
+   *
+   * @throws StatusException if it waits no longer, or the limit is malformed
+   */
+  public long wantedMillis() {
+    return 0;
+  }
 
   /** Whether the client wants the call to fail while there is no leader. */
   final boolean needsLeader() {
@@ -116,8 +128,9 @@ public abstract class EtcdCall extends InboundCall {
     return request.version() == HttpVersion.HTTP_2;
   }
 
-  final HttpConnection connection() {
-    return request.connection();
+  @Override
+  protected final void serverStops() {
+    fail(Errors.serverStopped());
   }
 
   /**
@@ -132,7 +145,7 @@ public abstract class EtcdCall extends InboundCall {
         token = request.getHeader(HttpHeaders.AUTHORIZATION);
       }
       credentials =
-          token == null && request.isSSL() && EtcdApi.isGrpc(request) && mustHaveCertificate()
+          token == null && request.isSSL() && GrpcCall.isGrpc(request) && mustHaveCertificate()
               ? client().certified()
               : loop.options().credentials(token);
     }

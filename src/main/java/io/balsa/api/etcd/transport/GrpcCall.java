@@ -3,6 +3,7 @@ package io.balsa.api.etcd.transport;
 import io.balsa.data.ProtoWriter;
 import io.balsa.data.Text;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.netty.ShortAnswers;
 import io.balsa.protocol.GrpcCode;
 import io.balsa.protocol.Problem;
 import io.vertx.core.Future;
@@ -10,21 +11,25 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A unary call over gRPC: an HTTP/2 stream with one message in each direction. Most calls are of
  * this kind. Serving them here takes about half the processor time of a general gRPC server ({@code
  * GrpcPuts} in the tests measures it).
  */
-public final class GrpcCall extends UnaryCall {
+public final class GrpcCall extends UnaryCall implements ShortAnswers.Call {
   static final int PREFIX_BYTES = 5; // Of a message: whether it is compressed, and its length.
-  static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized("application/grpc");
-  static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
+  private static final String GRPC = "application/grpc";
+  private static final String GRPC_WEB = "application/grpc-web"; // Another protocol.
+  private static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized(GRPC);
+  private static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
   private static final CharSequence MESSAGE = HttpHeaders.createOptimized("grpc-message");
   private static final CharSequence TIMEOUT = HttpHeaders.createOptimized("grpc-timeout");
   private static final long NO_TIMEOUT = Long.MAX_VALUE;
-  static final CharSequence OK = HttpHeaders.createOptimized("0");
+  private static final CharSequence OK = HttpHeaders.createOptimized("0");
 
   private final ShortAnswers answers;
   private final GrpcMetrics.Method metrics;
@@ -40,6 +45,15 @@ public final class GrpcCall extends UnaryCall {
     super(loop, request, method);
     this.answers = answers;
     this.metrics = metrics;
+  }
+
+  /** Whether a request is one of gRPC. */
+  public static boolean isGrpc(HttpServerRequest request) {
+    String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
+    return type != null
+        && type.startsWith(GRPC)
+        && !type.startsWith(GRPC_WEB)
+        && request.version() == HttpVersion.HTTP_2;
   }
 
   @Override
@@ -75,11 +89,6 @@ public final class GrpcCall extends UnaryCall {
   }
 
   @Override
-  public String metadata(CharSequence name) {
-    return request.getHeader(name);
-  }
-
-  @Override
   public long wantedMillis() {
     return wantedMillis(request);
   }
@@ -100,7 +109,7 @@ public final class GrpcCall extends UnaryCall {
 
   @Override
   boolean isPastDeadline() {
-    return hasTaken(statedMillis(request));
+    return System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(statedMillis(request));
   }
 
   @Override
@@ -146,8 +155,13 @@ public final class GrpcCall extends UnaryCall {
     }
   }
 
-  /** Ends the response with one message, through Vert.x. */
-  void writeFramed(ProtoWriter message) {
+  @Override
+  public void written(int bytes) {
+    answered(GrpcCode.OK, bytes);
+  }
+
+  @Override
+  public void writeFramed(ProtoWriter message) {
     if (!canAnswer()) {
       return;
     }
@@ -200,7 +214,7 @@ public final class GrpcCall extends UnaryCall {
   }
 
   /** Counts the call in the metrics. */
-  void answered(GrpcCode code, long sentBytes) {
+  private void answered(GrpcCode code, long sentBytes) {
     metrics.answered(code, startNanos, request.bytesRead(), sentBytes);
   }
 

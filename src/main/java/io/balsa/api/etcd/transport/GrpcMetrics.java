@@ -1,11 +1,5 @@
 package io.balsa.api.etcd.transport;
 
-import io.balsa.api.etcd.service.HealthWatch;
-import io.balsa.api.etcd.service.KeepAlives;
-import io.balsa.api.etcd.service.Observation;
-import io.balsa.api.etcd.service.Reflection;
-import io.balsa.api.etcd.service.Snapshots;
-import io.balsa.api.etcd.service.WatchService;
 import io.balsa.protocol.GrpcCode;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -20,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -37,6 +32,7 @@ public final class GrpcMetrics {
           .toArray(Duration[]::new);
 
   private final MeterRegistry registry;
+  private final UnaryOperator<String> types;
   private final Map<String, Method> methods = new HashMap<>(); // By path.
   private final Map<String, Counter> unaryClients = new HashMap<>(); // By their version.
   private final Map<String, Counter> streamClients = new HashMap<>();
@@ -44,7 +40,9 @@ public final class GrpcMetrics {
   private final Counter sent;
   private final Set<Stream> streams = new HashSet<>();
 
-  public GrpcMetrics(MeterRegistry registry) {
+  /** {@code types} gives the label {@code grpc_type} of a path. */
+  public GrpcMetrics(MeterRegistry registry, UnaryOperator<String> types) {
+    this.types = types;
     this.registry = registry;
     this.received =
         Counter.builder("etcd.network.client.grpc.received.bytes")
@@ -117,7 +115,7 @@ public final class GrpcMetrics {
       int slash = path.lastIndexOf('/');
       labels =
           new String[] {
-            "grpc_type", type(path),
+            "grpc_type", types.apply(path),
             "grpc_service", path.substring(1, slash),
             "grpc_method", path.substring(slash + 1)
           };
@@ -132,14 +130,6 @@ public final class GrpcMetrics {
               .tags(labels)
               .serviceLevelObjectives(BUCKETS)
               .register(registry);
-    }
-
-    private static String type(String path) {
-      return switch (path) {
-        case WatchService.WATCH, KeepAlives.METHOD -> "bidi_stream";
-        case Snapshots.METHOD, Observation.METHOD, HealthWatch.METHOD -> "server_stream";
-        default -> path.startsWith(Reflection.PREFIX) ? "bidi_stream" : "unary";
-      };
     }
 
     /** A unary call was answered. */

@@ -11,12 +11,12 @@ import io.vertx.core.http.HttpServerRequest;
 public final class GrpcStream extends StreamCall {
   private boolean isGzip; // The client compresses its messages.
 
-  public GrpcStream(EventLoopState loop, LongCalls streams, HttpServerRequest request) {
-    super(loop, streams, request, request);
+  public GrpcStream(EventLoopState loop, HttpServerRequest request) {
+    super(loop, request, request);
   }
 
   @Override
-  long wantedMillis() {
+  public long wantedMillis() {
     return GrpcCall.wantedMillis(request);
   }
 
@@ -74,10 +74,5 @@ public final class GrpcStream extends StreamCall {
     head();
     GrpcCall.putTrailers(response, status);
     return response.end(rest);
-  }
-
-  @Override
-  public String metadata(CharSequence name) {
-    return request.getHeader(name);
   }
 }

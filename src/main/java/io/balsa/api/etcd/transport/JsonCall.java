@@ -44,16 +44,6 @@ final class JsonCall extends UnaryCall {
   }
 
   @Override
-  public long wantedMillis() {
-    return 0;
-  }
-
-  @Override
-  boolean isPastDeadline() {
-    return false;
-  }
-
-  @Override
   public String metadata(CharSequence name) {
     return metadata(request, name);
   }

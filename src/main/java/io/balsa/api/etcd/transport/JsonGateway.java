@@ -5,12 +5,12 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
-import io.balsa.api.etcd.service.Reflection;
 import io.balsa.port.EventLoopState;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -80,7 +80,6 @@ public final class JsonGateway {
       """;
 
   private final EventLoopState loop;
-  private final LongCalls open;
   private final Map<String, Route> routes = new HashMap<>();
 
   /**
@@ -101,13 +100,12 @@ public final class JsonGateway {
 
   public JsonGateway(
       EventLoopState loop,
-      LongCalls open,
+      List<FileDescriptor> served,
       Map<String, UnaryMethod> unary,
       Map<String, StreamMethod> streaming) {
     this.loop = loop;
-    this.open = open;
     Map<String, MethodDescriptor> described = new HashMap<>();
-    for (FileDescriptor file : Reflection.SERVED) {
+    for (FileDescriptor file : served) {
       file.getServices().stream()
           .flatMap(service -> service.getMethods().stream())
           .forEach(
@@ -151,8 +149,7 @@ public final class JsonGateway {
     if (route.stream() != null && request.canUpgradeToWebSocket()) {
       request
           .toWebSocket()
-          .onSuccess(
-              socket -> new JsonSocket(loop, open, request, route, socket).begin(route.stream()));
+          .onSuccess(socket -> new JsonSocket(loop, request, route, socket).begin(route.stream()));
     } else if (request.method() != HttpMethod.POST) {
       request
           .response()
@@ -162,7 +159,7 @@ public final class JsonGateway {
     } else if (route.unary() != null) {
       new JsonCall(loop, request, route).begin();
     } else {
-      new JsonStream(loop, open, request, route).begin(route.stream());
+      new JsonStream(loop, request, route).begin(route.stream());
     }
     return true;
   }

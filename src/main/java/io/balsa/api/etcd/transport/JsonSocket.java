@@ -19,11 +19,10 @@ final class JsonSocket extends JsonStream {
 
   JsonSocket(
       EventLoopState loop,
-      LongCalls streams,
       HttpServerRequest request,
       JsonGateway.Route route,
       ServerWebSocket socket) {
-    super(loop, streams, request, socket, route);
+    super(loop, request, socket, route);
     this.socket = socket;
   }
 
@@ -33,12 +32,7 @@ final class JsonSocket extends JsonStream {
   }
 
   @Override
-  void head() {
-    // The handshake is over.
-  }
-
-  @Override
-  Future<Void> write(Buffer lines) {
+  public Future<Void> write(Buffer lines) {
     Future<Void> written = Future.succeededFuture();
     int start = 0;
     for (int at = 0; at < lines.length(); at++) {

@@ -25,18 +25,16 @@ class JsonStream extends StreamCall {
   private boolean escaped;
   private boolean malformed; // The client's newest object could not be read.
 
-  JsonStream(
-      EventLoopState loop, LongCalls streams, HttpServerRequest request, JsonGateway.Route route) {
-    this(loop, streams, request, request, route);
+  JsonStream(EventLoopState loop, HttpServerRequest request, JsonGateway.Route route) {
+    this(loop, request, request, route);
   }
 
   JsonStream(
       EventLoopState loop,
-      LongCalls streams,
       HttpServerRequest request,
       ReadStream<Buffer> in,
       JsonGateway.Route route) {
-    super(loop, streams, request, in);
+    super(loop, request, in);
     this.route = route;
   }
 

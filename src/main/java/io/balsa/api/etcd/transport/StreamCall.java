@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.balsa.data.ProtoWriter;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.ResponseStream;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -15,14 +16,10 @@ import io.vertx.core.streams.ReadStream;
  * A streaming call, over gRPC ({@link GrpcStream}) or as JSON ({@link JsonStream}): messages in
  * both directions until one side ends it. It counts as a watch for as long as it lasts.
  *
- * <p>Memory is bounded in both directions. At most {@link #OUT_BYTES_MAX} wait for the socket, and
- * only while {@link LongCalls} has room for all its calls. While there is no room, no message of
- * the client is taken. What the client has sent and was not taken yet counts as held.
+ * <p>Memory is bounded in both directions. While its {@link ResponseStream} has no room, no message
+ * of the client is taken. What the client has sent and was not taken yet counts as held.
  */
-public abstract class StreamCall extends EtcdCall {
-  private static final int OUT_BYTES_MAX = 64 << 10;
-  private static final int OUT_BYTES_MIN = 8 << 10; // Up to here a message counts as short.
-  private static final int FIRST_BYTES_MAX = 32 << 10; // The same if nothing waits.
+public abstract class StreamCall extends EtcdCall implements ResponseStream.Producer {
   private static final long HTTP2_NO_ERROR = 0;
   private static final long NO_TIMER = -1; // Vert.x counts from 0.
 
@@ -36,15 +33,11 @@ public abstract class StreamCall extends EtcdCall {
     DONE
   }
 
-  private final LongCalls streams;
+  private final ResponseStream output;
   private final ReadStream<Buffer> in;
   private StreamMethod.Session session; // Null until the replica has answered once.
   private Input input = Input.OPEN;
-  private Buffer out = Buffer.buffer(0);
-  private long waitingBytes; // Given to the socket, which has not taken them yet.
-  private long tookNanos; // When the socket last took bytes, or was given some while idle.
   private long deadline = NO_TIMER;
-  private boolean isWriteScheduled;
   private boolean isWithinMessage;
   private boolean isTaking; // A message is being taken, which may call back.
 
@@ -53,10 +46,9 @@ public abstract class StreamCall extends EtcdCall {
    *
    * @param in what the client sends
    */
-  StreamCall(
-      EventLoopState loop, LongCalls streams, HttpServerRequest request, ReadStream<Buffer> in) {
+  StreamCall(EventLoopState loop, HttpServerRequest request, ReadStream<Buffer> in) {
     super(loop, request);
-    this.streams = streams;
+    this.output = new ResponseStream(loop, this);
     this.in = in;
   }
 
@@ -79,9 +71,6 @@ public abstract class StreamCall extends EtcdCall {
    */
   abstract void appendPiece(Buffer out, ProtoWriter piece, int length, boolean isLast);
 
-  /** Sets the headers of the response, if they are not sent yet. */
-  abstract void head();
-
   /**
    * Ends the response.
    *
@@ -90,13 +79,9 @@ public abstract class StreamCall extends EtcdCall {
    */
   abstract Future<Void> end(Buffer rest, StatusException status);
 
-  /** After how many milliseconds the client wants the call to end; 0 for never. */
-  long wantedMillis() {
-    return 0;
-  }
-
-  /** Sends bytes; completes when the socket has taken them. */
-  Future<Void> write(Buffer part) {
+  @Override
+  public Future<Void> write(Buffer part) {
+    head();
     return response.write(part);
   }
 
@@ -123,33 +108,18 @@ public abstract class StreamCall extends EtcdCall {
    * StreamMethod.Session#write} is called when it may be.
    */
   public final boolean hasRoomFor(long bytes) {
-    long own = out.length() + waitingBytes;
-    return !isClosed()
-        && own < OUT_BYTES_MAX
-        && (own + bytes == 0
-            || streams.hasRoomFor(
-                this, own, own + bytes <= (own == 0 ? FIRST_BYTES_MAX : OUT_BYTES_MIN)));
+    return output.hasRoomFor(bytes);
   }
 
   /** Sends a message. Without effect if the call has ended. */
   public final void send(ProtoWriter message) {
-    if (!isClosed()) {
-      int before = out.length();
-      append(out, message);
-      streams.fill(out.length() - before);
-      wake();
-    }
+    output.send(out -> append(out, message));
   }
 
   /** Sends a piece of a message, see {@link #appendPiece}. Send nothing else before the last. */
   public final void sendPiece(ProtoWriter piece, int length, boolean isLast) {
-    if (!isClosed()) {
-      int before = out.length();
-      appendPiece(out, piece, length, isLast);
-      isWithinMessage = !isLast;
-      streams.fill(out.length() - before);
-      wake();
-    }
+    output.send(out -> appendPiece(out, piece, length, isLast));
+    isWithinMessage = !isLast;
   }
 
   /** Whether a message was begun and lacks its last piece. */
@@ -164,15 +134,7 @@ public abstract class StreamCall extends EtcdCall {
 
   /** Lets {@link StreamMethod.Session#write} be called at the end of this turn. */
   public final void wake() {
-    if (!isWriteScheduled && !isClosed()) {
-      isWriteScheduled = true;
-      loop.vertx()
-          .runOnContext(
-              none -> {
-                isWriteScheduled = false;
-                run(this::proceed);
-              });
-    }
+    output.wake();
   }
 
   /** Ends the call successfully. */
@@ -196,7 +158,6 @@ public abstract class StreamCall extends EtcdCall {
           in.handler(chunk -> run(() -> add(chunk)));
           in.endHandler(none -> run(this::arrived));
           enterWatch();
-          streams.enter(this);
           long millis = wantedMillis();
           if (millis > 0) {
             deadline = loop.vertx().setTimer(millis, none -> fail(Errors.deadlineExceeded()));
@@ -281,51 +242,28 @@ public abstract class StreamCall extends EtcdCall {
     return !hasRoom() || session.isBusy();
   }
 
-  private void proceed() {
-    if (isClosed() || session == null) {
-      return;
-    }
-    session.write();
-    if (out.length() > 0 && !isClosed()) {
-      head();
-      Buffer part = out;
-      out = Buffer.buffer(0);
-      if (waitingBytes == 0) {
-        tookNanos = System.nanoTime();
-      }
-      waitingBytes += part.length();
-      write(part).onSuccess(none -> taken(part.length()));
-    }
-    takeMessages();
-  }
-
-  private void taken(int bytes) {
-    if (!isClosed()) {
-      tookNanos = System.nanoTime();
-      waitingBytes -= bytes;
-      streams.drain(bytes);
-      run(this::proceed);
+  @Override
+  public final void produce() {
+    if (session != null) {
+      run(session::write);
+      run(this::takeMessages);
     }
   }
 
-  /** Whether the client has taken all that was sent. */
-  final boolean isDrained() {
-    return out.length() + waitingBytes == 0;
+  @Override
+  public final void cutOff() {
+    breakOff();
   }
 
-  /** For how long the client has taken nothing of what waits for it. */
-  final long stuckNanos() {
-    return waitingBytes == 0 ? 0 : System.nanoTime() - tookNanos;
-  }
-
-  /** Ends the call of a client that reads nothing, not even an error. */
-  final void cutOff() {
-    gone();
-    abort();
+  @Override
+  public final void breakOff() {
+    if (gone()) {
+      abort();
+    }
   }
 
   private void end(StatusException status) {
-    Buffer rest = out;
+    Buffer rest = output.close();
     if (!gone() || !canAnswer()) {
       return;
     }
@@ -333,10 +271,7 @@ public abstract class StreamCall extends EtcdCall {
       closeAfterAnswer();
     }
     // A client that does not even take the end must not hold its connection for ever.
-    long timer = loop.vertx().setTimer(loop.options().timeouts().idleMillis(), none -> abort());
-    end(rest, status)
-        .onSuccess(none -> closeStream())
-        .onComplete(ended -> loop.vertx().cancelTimer(timer));
+    inTime(end(rest, status)).onSuccess(none -> closeStream());
     if (input == Input.OPEN) {
       ignoreInput();
     }
@@ -355,9 +290,7 @@ public abstract class StreamCall extends EtcdCall {
       return false;
     }
     loop.vertx().cancelTimer(deadline);
-    streams.leave(this);
-    streams.drain(out.length() + waitingBytes);
-    out = Buffer.buffer(0);
+    output.close();
     if (session != null) {
       session.closed();
     }

@@ -9,7 +9,6 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.AuthQuery;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.LongAnswer;
-import io.balsa.port.OverloadRefusals;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -26,7 +25,6 @@ public abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
   private static final int ROOT_ATTEMPTS = 3; // Of half a timeout each.
 
   private final UnaryMethod method;
-  private Runnable atEnd = () -> {};
 
   UnaryCall(EventLoopState loop, HttpServerRequest request, UnaryMethod method) {
     super(loop, request);
@@ -56,25 +54,17 @@ public abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
   /** Ends the response after its last part. */
   abstract void endParts();
 
-  /** Sets the headers of a response in parts, if they are not sent yet. */
-  abstract void head();
-
   /** How the parts of a long answer are written. */
   public abstract AnswerFormat.Factory answerFormat();
 
-  /**
-   * How long the client waits, in milliseconds; 0 for no limit.
-   *
-   * @throws StatusException if it waits no longer, or the limit is malformed
-   */
-  public abstract long wantedMillis();
-
   /** Whether the client has stopped waiting. */
-  abstract boolean isPastDeadline();
+  boolean isPastDeadline() {
+    return false;
+  }
 
   /** How long a refusal may wait, and still reach the client in time. */
   long refusalMillisMax() {
-    return OverloadRefusals.WAIT_MILLIS;
+    return Long.MAX_VALUE;
   }
 
   /**
@@ -84,12 +74,11 @@ public abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
    * @param head sets the headers of a success
    */
   final void endOrRefuse(Buffer answer, Runnable head) {
-    int length = answer.length();
-    boolean isLong = length >= LongAnswer.BYTES_MIN;
-    if (isLong && loop.limits().tryHoldAnswer(length)) {
-      head.run();
-      endWhenTaken(answer, () -> loop.limits().releaseAnswer(length));
-    } else if (isLong && !isWrite()) {
+    boolean isLong = answer.length() >= LongAnswer.BYTES_MIN;
+    if (isLong && tryEndHeld(answer, head)) {
+      return;
+    }
+    if (isLong && !isWrite()) {
       write(Errors.overload());
     } else {
       head.run();
@@ -152,14 +141,9 @@ public abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
     }
   }
 
-  @Override
-  public final void whenOver(Runnable step) {
-    atEnd = step;
-    response.closeHandler(none -> settle());
-  }
-
   /** Sends something on an idle connection of HTTP/1.1, which has no pings. */
-  final void keepConnection() {
+  @Override
+  protected final void keepAlive() {
     if (request.version() == HttpVersion.HTTP_1_1) {
       response.writeContinue();
     }
@@ -296,10 +280,6 @@ public abstract class UnaryCall extends EtcdCall implements LongAnswer.Call {
 
   /** Ends the account of the call, once; returns whether an answer may be written now. */
   private boolean settle() {
-    if (!close()) {
-      return false;
-    }
-    atEnd.run();
-    return canAnswer();
+    return close() && canAnswer();
   }
 }

@@ -1,14 +1,13 @@
 package io.balsa.api.etcd.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.balsa.api.etcd.proto.etcdserverpb.Compare;
 import io.balsa.api.etcd.proto.etcdserverpb.DeleteRangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
-import io.balsa.api.etcd.transport.Errors;
-import io.balsa.mvcc.command.Ops;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +54,6 @@ class KvRequestTest {
 
   private static String refusal(TxnRequest.Builder txn) throws Exception {
     KvRequest.Read read = KvRequest.txn(txn.build().toByteArray());
-    return Errors.of(Ops.check(read.op(), 128).orElseThrow()).getMessage();
+    return catchThrowable(() -> KvRequest.check(read.op(), 128)).getMessage();
   }
 }

@@ -44,11 +44,7 @@ class WatchServiceTest {
             o ->
                 o.withRequestLimits(requestBytesMax, o.request().maxTxnOps(), 300)
                     .withTimeouts(300, idleMillis)
-                    .withFlightLimits(
-                        o.inFlight().maxRequests(),
-                        o.inFlight().maxHeldBytes(),
-                        watchesMax,
-                        WINDOW_BYTES)
+                    .withFlightLimits(o.inFlight().maxRequests(), watchesMax, WINDOW_BYTES)
                     .withWatchProgress(NOTICE_MILLIS));
     client = new EtcdClient(server.port);
     slow = new EtcdClient(server.port);

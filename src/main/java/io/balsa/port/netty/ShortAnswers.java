@@ -1,7 +1,6 @@
-package io.balsa.api.etcd.transport;
+package io.balsa.port.netty;
 
 import io.balsa.data.ProtoWriter;
-import io.balsa.protocol.GrpcCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,17 +28,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes the successful answers of unary calls, in one buffer for each connection and turn of the
- * event loop. Through Vert.x each answer takes three queued writes, with their buffers and
+ * Writes the successful answers of unary gRPC calls, in one buffer for each connection and turn of
+ * the event loop. Through Vert.x each answer takes three queued writes, with their buffers and
  * promises, which cost more than all the rest of a call. {@code GrpcPuts} in the tests measures it.
  *
  * <p>Netty keeps the state of the connection: its streams, windows and header table. An answer that
  * flow control does not let out at once goes through Vert.x. Confined to one event loop.
  */
 public final class ShortAnswers {
+  private static final int PREFIX_BYTES = 5; // Of a gRPC message.
+
   /** The longest message: with its prefix it is shorter than the frames that all clients take. */
   private static final int MESSAGE_BYTES_MAX =
-      Http2CodecUtil.MAX_FRAME_SIZE_LOWER_BOUND - GrpcCall.PREFIX_BYTES - 1;
+      Http2CodecUtil.MAX_FRAME_SIZE_LOWER_BOUND - PREFIX_BYTES - 1;
 
   private static final int FRAMES_BYTES = 64; // Around a message, usually less.
   private static final Http2Headers HEAD =
@@ -47,12 +48,20 @@ public final class ShortAnswers {
           false,
           AsciiString.of("200"),
           AsciiString.of("content-type"),
-          AsciiString.of(GrpcCall.CONTENT_TYPE));
+          AsciiString.of("application/grpc"));
   private static final Http2Headers TRAILERS =
-      ReadOnlyHttp2Headers.trailers(
-          false, AsciiString.of(GrpcCall.STATUS), AsciiString.of(GrpcCall.OK));
+      ReadOnlyHttp2Headers.trailers(false, AsciiString.of("grpc-status"), AsciiString.of("0"));
 
-  private record Answer(int stream, ProtoWriter message, GrpcCall call) {}
+  /** The call that is answered. One of its methods is called at the end of the turn. */
+  public interface Call {
+    /** The answer was written, and has so many bytes. */
+    void written(int bytes);
+
+    /** The call must write the answer itself, through Vert.x. */
+    void writeFramed(ProtoWriter message);
+  }
+
+  private record Answer(int stream, ProtoWriter message, Call call) {}
 
   private final Context context;
   // To Vert.x these streams end without an answer: its tracer and metrics would report failures.
@@ -66,7 +75,7 @@ public final class ShortAnswers {
   }
 
   /** Takes the only message of a call; false if the call must write it itself. */
-  boolean offer(GrpcCall call, HttpServerRequest request, ProtoWriter message) {
+  public boolean offer(Call call, HttpServerRequest request, ProtoWriter message) {
     if (isObserved || message.size() > MESSAGE_BYTES_MAX) {
       return false;
     }
@@ -139,7 +148,7 @@ public final class ShortAnswers {
 
     private boolean admit(Answer answer, int connectionWindow) {
       Http2Stream stream = http2.connection().stream(answer.stream());
-      int bytes = GrpcCall.PREFIX_BYTES + answer.message().size();
+      int bytes = PREFIX_BYTES + answer.message().size();
       if (stream == null
           || stream.state() != Http2Stream.State.HALF_CLOSED_REMOTE
           || stream.isResetSent()
@@ -158,7 +167,7 @@ public final class ShortAnswers {
       try {
         for (Answer answer : admitted) {
           encode(answer, out);
-          answer.call().answered(GrpcCode.OK, GrpcCall.PREFIX_BYTES + answer.message().size());
+          answer.call().written(PREFIX_BYTES + answer.message().size());
         }
       } catch (Http2Exception e) {
         out.release();
@@ -176,7 +185,7 @@ public final class ShortAnswers {
       byte[] array = answer.message().array();
       int length = answer.message().size();
       headers(answer.stream(), HEAD, Http2Flags.END_HEADERS, out);
-      frame(answer.stream(), Http2FrameTypes.DATA, 0, GrpcCall.PREFIX_BYTES + length, out);
+      frame(answer.stream(), Http2FrameTypes.DATA, 0, PREFIX_BYTES + length, out);
       out.writeByte(0).writeInt(length).writeBytes(array, array.length - length, length);
       headers(answer.stream(), TRAILERS, Http2Flags.END_HEADERS | Http2Flags.END_STREAM, out);
     }

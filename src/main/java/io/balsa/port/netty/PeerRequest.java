@@ -1,4 +1,4 @@
-package io.balsa.verticle.peer;
+package io.balsa.port.netty;
 
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
@@ -12,13 +12,14 @@ import org.slf4j.LoggerFactory;
  * Ends a call that Vert.x cannot decode. Vert.x throws an exception for some malformed messages (a
  * compressed message in an uncompressed call, for example), and would continue with the next bytes.
  */
-final class PeerRequest extends HttpServerRequestWrapper {
+public final class PeerRequest extends HttpServerRequestWrapper {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRequest.class);
   private static final long INTERNAL_ERROR = 2; // RFC 9113 §7.
 
   private boolean over;
 
-  PeerRequest(HttpServerRequest request) {
+  /** A request of the peer port, for a gRPC server. */
+  public PeerRequest(HttpServerRequest request) {
     super((HttpServerRequestInternal) request);
   }
 

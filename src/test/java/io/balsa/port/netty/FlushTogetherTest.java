@@ -1,4 +1,4 @@
-package io.balsa.verticle;
+package io.balsa.port.netty;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Held.held;
@@ -45,9 +45,7 @@ class FlushTogetherTest {
   void answersOfOneTurnLeaveTogether(Vertx vertx) {
     HttpServer server =
         await(
-            vertx
-                .createHttpServer()
-                .connectionHandler(this::connected)
+            ClientServer.create(vertx, null, REQUESTS, 60_000, this::connected)
                 .requestHandler(request -> take(vertx, request))
                 .listen(0, "127.0.0.1"));
     HttpClient client = held(vertx.createHttpClient(RawGrpc.h2c()));
@@ -66,7 +64,7 @@ class FlushTogetherTest {
   }
 
   private void connected(HttpConnection connection) {
-    ApiVerticle.flushTogether(connection);
+
     ((ConnectionBase) connection).channelHandlerContext().pipeline().addFirst(new Counter());
   }
 

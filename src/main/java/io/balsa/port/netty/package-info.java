@@ -1,0 +1,18 @@
+/**
+ * What Balsa needs from below the public API of Vert.x. No other package imports its {@code impl}
+ * packages, which any release may change: after an upgrade of Vert.x, check this one. It knows
+ * connections and frames, and nothing of calls or of {@code io.balsa.port}.
+ *
+ * <ul>
+ *   <li>Limits, described in {@code io.balsa.port}: {@code DescriptorReserve} (through {@code
+ *       AcceptedConnections}), {@code ReadShare}, {@code WriteBacklog}, {@code OpenStreams}.
+ *   <li>Fixes for clients that Vert.x would fail: {@code AuthorityRepair}, {@code UpgradeOffers},
+ *       {@code LastRequests}, {@code LastStreams}.
+ *   <li>Speed: {@code ShortAnswers}.
+ *   <li>Not for the client port: {@code PeerRequest}, {@code ConnectedGrpcClient}, {@code
+ *       DefaultDiscovery}.
+ * </ul>
+ *
+ * <p>Start with {@link io.balsa.port.netty.ClientServer}, which installs the handlers.
+ */
+package io.balsa.port.netty;

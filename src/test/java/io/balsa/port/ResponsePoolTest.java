@@ -1,0 +1,102 @@
+package io.balsa.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Room for answers: 100 bytes for those that wait, 200 for all. For streams: 40,000. */
+class ResponsePoolTest {
+  private final ResponsePool pool = new ResponsePool(new PortMemory(1 << 20, 200, 40_000, 1, 0));
+  private final List<String> admitted = new ArrayList<>();
+
+  private void wait(String name, long bytes) {
+    pool.whenRoomForAnswer(bytes, () -> admitted.add(name));
+  }
+
+  @Test
+  void answersAreAdmittedInTurn() {
+    wait("first", 60);
+    wait("long", 80);
+    wait("short", 10);
+    assertThat(admitted).containsExactly("first");
+    assertThat(pool.hasRoomForAnswer(1)).isFalse();
+
+    pool.releaseAnswer(60);
+    assertThat(admitted).containsExactly("first", "long", "short");
+  }
+
+  @Test
+  void oneAnswerHasRoomHoweverLongItIs() {
+    wait("longest", 1_000);
+    wait("next", 1);
+    assertThat(admitted).containsExactly("longest");
+    pool.releaseAnswer(1_000);
+    assertThat(admitted).containsExactly("longest", "next");
+    pool.releaseAnswer(1);
+    assertThat(pool.tryHoldAnswer(1_000)).isTrue();
+  }
+
+  @Test
+  void anAnswerThatCannotWaitIsRefusedWhereTheRoomIsUsedUp() {
+    wait("first", 100);
+    assertThat(pool.tryHoldAnswer(100)).isTrue();
+    assertThat(pool.tryHoldAnswer(1)).isFalse();
+    pool.releaseAnswer(100);
+    assertThat(pool.tryHoldAnswer(1)).isTrue();
+  }
+
+  @Test
+  void manyThatHaveGivenUpMakeRoomAtOnce() {
+    wait("first", 100);
+    for (int i = 0; i < 100_000; i++) {
+      pool.whenRoomForAnswer(100, () -> pool.releaseAnswer(100));
+    }
+    wait("last", 100);
+    pool.releaseAnswer(100);
+    assertThat(admitted).containsExactly("first", "last");
+  }
+
+  @Test
+  void stalledStreamsAreCutOffWhenAnotherCanSendNothing() {
+    Client stalled = new Client();
+    Client other = new Client();
+    stalled.stream.send(out -> out.appendBytes(new byte[10_000]));
+    assertThat(other.stream.hasRoomFor(1_000)).as("a short message").isTrue();
+    pool.check(System.nanoTime() + TimeUnit.SECONDS.toNanos(11));
+    assertThat(other.stream.hasRoomFor(50_000)).isFalse();
+    pool.check(System.nanoTime());
+    assertThat(other.stream.hasRoomFor(50_000)).isFalse();
+
+    pool.check(System.nanoTime() + TimeUnit.SECONDS.toNanos(11));
+
+    assertThat(stalled.stream.hasRoomFor(0)).isFalse();
+    assertThat(other.hadRoomWhenWoken).isTrue();
+  }
+
+  /** Reads nothing. */
+  private final class Client implements ResponseStream.Producer {
+    final ResponseStream stream = new ResponseStream(pool, Runnable::run, this);
+    boolean hadRoomWhenWoken;
+
+    @Override
+    public void produce() {
+      hadRoomWhenWoken = stream.hasRoomFor(50_000);
+    }
+
+    @Override
+    public Future<Void> write(Buffer part) {
+      return Promise.<Void>promise().future();
+    }
+
+    @Override
+    public void cutOff() {
+      stream.close();
+    }
+  }
+}
