@@ -59,7 +59,7 @@ public final class CallAdmission {
     }
     if (ofClient >= requestsMax - requests) {
       throw refusal(
-          "%d requests of this client are in flight, the limit for all is %d and the rest is for others",
+          "%d requests of this client are in flight, the limit for all is %d and the rest is reserved for other clients",
           ofClient, requestsMax);
     }
     if (ofClient * bytes / CLIENT_SHARE >= memory.calls.max - memory.calls.used.get()) {

@@ -36,7 +36,7 @@ public final class OpenStreams {
   private static final Logger LOG = LoggerFactory.getLogger(OpenStreams.class);
   private static final int STREAMS_OF_A_READ = 2_048; // They are open before any is answered.
   private static final int SMALL_ANSWER_BYTES = 1 << 10; // STREAM_BYTES covers it.
-  private static final String REASON = "too many calls whose answers are not read";
+  private static final String REASON = "too many calls with unread responses";
 
   private final AtomicLong sharedBytes;
   private final long sharedBytesMax;

@@ -209,8 +209,8 @@ public final class PeerPort {
   }
 
   private static void unavailable(GrpcServerResponse<?, ?> response, Throwable failure) {
-    LOG.warn("cannot answer who asks to enter reason={}", failure.getMessage());
-    end(response, GrpcStatus.UNAVAILABLE, "promises cannot be kept now");
+    LOG.warn("cannot respond to a join request reason={}", failure.getMessage());
+    end(response, GrpcStatus.UNAVAILABLE, "join grants cannot be stored now");
   }
 
   /** Sends an answer, if the caller still waits. */

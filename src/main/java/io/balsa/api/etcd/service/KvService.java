@@ -81,7 +81,7 @@ public final class KvService {
     try {
       answer.send(format.of(call.header(), opened.result()));
     } catch (RuntimeException e) {
-      StatusException why = Errors.of(e, "a long answer");
+      StatusException why = Errors.of(e, "a large response");
       long revision = opened.result().revision();
       call.fail(isWrite ? Errors.of(Reply.Refused.answerLost(revision, why.getMessage())) : why);
     }

@@ -97,7 +97,7 @@ public final class Reflection implements StreamMethod {
       case FILE_CONTAINING_EXTENSION, ALL_EXTENSION_NUMBERS_OF_TYPE ->
           response.setErrorResponse(error(GrpcCode.NOT_FOUND, "no message has extensions"));
       case MESSAGEREQUEST_NOT_SET ->
-          response.setErrorResponse(error(GrpcCode.INVALID_ARGUMENT, "no question was asked"));
+          response.setErrorResponse(error(GrpcCode.INVALID_ARGUMENT, "empty reflection request"));
     }
     return response.build();
   }
@@ -115,7 +115,7 @@ public final class Reflection implements StreamMethod {
   private static void fileOr(
       ServerReflectionResponse.Builder response, FileDescriptor file, String name) {
     if (file == null) {
-      response.setErrorResponse(error(GrpcCode.NOT_FOUND, "not described here: " + name));
+      response.setErrorResponse(error(GrpcCode.NOT_FOUND, "not found: " + name));
       return;
     }
     FileDescriptorResponse.Builder found = FileDescriptorResponse.newBuilder();

@@ -46,11 +46,11 @@ public final class GrpcMetrics {
     this.registry = registry;
     this.received =
         Counter.builder("etcd.network.client.grpc.received.bytes")
-            .description("Bytes of messages received from gRPC clients")
+            .description("Message bytes received from gRPC clients")
             .register(registry);
     this.sent =
         Counter.builder("etcd.network.client.grpc.sent.bytes")
-            .description("Bytes of messages sent to gRPC clients")
+            .description("Message bytes sent to gRPC clients")
             .register(registry);
   }
 
@@ -98,7 +98,7 @@ public final class GrpcMetrics {
         isVersion ? version : UNKNOWN,
         label ->
             Counter.builder("etcd.server.client.requests")
-                .description("gRPC calls by the version that the client tells")
+                .description("gRPC calls by client API version")
                 .tag("type", isStream ? "stream" : "unary")
                 .tag("client_api_version", label)
                 .register(registry));
@@ -121,12 +121,12 @@ public final class GrpcMetrics {
           };
       started =
           Counter.builder("grpc.server.started")
-              .description("gRPC calls that arrived")
+              .description("gRPC calls started")
               .tags(labels)
               .register(registry);
       time =
           Timer.builder("grpc.server.handling")
-              .description("Time from the first byte of a gRPC call to the end of its answer")
+              .description("gRPC latency, from the first request byte to the end of the response")
               .tags(labels)
               .serviceLevelObjectives(BUCKETS)
               .register(registry);
@@ -145,7 +145,7 @@ public final class GrpcMetrics {
       if (counter == null) {
         counter =
             Counter.builder("grpc.server.handled")
-                .description("gRPC calls answered")
+                .description("gRPC calls completed")
                 .tags(labels)
                 .tag("grpc_code", code.goName())
                 .register(registry);
