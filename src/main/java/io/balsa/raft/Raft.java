@@ -501,9 +501,16 @@ final class Raft {
       }
     }
     replaced.clear();
-    tracker = changed(tracker, change);
+    ProgressTracker before = tracker;
+    tracker = changed(before, change);
     ConfState state = tracker.configuration().toConfState();
     config.observer().configurationApplied(state);
+    for (int i = 0; i < tracker.size(); i++) {
+      Progress former = before.progress(tracker.member(i));
+      if (former != null && former.state() != tracker.progressAt(i).state()) { // Removed and added.
+        config.observer().progressChanged(tracker.member(i), tracker.progressAt(i));
+      }
+    }
     long committedBefore = log.committed();
     role.configurationChanged();
     observeCommit(committedBefore);
