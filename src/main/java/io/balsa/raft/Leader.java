@@ -1,8 +1,10 @@
 package io.balsa.raft;
 
 import io.balsa.data.Bytes;
+import io.balsa.raft.log.MemoryStorage;
 import io.balsa.raft.log.RaftLog;
 import io.balsa.raft.message.ConfChange;
+import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entries;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -15,7 +17,9 @@ import io.balsa.raft.tracker.ProgressState;
 import io.balsa.raft.tracker.ProgressTracker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Orders the log and brings it to all others. */
 final class Leader extends ActiveRole {
@@ -24,6 +28,8 @@ final class Leader extends ActiveRole {
   private final ConfChangeGate confChanges;
   // Reads from before the first commit of this term.
   private final List<Message.ReadIndexRequest> earlyReads = new ArrayList<>();
+  // By lagging member: committed entries from before the log, which the application has loaded.
+  private final Map<Long, RaftLog> loaded = new TreeMap<>();
   private int heartbeatElapsed;
   private long transferee = Message.NOBODY;
   // Some member was told to campaign. Its election respects no lease, and the word may come late,
@@ -72,6 +78,7 @@ final class Leader extends ActiveRole {
   void tick() {
     heartbeatElapsed++;
     if (raft.electionTimeoutPassed()) {
+      loaded.keySet().removeIf(member -> !needsLoaded(member));
       if (raft.config.checkQuorum() && !checkQuorum()) {
         return;
       }
@@ -182,15 +189,16 @@ final class Leader extends ActiveRole {
       return false;
     }
     long previous = peer.next() - 1;
-    if (!log.knowsTerm(previous)) {
-      maybeSendSnapshot(to, peer);
+    RaftLog source = log.knowsTerm(previous) ? log : loadedFor(to, peer);
+    if (source == null) {
+      requestOlderEntries(to, peer);
       return false;
     }
     // With full inflights only an empty append: if all that is on its way was lost, its rejection
     // is what gets the peer going again.
     boolean full = peer.state() == ProgressState.REPLICATE && peer.inflights().isFull();
     List<Entry> entries =
-        full ? List.of() : log.entriesFrom(peer.next(), raft.config.maxMessageBytes());
+        full ? List.of() : source.entriesFrom(peer.next(), raft.config.maxMessageBytes());
     if (entries.isEmpty() && !evenIfEmpty) {
       return false;
     }
@@ -199,7 +207,7 @@ final class Leader extends ActiveRole {
             raft.id,
             to,
             raft.term(),
-            new EntryId(log.term(previous), previous),
+            new EntryId(source.term(previous), previous),
             entries,
             log.committed()));
     peer.sentEntries(entries.size(), RaftLog.encodedBytes(entries));
@@ -207,9 +215,49 @@ final class Leader extends ActiveRole {
     return true;
   }
 
-  private void maybeSendSnapshot(long to, Progress peer) {
+  private void sendAllThatFits(long to, Progress peer) {
+    boolean sent = true;
+    while (sent) {
+      sent = maybeSendAppend(to, peer, false);
+    }
+  }
+
+  /** The loaded entries that the peer's next append continues; null if others must be loaded. */
+  private RaftLog loadedFor(long to, Progress peer) {
+    RaftLog older = loaded.get(to);
+    if (older == null || !older.knowsTerm(peer.next() - 1)) {
+      return null;
+    }
+    // Kept until all is acknowledged: a loss needs no second load, and one load bounds the memory.
+    return peer.next() <= older.lastIndex() || peer.inflights().count() > 0 ? older : null;
+  }
+
+  private boolean needsLoaded(long member) {
+    Progress peer = progress(member);
+    return peer != null && peer.recentActive() && peer.match() < loaded.get(member).lastIndex();
+  }
+
+  /** The application has loaded these entries for {@code member}. */
+  void entriesLoaded(long member, List<Entry> entries) {
+    Progress peer = progress(member);
+    if (peer == null || member == raft.id) {
+      return;
+    }
+    MemoryStorage older = new MemoryStorage();
+    older.applySnapshot(new Snapshot(entries.get(0).id(), ConfState.EMPTY));
+    older.append(entries);
+    loaded.put(member, new RaftLog(older, false, 0));
+    sendAllThatFits(member, peer);
+  }
+
+  /** The peer lacks entries from before the log: has them loaded, or else sends a snapshot. */
+  private void requestOlderEntries(long to, Progress peer) {
     if (!peer.recentActive()) {
-      return; // Large, and nobody may be there.
+      return; // Both are costly, and nobody may be there.
+    }
+    loaded.remove(to);
+    if (raft.config.storage().load(to, peer.next() - 1)) {
+      return;
     }
     Optional<Snapshot> snapshot = log.snapshot();
     if (snapshot.isEmpty()) {
@@ -244,6 +292,10 @@ final class Leader extends ActiveRole {
     // Entries of higher terms than the peer's cannot agree with its log: skip them all.
     long lastCandidate =
         hint.term() > 0 ? log.lastAtMostTerm(hint.index(), hint.term()).index() : hint.index();
+    if (lastCandidate == message.index() && !log.knowsTerm(lastCandidate)) {
+      // A conflict before the log, where no term can be skipped: each step back would cost a load.
+      lastCandidate = peer.match();
+    }
     if (peer.reject(message.index(), lastCandidate)) {
       if (peer.state() == ProgressState.REPLICATE) {
         peer.becomeProbe();
@@ -279,10 +331,7 @@ final class Leader extends ActiveRole {
       maybeSendAppend(message.from(), peer, true);
     }
     if (fromPeer) {
-      boolean sent = true;
-      while (sent) {
-        sent = maybeSendAppend(message.from(), peer, false);
-      }
+      sendAllThatFits(message.from(), peer);
     }
     if (message.from() == transferee && peer.match() == log.lastIndex()) {
       sendTimeoutNow();

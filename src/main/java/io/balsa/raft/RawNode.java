@@ -203,6 +203,31 @@ public final class RawNode {
     }
   }
 
+  /**
+   * Hands over the entries that {@link io.balsa.raft.log.LogStorage#load} asked for. A leader holds
+   * one such list for each member, and asks for the next when the member has acknowledged all of
+   * it. They may come late, even in another term: committed entries are the same for every leader.
+   *
+   * @param entries the one at the index asked for, which only gives its term, and one or more after
+   *     it
+   * @throws IllegalArgumentException unless they are two or more, consecutive and committed
+   */
+  public void entriesLoaded(long member, List<Entry> entries) {
+    Checks.argument(entries.size() >= 2, "raft: fewer than 2 entries loaded: %d", entries.size());
+    long first = entries.get(0).index();
+    long last = entries.get(entries.size() - 1).index();
+    Checks.argument(
+        last - first + 1 == entries.size() && last <= commit(),
+        "raft: loaded entries must be consecutive and committed: %d entries from %d to %d, commit %d",
+        entries.size(),
+        first,
+        last,
+        commit());
+    if (raft.role() instanceof Leader leader) {
+      leader.entriesLoaded(member, entries);
+    }
+  }
+
   // ---- Ready
 
   /** Whether {@link #ready} has anything. */

@@ -26,6 +26,9 @@
  *       io.balsa.raft.RawNode#advance} is not called.
  * </ul>
  *
+ * <p>A member that lacks entries from before the storage's first index gets a snapshot, unless the
+ * storage can {@link io.balsa.raft.log.LogStorage#load} them.
+ *
  * <p>Start with {@link io.balsa.raft.RawNode}, then {@code Raft} (terms, votes, what all roles
  * share); one class per role beside it: {@code Follower}, {@code Candidate}, {@code Leader}, with
  * {@code ConfChangeGate} for the changes that a leader takes. {@link io.balsa.raft.RaftObserver} is

@@ -44,6 +44,7 @@ class DivergedLeaderTest {
     long third = 1 + 2 + 3 - leader.id - lagging.id;
     cluster.cutOff(lagging.id);
     write(200);
+    cluster.ticks(40); // The leader takes a second snapshot, and releases the log.
 
     cluster.heal();
     cluster.cutOff(third);

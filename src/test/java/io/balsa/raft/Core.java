@@ -2,7 +2,6 @@ package io.balsa.raft;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
-import io.balsa.raft.log.MemoryStorage;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
@@ -31,7 +30,7 @@ public final class Core {
   private static final int READYS_MAX = 100_000;
 
   public final long id;
-  public final MemoryStorage storage;
+  public final LateStorage storage;
   public final RawNode node;
 
   /** Everything applied, in order. */
@@ -77,7 +76,7 @@ public final class Core {
   /** Says how a member starts. */
   public static final class Builder {
     private final long id;
-    private final MemoryStorage storage = new MemoryStorage();
+    private final LateStorage storage = new LateStorage();
     private ConfState members = ConfState.ofVoters(List.of(1L, 2L, 3L));
     private EntryId snapshot = EntryId.ZERO;
     private HardState hardState = HardState.EMPTY;

@@ -26,14 +26,15 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Five members with asynchronous storage writes, under loss, delay, reordering and duplication of
- * messages, partitions, crashes that lose what was not synced, snapshots, transfers, and changes of
- * the configuration. Checks the safety properties of the paper's figure 3 and that reads are fresh
- * after every event; then stops the faults and checks that everybody comes together.
+ * messages, partitions, crashes that lose what was not synced, snapshots, entries that load late,
+ * transfers, and changes of the configuration. Checks the safety properties of the paper's figure 3
+ * and that reads are fresh after every event; then stops the faults and checks that everybody comes
+ * together.
  */
 class FaultyClusterTest {
   private static final int MEMBERS = 5;
   private static final int RUNS = 200;
-  private static final int EVENTS = 2000;
+  private static final int EVENTS = 3000;
 
   @Test
   void noFaultBreaksSafetyAndTheClusterHealsAfterwards() {
@@ -56,6 +57,7 @@ class FaultyClusterTest {
     assertThat(counts.entries).as("entries").isGreaterThan(10L * runs);
     assertThat(counts.elections).as("elections").isGreaterThan(runs);
     assertThat(counts.snapshots).as("snapshots").isGreaterThan(runs / 2);
+    assertThat(counts.loads).as("loads").isGreaterThan(runs / 2);
     assertThat(counts.changes).as("changes").isGreaterThan(runs);
     assertThat(counts.reads).as("reads").isGreaterThan(runs);
   }
@@ -64,6 +66,7 @@ class FaultyClusterTest {
     long entries;
     long elections;
     long snapshots;
+    long loads;
     long changes;
     long reads;
   }
@@ -119,19 +122,20 @@ class FaultyClusterTest {
       int dice = random.nextInt(1000);
       if (dice < 130) {
         member.node.tick();
-      } else if (dice < 600) {
+        members.keySet().forEach(member::load);
+      } else if (dice < 590) {
         deliverAny();
-      } else if (dice < 730) {
+      } else if (dice < 720) {
         member.storeOne();
-      } else if (dice < 840) {
+      } else if (dice < 830) {
         member.applyOne();
-      } else if (dice < 920) {
+      } else if (dice < 910) {
         propose(member);
-      } else if (dice < 945) {
+      } else if (dice < 935) {
         member.read();
-      } else if (dice < 960) {
+      } else if (dice < 950) {
         proposeChange(member);
-      } else if (dice < 965) {
+      } else if (dice < 955) {
         member.node.transferLeader(1L + random.nextInt(MEMBERS));
       } else if (dice < 975) {
         member.compact();
@@ -239,6 +243,7 @@ class FaultyClusterTest {
       for (int round = 0; round < 400; round++) {
         for (Member member : members.values()) {
           member.node.tick();
+          members.keySet().forEach(member::load);
           member.takeReadys();
           member.storeAndApplyAll();
         }
@@ -285,7 +290,7 @@ class FaultyClusterTest {
   private static final class Member extends Mirror {
     private final Cluster cluster;
     private final long id;
-    private final MemoryStorage storage = new MemoryStorage();
+    private final LateStorage storage = new LateStorage();
     private final ArrayDeque<Message.StorageAppend> appends = new ArrayDeque<>();
     private final ArrayDeque<Message.StorageApply> applies = new ArrayDeque<>();
     private final TreeMap<Long, Long> readFloors = new TreeMap<>();
@@ -327,6 +332,7 @@ class FaultyClusterTest {
       appends.clear();
       applies.clear();
       readFloors.clear();
+      storage.loads.clear();
       HardState stored = storage.initialState().hardState();
       long first = storage.firstIndex() - 1;
       if (stored.commit() > first) {
@@ -448,8 +454,18 @@ class FaultyClusterTest {
     void compact() {
       if (applied > storage.snapshot().orElseThrow().last().index()) {
         storage.createSnapshot(applied, configuration);
-        storage.compact(applied - cluster.random.nextInt(3));
+        long last = applied - cluster.random.nextInt(3);
+        if (cluster.random.nextBoolean()) {
+          storage.compact(last);
+        } else {
+          storage.evict(last);
+        }
       }
+    }
+
+    void load(long member) {
+      cluster.counts.loads +=
+          storage.finishLoad(node, member, 2 + cluster.random.nextInt(8)) ? 1 : 0;
     }
 
     private void release(List<Message> responses) {

@@ -4,7 +4,6 @@ import static io.balsa.raft.Core.at;
 import static io.balsa.raft.Core.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.log.LogStorage;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -12,8 +11,6 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.raft.tracker.ProgressState;
 import java.util.List;
-import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots that a leader sends and a follower takes. */
@@ -124,46 +121,20 @@ class SnapshotTest {
 
   // ---- Sending
 
-  /** A storage whose newest snapshot is not to be had for a while. */
-  private static final class SlowSnapshots extends ForwardedStorage {
-    private boolean available;
-
-    SlowSnapshots(LogStorage storage) {
-      super(storage);
-    }
-
-    @Override
-    public Optional<Snapshot> snapshot() {
-      return available ? super.snapshot() : Optional.empty();
-    }
-  }
-
   @Test
-  void snapshotThatIsNotToBeHadYetIsAskedForAgain() throws Exception {
-    Core disk = core(1).snapshot(1, 10).log(1).hardState(1, 0, 11).build();
-    SlowSnapshots slow = new SlowSnapshots(disk.storage);
-    RawNode leader =
-        new RawNode(
-            RaftConfig.builder(1, slow, new Random(1)).preVote(false).checkQuorum(false).build());
-    leader.campaign();
-    leader.ready();
-    leader.advance();
-    leader.step(new Message.VoteResponse(2, 1, 2, false, false));
-    Ready first = leader.ready();
-    disk.storage.append(first.entries());
-    leader.advance();
+  void snapshotThatIsNotToBeHadYetIsAskedForAgain() {
+    Core core = core(1).snapshot(1, 10).log(1).hardState(1, 0, 11).leader();
+    core.storage.withholdsSnapshot = true;
 
-    leader.step(new Message.AppendResponse(3, 1, 2, 11, true, EntryId.ZERO));
-    assertThat(leader.hasReady() ? leader.ready().messages() : List.of())
-        .noneMatch(Message.InstallSnapshot.class::isInstance);
-    leader.advance();
-    assertThat(leader.status().progress().get(3L).state()).isEqualTo(ProgressState.PROBE);
-    slow.available = true;
-    leader.step(new Message.HeartbeatResponse(3, 1, 2, 0));
+    core.stepAndRun(core.reject(3, 11, EntryId.ZERO));
+    assertThat(core.take()).isEmpty();
+    assertThat(core.node.status().progress().get(3L).state()).isEqualTo(ProgressState.PROBE);
+    core.storage.withholdsSnapshot = false;
+    core.stepAndRun(core.heartbeatResponse(3, 0));
 
-    assertThat(leader.ready().messages())
+    assertThat(core.take())
         .containsExactly(new Message.InstallSnapshot(1, 3, 2, new Snapshot(at(1, 10), MEMBERS)));
-    assertThat(leader.status().progress().get(3L).pendingSnapshot()).isEqualTo(10);
+    assertThat(core.node.status().progress().get(3L).pendingSnapshot()).isEqualTo(10);
   }
 
   @Test

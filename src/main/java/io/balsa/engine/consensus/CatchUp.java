@@ -2,29 +2,19 @@ package io.balsa.engine.consensus;
 
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
-import io.balsa.raft.RawNode;
-import io.balsa.raft.message.Entry;
-import io.balsa.raft.message.Message;
 import io.balsa.raft.tracker.Progress;
-import io.balsa.raft.tracker.ProgressState;
 import io.balsa.storage.DiskUse;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * Serves members that lack entries which the leader no longer has in memory: from the log on the
- * leader's disk if that has them, else by a snapshot. Entries that clients write while a large
- * snapshot is on its way come from the disk too. A second snapshot would be too old in the same
- * way, and so would each one after it.
- *
- * <p>The core believes that a snapshot is on its way. It takes the member's answers as those to its
- * own appends, and goes on by itself when they reach the entries in memory. Only committed entries
- * are read, so they are those of every leader.
+ * Loads entries that are no longer in memory from the leader's disk, for the core to send to
+ * lagging members, and knows how much log the disk must keep for them. It keeps the log behind a
+ * snapshot that is being sent too: while clients write, a second snapshot would be too old in the
+ * same way, and so would each one after it.
  */
 final class CatchUp {
   private static final long LOG_BYTES_MAX = 4L << 30; // Each start reads the whole log.
@@ -35,160 +25,86 @@ final class CatchUp {
 
   /** A member that was sent a snapshot or entries from the disk, and has been active since. */
   private static final class Receiver {
-    private final long startIndex; // The disk keeps the log from here on.
-    private boolean isFromDisk;
-    private boolean isReading;
+    private long keptIndex; // The disk keeps the log from here on.
     private int emptyReads; // In a row.
-    private long sentIndex;
-    private int waitTicks; // Until what was sent counts as lost.
+    private int waitTicks; // Until the disk is asked again.
 
-    Receiver(long startIndex) {
-      this.startIndex = startIndex;
+    Receiver(long keptIndex) {
+      this.keptIndex = keptIndex;
     }
   }
 
-  private final RaftLoopOptions options;
-  private final RawNode node;
-  private final MemberLog log;
+  private final long readBytes;
   private final Outbox out;
-  private final Consumer<Message> peers;
   private final Map<Long, Receiver> receivers = new TreeMap<>();
-  private final Set<Long> snapshotsDue = new TreeSet<>(); // The disk's log is of no use to these.
+  private final Set<Long> reading = new TreeSet<>(); // One read at a time for each member.
+  private boolean hasRoom = true; // For more log than the disk keeps anyway.
 
-  CatchUp(
-      RaftLoopOptions options, RawNode node, MemberLog log, Outbox out, Consumer<Message> peers) {
-    this.options = options;
-    this.node = node;
-    this.log = log;
+  CatchUp(long readBytes, Outbox out) {
+    this.readBytes = readBytes;
     this.out = out;
-    this.peers = peers;
   }
 
-  /** Sends a snapshot for the core, or entries in its place. */
-  void send(Message.InstallSnapshot install) {
-    long member = install.to();
+  /**
+   * As {@link io.balsa.raft.log.LogStorage#load}.
+   *
+   * @param isOnDisk whether the disk has that entry even if it keeps no log for this member
+   */
+  boolean load(long member, long index, boolean isOnDisk) {
+    if (isOnDisk) {
+      Receiver receiver = receivers.computeIfAbsent(member, id -> new Receiver(index));
+      receiver.keptIndex = Math.min(receiver.keptIndex, index);
+    } else if (!hasRoom) {
+      return false;
+    }
     Receiver receiver = receivers.get(member);
-    Progress progress = progress(member);
-    long match = progress == null ? 0 : progress.match();
-    if (receiver == null && log.isOnDisk(match) && !snapshotsDue.contains(member)) {
-      receiver = new Receiver(match);
-      receivers.put(member, receiver);
+    if (receiver == null || index < receiver.keptIndex || receiver.emptyReads >= EMPTY_READS_MAX) {
+      return false;
     }
-    if (receiver != null && match >= receiver.startIndex) {
-      receiver.isFromDisk = true;
-      advance(member);
-    } else if (log.claimSnapshot()) {
-      snapshotsDue.remove(member);
-      receivers.put(member, new Receiver(install.snapshot().last().index()));
-      peers.accept(install);
-    } else {
-      node.reportSnapshot(member, false); // The core asks again, until a newer one is there.
+    if (receiver.waitTicks == 0 && reading.add(member)) {
+      out.toDisk(new DiskInput.ReadLog(member, index, readBytes));
     }
+    return true;
   }
 
-  /** Gives the member a snapshot, not entries from the disk, when the core next asks for one. */
-  void preferSnapshot(long member) {
-    snapshotsDue.add(member);
-    giveUp(member);
-  }
-
-  /** Reads the next entries for a member, if it waits for them. */
-  void advance(long member) {
+  /** The disk has answered a read for this member. */
+  void readEnded(long member, boolean isEmpty) {
+    reading.remove(member);
     Receiver receiver = receivers.get(member);
-    if (receiver == null || !receiver.isFromDisk || receiver.isReading) {
-      return;
-    }
-    Progress progress = progress(member);
-    if (progress == null || progress.state() != ProgressState.SNAPSHOT) {
-      receiver.isFromDisk = false;
-    } else if (progress.match() >= receiver.sentIndex || receiver.waitTicks == 0) {
-      receiver.isReading = true;
-      out.toDisk(new DiskInput.ReadLog(member, progress.match(), options.memory().catchUpBytes()));
+    if (receiver != null) {
+      receiver.emptyReads = isEmpty ? receiver.emptyReads + 1 : 0;
+      receiver.waitTicks = isEmpty ? COMMIT_TICKS : 0;
     }
   }
 
-  /** Sends what the disk has read. The member has the first of these entries. */
-  void read(long member, List<Entry> entries) {
-    Receiver receiver = receivers.get(member);
-    if (receiver == null || !receiver.isReading) {
-      return;
-    }
-    receiver.isReading = false;
-    receiver.emptyReads = entries.size() < 2 ? receiver.emptyReads + 1 : 0;
-    if (receiver.emptyReads == EMPTY_READS_MAX || !node.isLeader()) {
-      preferSnapshot(member);
-      return;
-    }
-    if (receiver.emptyReads > 0) {
-      receiver.sentIndex = Long.MAX_VALUE;
-      receiver.waitTicks = COMMIT_TICKS;
-      return;
-    }
-    receiver.sentIndex = entries.get(entries.size() - 1).index();
-    receiver.waitTicks = options.electionTicks();
-    for (int from = 1; from < entries.size(); ) {
-      int to = endOfMessage(entries, from);
-      peers.accept(
-          new Message.AppendRequest(
-              options.memberId(),
-              member,
-              node.term(),
-              entries.get(from - 1).id(),
-              entries.subList(from, to),
-              node.commit()));
-      from = to;
+  /** The member is being sent the snapshot at this index. */
+  void sendingSnapshot(long member, long index) {
+    receivers.put(member, new Receiver(index));
+  }
+
+  /** Whether the member has needed the disk, and has been active since. */
+  boolean serves(long member) {
+    return receivers.containsKey(member);
+  }
+
+  /** Keeps no log for members that are not active followers, and for none if it is too long. */
+  void tick(LongPredicate isActiveFollower, DiskUse disk) {
+    receivers.keySet().removeIf(member -> !isActiveFollower.test(member));
+    hasRoom = disk.logBytes() <= Math.min(LOG_BYTES_MAX, disk.freeBytes());
+    for (Receiver receiver : receivers.values()) {
+      receiver.waitTicks = Math.max(0, receiver.waitTicks - 1);
     }
   }
 
-  private int endOfMessage(List<Entry> entries, int from) {
-    long bytes = entries.get(from).encodedBytes();
-    for (int to = from + 1; to < entries.size(); to++) {
-      bytes += entries.get(to).encodedBytes();
-      if (bytes > options.messageBytesMax()) {
-        return to;
-      }
-    }
-    return entries.size();
-  }
-
-  /** Repeats what was lost. Gives up members that are silent, and all if the log is too long. */
-  void tick(LongPredicate isActive, DiskUse disk) {
-    boolean hasRoom = disk.logBytes() <= Math.min(LOG_BYTES_MAX, disk.freeBytes());
-    for (long member : List.copyOf(receivers.keySet())) {
-      Receiver receiver = receivers.get(member);
-      if (!hasRoom && receiver.isFromDisk) {
-        preferSnapshot(member);
-      } else if (hasRoom && isActive.test(member) && progress(member) != null) {
-        receiver.waitTicks = Math.max(0, receiver.waitTicks - 1);
-        advance(member);
-      } else {
-        giveUp(member);
-      }
-    }
-    snapshotsDue.removeIf(member -> progress(member) == null);
-  }
-
-  private void giveUp(long member) {
-    Receiver receiver = receivers.remove(member);
-    if (receiver != null && receiver.isFromDisk) {
-      node.reportSnapshot(member, false); // The core asks again.
-    }
-  }
-
-  /** The first entry that the disk must keep for these members. */
-  long firstIndexNeeded() {
+  /** The first entry that the disk must keep for these followers. */
+  long firstIndexNeeded(Map<Long, Progress> followers) {
     long first = Long.MAX_VALUE;
     for (Map.Entry<Long, Receiver> each : receivers.entrySet()) {
-      Progress progress = progress(each.getKey());
-      if (progress != null) {
-        first = Math.min(first, Math.max(progress.match(), each.getValue().startIndex));
+      Progress progress = followers.get(each.getKey());
+      if (hasRoom && progress != null) {
+        first = Math.min(first, Math.max(progress.match(), each.getValue().keptIndex));
       }
     }
     return first;
-  }
-
-  /** Null unless this member leads that one. */
-  private Progress progress(long member) {
-    return node.status().progress().get(member);
   }
 }

@@ -9,18 +9,20 @@ import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Message.StorageAppend;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.raft.tracker.Progress;
+import io.balsa.raft.tracker.ProgressState;
 import io.balsa.storage.Recovered;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * The durable log of this member, as the core reads it: the newest entries, and a snapshot of the
- * older ones. When the core asks for the snapshot, {@link CatchUp} decides what the member gets.
+ * The durable log of this member, as the core reads it: the newest entries in memory, older ones
+ * from the disk through {@link CatchUp}, and a snapshot.
  */
 final class MemberLog extends MemoryStorage {
   private static final long ENTRY_OBJECTS_BYTES = 64; // Of heap, beside the encoded size.
 
+  private final CatchUp catchUp;
   private final long keepEntries;
   private final long keepBytes;
   private final long heldBytesMax;
@@ -34,7 +36,8 @@ final class MemberLog extends MemoryStorage {
   private long heldBytes; // The heap of all stored entries in memory.
 
   /** Continues what the disk holds. */
-  MemberLog(Recovered recovered, Replayed replayed, RaftLoopOptions options) {
+  MemberLog(Recovered recovered, Replayed replayed, RaftLoopOptions options, CatchUp catchUp) {
+    this.catchUp = catchUp;
     keepEntries = options.catchUpEntries();
     keepBytes = options.memory().catchUpBytes();
     heldBytesMax = options.memory().heldBytes();
@@ -124,7 +127,7 @@ final class MemberLog extends MemoryStorage {
     if (!isLong || end <= last) {
       return;
     }
-    long lacking = firstLacking(node.isLeader() ? node.status().progress().values() : List.of());
+    long lacking = firstLacking(node.isLeader() ? node.status().progress() : Map.of());
     while (last < end) { // One at a time: for a member that lags, nearly all stay.
       boolean isWanted = lastIndex() - last <= keepEntries && heldBytes <= keepBytes;
       if ((isWanted || last + 1 >= lacking) && !isFull(unstoredBytes)) {
@@ -137,7 +140,7 @@ final class MemberLog extends MemoryStorage {
   }
 
   /** The first entry in memory that another member has yet to get. */
-  private long firstLacking(Collection<Progress> peers) {
+  private long firstLacking(Map<Long, Progress> peers) {
     if (snapshotNeeded) {
       return firstIndex(); // The lagging member continues behind the snapshot, which is taken soon.
     }
@@ -145,15 +148,13 @@ final class MemberLog extends MemoryStorage {
     long behindSnapshot = snapshot.last().index() + 1;
     long first =
         snapshotAwaited && behindSnapshot >= firstIndex() ? behindSnapshot : Long.MAX_VALUE;
-    for (Progress peer : peers) {
-      long next =
-          switch (peer.state()) {
-            case REPLICATE -> peer.match() + 1;
-            case PROBE -> peer.next(); // Behind a snapshot, if one has just been delivered.
-            // The more is in memory, the sooner the member needs the disk no more.
-            case SNAPSHOT -> Math.max(peer.pendingSnapshot() + 1, firstIndex());
-          };
-      first = next < firstIndex() ? first : Math.min(first, next);
+    for (Map.Entry<Long, Progress> each : peers.entrySet()) {
+      Progress peer = each.getValue();
+      long next = peer.state() == ProgressState.REPLICATE ? peer.match() + 1 : peer.next();
+      // The more is in memory, the sooner a member that is served from the disk needs it no more.
+      if (next >= firstIndex() || catchUp.serves(each.getKey())) {
+        first = Math.min(first, next);
+      }
     }
     return first;
   }
@@ -191,9 +192,9 @@ final class MemberLog extends MemoryStorage {
     return heldBytes;
   }
 
-  /** Whether the disk has this entry and all later ones. */
-  boolean isOnDisk(long index) {
-    return index > fallbackIndex;
+  @Override
+  public boolean load(long member, long index) {
+    return catchUp.load(member, index, index > fallbackIndex);
   }
 
   Snapshot newestSnapshot() {

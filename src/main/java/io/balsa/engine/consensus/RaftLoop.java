@@ -98,7 +98,8 @@ public final class RaftLoop {
     this.options = options;
     this.out = out;
     this.logger = logger;
-    this.log = new MemberLog(recovered, replayed, options);
+    this.catchUp = new CatchUp(options.memory().catchUpBytes(), out);
+    this.log = new MemberLog(recovered, replayed, options, catchUp);
     this.storage = new StorageQueue(options.memberId());
     this.activity = new Activity(options.memberId(), options.electionTicks());
     this.handover = new Handover(options.memberId(), options.electionTicks(), activity::isActive);
@@ -114,7 +115,6 @@ public final class RaftLoop {
     this.intake =
         new ProposalIntake(
             options, node, handover, disks, activity::isActive, out, outgoing::add, logger);
-    this.catchUp = new CatchUp(options, node, log, out, outgoing::add);
     this.commitAtStart = new CommitAtStart(random.nextLong(), options.electionTicks());
   }
 
@@ -139,12 +139,17 @@ public final class RaftLoop {
     } else if (input instanceof RaftInput.SnapshotSent sent) {
       node.reportSnapshot(sent.member(), sent.delivered());
     } else if (input instanceof RaftInput.LogRead read) {
-      catchUp.read(read.member(), read.entries());
+      boolean isEmpty = read.entries().size() < 2; // The member has the first already.
+      catchUp.readEnded(read.member(), isEmpty);
+      if (!isEmpty) {
+        node.entriesLoaded(read.member(), read.entries());
+      }
     } else if (input instanceof RaftInput.SnapshotTaken taken) {
       // Of the same state again, it may free the older snapshot and the log since.
       if (log.snapshotTaken(taken.snapshot())
           || taken.snapshot().last().equals(log.newestSnapshot().last())) {
-        long needed = Math.min(log.firstIndex(), catchUp.firstIndexNeeded());
+        long needed =
+            Math.min(log.firstIndex(), catchUp.firstIndexNeeded(node.status().progress()));
         out.toDisk(new DiskInput.Release(taken.snapshot(), needed));
       }
     } else if (input instanceof RaftInput.SnapshotDamaged damaged) {
@@ -188,7 +193,7 @@ public final class RaftLoop {
     activity.tick();
     node.tick();
     disks.tick();
-    catchUp.tick(activity::isActive, diskUse);
+    catchUp.tick(member -> node.isLeader() && activity.isActive(member), diskUse);
     if (ticks == 1 || ticks % options.ticksPerSecond() == 0) { // The disk may be full at the start.
       out.toDisk(new DiskInput.Report());
     }
@@ -260,7 +265,6 @@ public final class RaftLoop {
       } else {
         step(message);
       }
-      catchUp.advance(message.from());
     }
   }
 
@@ -434,10 +438,11 @@ public final class RaftLoop {
         withheld = withheld.isEmpty() ? new ArrayList<>() : withheld;
         withheld.add(vote);
       } else if (message instanceof Message.InstallSnapshot install) {
-        if (diverged) {
-          node.reportSnapshot(install.to(), false);
+        if (!diverged && log.claimSnapshot()) {
+          catchUp.sendingSnapshot(install.to(), install.snapshot().last().index());
+          outgoing.add(install);
         } else {
-          catchUp.send(install);
+          node.reportSnapshot(install.to(), false); // The core asks again, until one can be sent.
         }
       } else {
         outgoing.add(message);

@@ -42,4 +42,17 @@ public interface LogStorage {
 
   /** The newest snapshot to send, empty while there is none to be had: the core asks again. */
   Optional<Snapshot> snapshot();
+
+  /**
+   * Asks for entries from before {@link #firstIndex} for a lagging member, starting with the one at
+   * {@code index}. A storage that still has them, on a disk for example, starts to load as many as
+   * it likes; the application then gives them to {@link io.balsa.raft.RawNode#entriesLoaded}. Until
+   * then the leader asks again whenever it would send to that member: a repeated call need not
+   * start another load, and a failed load need not be reported.
+   *
+   * @return false if the member must get a snapshot
+   */
+  default boolean load(long member, long index) {
+    return false;
+  }
 }

@@ -779,24 +779,24 @@ class RaftLoopTest {
     assertThat(readsFromDisk()).containsExactly(25L);
 
     give(new RaftInput.LogRead(3, large(25, 41)));
-    out.sent.clear();
-    fromPeer(new Message.AppendResponse(3, 1, 2, 41, false, EntryId.ZERO));
-    assertThat(readsFromDisk()).isEmpty();
     assertThat(out.take(out.sent, Message.AppendRequest.class))
-        .as("from memory")
+        .as("the last, from memory")
+        .last()
         .extracting(append -> append.previous().index())
-        .containsExactly(41L);
+        .isEqualTo(41L);
+    assertThat(readsFromDisk()).isEmpty();
   }
 
   @Test
   void entriesFromTheDiskAreSentAgainIfTheyWereLost() {
     outrunASnapshot();
-    give(new RaftInput.LogRead(3, large(22, 25)));
-    out.disk.clear();
+    give(new RaftInput.LogRead(3, large(22, 24)));
+    List<Message> lost = out.take(out.sent, Message.class);
 
-    ticks(ELECTION_TICKS);
+    give(new RaftInput.Unreachable(3));
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
 
-    assertThat(readsFromDisk()).containsExactly(22L);
+    assertThat(out.sent).isNotEmpty().isEqualTo(lost);
   }
 
   @Test
@@ -807,7 +807,9 @@ class RaftLoopTest {
     give(new RaftInput.LogRead(3, List.of()));
     fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
     assertThat(out.sent).isEmpty();
+    assertThat(readsFromDisk()).isEmpty();
     ticks(2);
+    fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
 
     assertThat(readsFromDisk()).containsExactly(22L);
   }
@@ -818,6 +820,7 @@ class RaftLoopTest {
     for (int i = 0; i < 2; i++) {
       give(new RaftInput.LogRead(3, List.of()));
       ticks(2);
+      fromPeer(new Message.HeartbeatResponse(3, 1, 2, 0));
     }
     out.sent.clear();
 

@@ -3,7 +3,8 @@ package io.balsa.raft.explore;
 /**
  * Something that happens to one member.
  *
- * @param argument the message, configuration change or context of a read, else null
+ * @param argument the message, configuration change, context of a read or member of a load, else
+ *     null
  */
 record Event(Kind kind, Object argument) {
   enum Kind {
@@ -15,6 +16,7 @@ record Event(Kind kind, Object argument) {
     CHANGE,
     READ,
     COMPACT,
+    LOAD,
     CRASH,
     STORE,
     APPLY

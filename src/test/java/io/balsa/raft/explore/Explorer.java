@@ -147,6 +147,15 @@ final class Explorer {
       if (member.canApply) {
         happen(state, number, i, Event.Kind.APPLY, null);
       }
+      for (long lagging : member.loadsFor) {
+        happen(
+            state,
+            number,
+            i,
+            members.event(new Event(Event.Kind.LOAD, lagging)),
+            left,
+            LongMap.NONE);
+      }
       if (member.leader) {
         happen(state, number, i, Event.Kind.HEARTBEAT, Budget.HEARTBEATS);
         happen(state, number, i, Event.Kind.PROPOSE, Budget.PROPOSALS);

@@ -23,12 +23,23 @@ class ExplorerTest {
   private static final ConfChange[] REMOVE_ANY = {remove(1), remove(2), remove(3)};
   private static final ConfState ONE_AND_TWO = ConfState.ofVoters(List.of(1L, 2L));
 
+  // The voter commits and compacts alone, so its learner soon needs entries that load late.
+  private static final Scenario LAGGING_LEARNER =
+      Scenario.of(2, new ConfState(List.of(1L), List.of(), List.of(2L), List.of(), false))
+          .with(Budget.CAMPAIGNS, 1)
+          .with(Budget.PROPOSALS, 2)
+          .with(Budget.COMPACTIONS, 1)
+          .with(Budget.HEARTBEATS, 1)
+          .storingAtOnce()
+          .applyingAtOnce();
+
   // ---- The core as it is
 
   static Stream<Scenario> scenarios() {
     return Stream.of(
         everything(2),
         everything(3),
+        LAGGING_LEARNER.with(Budget.CRASHES, 1).with(Budget.DUPLICATES, 1),
         Scenario.ofVoters(3).with(Budget.CAMPAIGNS, 3).storingAtOnce().applyingAtOnce(),
         Scenario.ofVoters(3)
             .with(Budget.CAMPAIGNS, 2)
@@ -116,6 +127,7 @@ class ExplorerTest {
   static Stream<Arguments> flaws() {
     return Stream.of(
         Arguments.of(TWO_TERMS.with(Flaw.VOTES_TWICE), "election safety"),
+        Arguments.of(LAGGING_LEARNER.with(Flaw.LOADS_OTHER_ENTRIES), "state machine safety"),
         Arguments.of(TWO_TERMS_AND_A_CRASH.with(Flaw.DOES_NOT_STORE_THE_VOTE), "election safety"),
         Arguments.of(TWO_TERMS_AND_A_CRASH.with(Flaw.DOES_NOT_STORE_THE_TERM), "election safety"),
         Arguments.of(TWO_TERMS.with(Flaw.VOTES_FOR_SHORTER_LOGS), "leader completeness"),

@@ -1,12 +1,15 @@
 package io.balsa.raft.explore;
 
+import io.balsa.data.Bytes;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.Role;
 import io.balsa.raft.log.RaftLog;
+import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.HardState;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.tracker.ProgressTracker;
+import java.util.List;
 
 /** A member that breaks one rule, to see whether the explorer notices. */
 enum Flaw {
@@ -65,6 +68,23 @@ enum Flaw {
         ProgressTracker tracker = (ProgressTracker) Fingerprint.get(raft(member.node), "tracker");
         log(member.node).commitTo(tracker.committedIndex());
       }
+    }
+  },
+
+  /** Entries that are loaded late are those of the log. */
+  LOADS_OTHER_ENTRIES {
+    @Override
+    Message sent(Member member, Message message) {
+      if (message instanceof Message.AppendRequest append
+          && append.previous().index() < member.before().index()) {
+        List<Entry> others =
+            append.entries().stream()
+                .map(entry -> new Entry(entry.term(), entry.index(), entry.type(), Bytes.EMPTY))
+                .toList();
+        return new Message.AppendRequest(
+            append.from(), append.to(), append.term(), append.previous(), others, append.commit());
+      }
+      return message;
     }
   },
 

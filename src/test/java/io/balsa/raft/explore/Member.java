@@ -2,6 +2,7 @@ package io.balsa.raft.explore;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.raft.LateStorage;
 import io.balsa.raft.ProposalDroppedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RawNode;
@@ -9,7 +10,6 @@ import io.balsa.raft.ReadState;
 import io.balsa.raft.Ready;
 import io.balsa.raft.StepException;
 import io.balsa.raft.confchange.ConfChangeException;
-import io.balsa.raft.log.MemoryStorage;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
@@ -48,7 +48,7 @@ final class Member {
 
   final long id;
   final RawNode node;
-  final MemoryStorage storage = new MemoryStorage();
+  final LateStorage storage = new LateStorage();
   final ArrayDeque<Message.StorageAppend> appends = new ArrayDeque<>();
   final ArrayDeque<Message.StorageApply> applies = new ArrayDeque<>();
   private final Scenario scenario;
@@ -129,8 +129,9 @@ final class Member {
       case READ -> node.readIndex((Long) event.argument());
       case COMPACT -> {
         storage.createSnapshot(applied, confState);
-        storage.compact(applied);
+        storage.evict(applied);
       }
+      case LOAD -> storage.finishLoad(node, (Long) event.argument(), 2);
       case STORE -> store(appends.remove());
       case APPLY -> apply(applies.remove());
       case CRASH -> throw new AssertionError("a member that crashes is another one");

@@ -23,6 +23,7 @@ final class Members {
     final boolean canStore;
     final boolean canApply;
     final boolean canCompact;
+    final List<Long> loadsFor;
     final long term;
     final long durableTerm;
     final long commit;
@@ -47,6 +48,7 @@ final class Members {
       this.canStore = !member.appends.isEmpty();
       this.canApply = !member.applies.isEmpty();
       this.canCompact = member.canCompact();
+      this.loadsFor = List.copyOf(member.storage.loads.keySet());
       this.term = member.node.term();
       this.durableTerm = member.storage.initialState().hardState().term();
       this.commit = member.node.commit();

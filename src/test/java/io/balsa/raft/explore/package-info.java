@@ -8,9 +8,10 @@
  * <p>Events: any message on its way is delivered, delivered and kept for a second time, or dropped,
  * in any order; a member campaigns, sends heartbeats, ticks, crashes and starts again from what is
  * durable, stores the next batch, applies the next batch, takes a proposal, a configuration change
- * or a read, compacts its log. A {@link io.balsa.raft.explore.Scenario} says how often each of them
- * may happen; storing, applying and delivering are not limited. A message that nobody delivers is
- * as good as lost, so losses are covered beyond the limit of drops.
+ * or a read, compacts its log, loads compacted entries for another member. A {@link
+ * io.balsa.raft.explore.Scenario} says how often each of them may happen; storing, applying and
+ * delivering are not limited. A message that nobody delivers is as good as lost, so losses are
+ * covered beyond the limit of drops.
  *
  * <p>How it gets through millions of states: a member is deterministic, and what happens to it
  * depends on it and the event alone. So {@link io.balsa.raft.explore.Members} runs the core once
