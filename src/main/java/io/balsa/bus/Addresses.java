@@ -41,11 +41,6 @@ public record Addresses(String prefix) {
     return prefix + ".peer";
   }
 
-  /** Takes {@code SnapshotIo} for the peer transport. */
-  public String peerSnapshots() {
-    return prefix + ".peer.snapshots";
-  }
-
   /** Takes the id or name of another member, and answers with its status as JSON. */
   public String peerStatus() {
     return prefix + ".peer.status";

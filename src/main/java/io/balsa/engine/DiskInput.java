@@ -11,9 +11,6 @@ import java.util.List;
 
 /** All inputs of the disk writer, in one total order. */
 public sealed interface DiskInput {
-  /** Stands for this member's replica where an answer's address is named. */
-  String REPLICA = "";
-
   /**
    * Make these durable, in order, with one write and one sync; the answer is {@link
    * RaftInput.Stored}. One at a time: the raft loop gathers the next ones meanwhile.
@@ -24,32 +21,24 @@ public sealed interface DiskInput {
     }
   }
 
-  /** Tell the raft loop what the log writer did since start: {@link RaftInput.DiskReport}. */
+  /** Asks for a {@link RaftInput.DiskReport} and a {@link ReplicaInput.WalReport}. */
   record Report() implements DiskInput {}
 
   /** Values have taken space: measure what is left. The answer is {@link RaftInput.DiskSpace}. */
   record Measure() implements DiskInput {}
 
-  /**
-   * Reads a part of a snapshot's content; the answer is {@link SnapshotIo.Part}. This member's
-   * replica gets it as it stands in the file, others with all values in it.
-   *
-   * @param replyTo the address that the answer goes to, {@link #REPLICA} for this member's replica
-   */
-  record ReadSnapshot(String replyTo, long ticket, EntryId last, long offset, int bytesMax)
-      implements DiskInput {}
+  /** Reads a part of a snapshot's file; the answer is {@link ReplicaInput.SnapshotRead}. */
+  record ReadSnapshot(long ticket, EntryId last, long offset, int bytesMax) implements DiskInput {}
 
   /**
-   * Writes a part of a snapshot's content, taken here or received from a peer; the answer is {@link
-   * SnapshotIo.Written}. Offset 0 starts over; parts come in order without holes; the one marked as
-   * the end makes the whole durable under its name. One writing at a time for each {@code origin}.
+   * Writes a part of this member's own snapshot; the answer is {@link
+   * ReplicaInput.SnapshotWritten}. Offset 0 starts over; parts come in order without holes; the one
+   * marked as the end makes the whole durable under its name.
    *
-   * @param origin who writes: this member's own id, or the peer that streams it
+   * @param origin this member's id
    * @param isCopy whether it is a second file of the newest snapshot, with the same content
-   * @param replyTo the address that the answer goes to, {@link #REPLICA} for this member's replica
    */
   record WriteSnapshot(
-      String replyTo,
       long ticket,
       long origin,
       Snapshot snapshot,
@@ -57,19 +46,16 @@ public sealed interface DiskInput {
       Bytes data,
       boolean end,
       boolean isCopy)
-      implements DiskInput {
-    /** A part of the snapshot's own file. */
-    public WriteSnapshot(
-        String replyTo,
-        long ticket,
-        long origin,
-        Snapshot snapshot,
-        long offset,
-        Bytes data,
-        boolean end) {
-      this(replyTo, ticket, origin, snapshot, offset, data, end, false);
-    }
-  }
+      implements DiskInput {}
+
+  /**
+   * Stores a part of another member's {@link ValueInput.Export}, in the same order as {@link
+   * WriteSnapshot}; the answer is {@link PeerInput.SnapshotAnswer}.
+   *
+   * @param origin the member that streams it
+   */
+  record Import(long ticket, long origin, Snapshot snapshot, long offset, Bytes data, boolean end)
+      implements DiskInput {}
 
   /** The next snapshot may take this much: the disk keeps room for it. No answer. */
   record ExpectSnapshot(long bytes) implements DiskInput {}

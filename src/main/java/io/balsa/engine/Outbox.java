@@ -23,9 +23,6 @@ public interface Outbox {
   /** To this member's replica. */
   void toReplica(ReplicaInput input);
 
-  /** To the receiver that asked for a part of a snapshot. */
-  void toSnapshotUser(String address, SnapshotIo answer);
-
   /** To a client of the replica. */
   void toClient(String address, Answers answers);
 

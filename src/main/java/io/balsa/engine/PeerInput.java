@@ -52,4 +52,7 @@ public sealed interface PeerInput {
       values = List.copyOf(values);
     }
   }
+
+  /** The answer to a {@link ValueInput.Export} or a {@link DiskInput.Import}. */
+  record SnapshotAnswer(SnapshotIo answer) implements PeerInput {}
 }

@@ -1,6 +1,5 @@
 package io.balsa.engine;
 
-import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Trace;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Entry;
@@ -119,6 +118,6 @@ public sealed interface RaftInput {
   /** A peer reports that another cluster took the place of this member's, without it. */
   record Replaced(long cluster) implements RaftInput {}
 
-  /** What the log writer did since start, and what its files take now. */
-  record DiskReport(Reply.Wal wal, DiskUse use) implements RaftInput {}
+  /** What the files of log and snapshots take now. */
+  record DiskReport(DiskUse use) implements RaftInput {}
 }

@@ -27,7 +27,6 @@ public record RaftView(
     boolean isVoter,
     boolean transferring,
     List<Reply.Progress> progress,
-    Reply.Wal wal,
     DiskUse diskUse,
     long lastSnapshot,
     long logBytesSinceSnapshot,

@@ -75,8 +75,17 @@ public sealed interface ReplicaInput {
    */
   record SnapshotsKept(long oldest) implements ReplicaInput {}
 
-  /** A part of a snapshot was read or written. */
-  record Io(SnapshotIo answer) implements ReplicaInput {}
+  /** The answer to a {@link DiskInput.ReadSnapshot}. */
+  record SnapshotRead(SnapshotIo answer) implements ReplicaInput {}
+
+  /** The answer to a {@link DiskInput.WriteSnapshot}. */
+  record SnapshotWritten(SnapshotIo answer) implements ReplicaInput {}
+
+  /** The disk is full, and a log segment can go when all kept snapshots have reached this index. */
+  record SnapshotWanted(long index) implements ReplicaInput {}
+
+  /** What the log writer did since start. */
+  record WalReport(Reply.Wal wal) implements ReplicaInput {}
 
   /** The value keeper has written, read or forced values. */
   record Values(ValueIo answer) implements ReplicaInput {}

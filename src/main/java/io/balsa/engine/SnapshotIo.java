@@ -28,15 +28,4 @@ public sealed interface SnapshotIo {
 
   /** It could not be read or written; the reading or writing is over. */
   record Failed(long ticket, String reason) implements SnapshotIo {}
-
-  /**
-   * The disk is full, and a segment of the log can go when all kept snapshots have reached this
-   * index. For the replica, which has not asked.
-   */
-  record Wanted(long index) implements SnapshotIo {
-    @Override
-    public long ticket() {
-      return 0;
-    }
-  }
 }

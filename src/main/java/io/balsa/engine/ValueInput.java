@@ -2,6 +2,7 @@ package io.balsa.engine;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
+import io.balsa.raft.message.EntryId;
 import java.util.List;
 
 /** All inputs of the value keeper, in one total order. */
@@ -35,8 +36,11 @@ public sealed interface ValueInput {
    */
   record Force(long ticket) implements ValueInput {}
 
-  /** Read a part of a snapshot for another member; the answer is {@link SnapshotIo}. */
-  record Export(DiskInput.ReadSnapshot part) implements ValueInput {}
+  /**
+   * Read a part of a snapshot for another member, with its values in it; the answer is {@link
+   * PeerInput.SnapshotAnswer}.
+   */
+  record Export(long ticket, EntryId last, long offset, int bytesMax) implements ValueInput {}
 
   /** Delete these segments; nobody needs a value in them. No answer. */
   record Delete(List<Long> segments) implements ValueInput {

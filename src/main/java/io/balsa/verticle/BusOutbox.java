@@ -6,7 +6,6 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Leadership;
@@ -70,11 +69,6 @@ final class BusOutbox implements Outbox {
   @Override
   public void toReplica(ReplicaInput input) {
     Addresses.send(vertx, replica, input);
-  }
-
-  @Override
-  public void toSnapshotUser(String address, SnapshotIo answer) {
-    Addresses.send(vertx, address, answer);
   }
 
   @Override

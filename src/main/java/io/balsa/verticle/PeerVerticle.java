@@ -3,7 +3,6 @@ package io.balsa.verticle;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.joining.JoinGrants;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerStats;
@@ -17,8 +16,8 @@ import java.util.Optional;
 
 /**
  * The transport to the other members: gRPC streams over HTTP/2. It takes {@link PeerInput}, and
- * sends {@code RaftInput} to the raft loop and {@code DiskInput} to the disk writer. One instance,
- * on an event loop.
+ * sends {@code RaftInput} to the raft loop; the disk writer stores the snapshots that it receives,
+ * the value keeper reads those that it sends. One instance, on an event loop.
  */
 public final class PeerVerticle extends VerticleBase {
   private final PeerOptions options;
@@ -53,10 +52,6 @@ public final class PeerVerticle extends VerticleBase {
     vertx
         .eventBus()
         .<PeerInput>localConsumer(addresses.peer(), message -> transport.handle(message.body()));
-    vertx
-        .eventBus()
-        .<SnapshotIo>localConsumer(
-            addresses.peerSnapshots(), message -> transport.handle(message.body()));
     vertx
         .eventBus()
         .<String>localConsumer(

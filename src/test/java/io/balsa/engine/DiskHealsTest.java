@@ -224,8 +224,7 @@ class DiskHealsTest {
 
     for (int i = 0; i < 20; i++) {
       List<EntryId> snapshots = member.store.snapshots();
-      member.toDisk(
-          new DiskInput.ReadSnapshot("transport", i, snapshots.get(snapshots.size() - 1), 0, 1));
+      member.toValues(new ValueInput.Export(i, snapshots.get(snapshots.size() - 1), 0, 1));
       ticks(20);
     }
 

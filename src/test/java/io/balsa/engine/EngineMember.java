@@ -194,9 +194,7 @@ final class EngineMember implements Outbox {
       throws StorageException {
     int length = Math.min(PART_BYTES, content.length() - at);
     boolean end = at + length == content.length();
-    disk.handle(
-        new DiskInput.WriteSnapshot(
-            "transport", 0, sender, snapshot, at, content.slice(at, length), end));
+    disk.handle(new DiskInput.Import(0, sender, snapshot, at, content.slice(at, length), end));
     return snapshotAnswer;
   }
 
@@ -217,7 +215,11 @@ final class EngineMember implements Outbox {
 
   @Override
   public void toPeers(PeerInput input) {
-    queues.get(Part.PEERS).add(input);
+    if (input instanceof PeerInput.SnapshotAnswer io) {
+      snapshotAnswer = io.answer();
+    } else {
+      queues.get(Part.PEERS).add(input);
+    }
   }
 
   @Override
@@ -226,11 +228,6 @@ final class EngineMember implements Outbox {
       view = changed.view();
     }
     queues.get(Part.REPLICA).add(input);
-  }
-
-  @Override
-  public void toSnapshotUser(String address, SnapshotIo answer) {
-    snapshotAnswer = answer;
   }
 
   @Override

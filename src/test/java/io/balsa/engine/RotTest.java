@@ -101,9 +101,7 @@ class RotTest {
       int offset = random.nextInt(leader.files.content(newest).length);
       leader.files.flip(newest, offset, 1 << random.nextInt(8));
       // As the transport reads it.
-      leader.toDisk(
-          new DiskInput.ReadSnapshot(
-              DiskInput.REPLICA, Long.MIN_VALUE, id(newest.getFileName().toString()), 0, 1 << 28));
+      leader.toValues(new ValueInput.Export(1, id(newest.getFileName().toString()), 0, 1 << 28));
 
       behind.start();
 

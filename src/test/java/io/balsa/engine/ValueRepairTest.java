@@ -112,9 +112,7 @@ class ValueRepairTest {
     corrupt(member, 5);
     List<EntryId> snapshots = member.store.snapshots();
 
-    member.toDisk(
-        new DiskInput.ReadSnapshot(
-            "transport", 1, snapshots.get(snapshots.size() - 1), 0, 1 << 24));
+    member.toValues(new ValueInput.Export(1, snapshots.get(snapshots.size() - 1), 0, 1 << 24));
     cluster.until("the snapshot", () -> member.snapshotAnswer != null);
 
     assertThat(member.snapshotAnswer).isInstanceOf(SnapshotIo.Part.class);
@@ -126,9 +124,7 @@ class ValueRepairTest {
     cluster.cutOff(member.id);
     corrupt(member, 5);
     List<EntryId> snapshots = member.store.snapshots();
-    member.toDisk(
-        new DiskInput.ReadSnapshot(
-            "transport", 1, snapshots.get(snapshots.size() - 1), 0, 1 << 24));
+    member.toValues(new ValueInput.Export(1, snapshots.get(snapshots.size() - 1), 0, 1 << 24));
     cluster.ticks(40);
     assertThat(cluster.value(member, "key6", true)).isEqualTo(value(6));
     assertThat(damage()).isNotEmpty();

@@ -9,7 +9,6 @@ import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ReplicaOptions;
-import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
@@ -527,6 +526,7 @@ final class SimMember implements Outbox {
     long nanos = (10 + random.nextInt(40)) * Timeline.MICROS;
     if (input instanceof DiskInput.Append
         || input instanceof DiskInput.WriteSnapshot
+        || input instanceof DiskInput.Import
         || input instanceof ValueInput.Force) {
       nanos += (long) (syncNanos * (0.5 + 1.5 * random.nextDouble()));
     }
@@ -677,6 +677,8 @@ final class SimMember implements Outbox {
       world.network.borrow(this, borrow);
     } else if (input instanceof PeerInput.Lent lent) {
       world.network.lent(lent);
+    } else if (input instanceof PeerInput.SnapshotAnswer io) {
+      world.network.snapshotAnswer(io.answer());
     }
   }
 
@@ -766,11 +768,6 @@ final class SimMember implements Outbox {
       world.coverage.count(Rare.SNAPSHOT_INSTALLED);
     }
     put(Part.REPLICA, input);
-  }
-
-  @Override
-  public void toSnapshotUser(String address, SnapshotIo answer) {
-    world.network.snapshotAnswer(address, answer);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
+import io.balsa.engine.ValueInput;
 import io.balsa.raft.message.Message;
 import io.balsa.wire.Frame;
 import io.balsa.wire.Wire;
@@ -41,7 +42,7 @@ final class SimNetwork {
   private final Random random;
   private final Set<Link> cut = new HashSet<>();
   private final Map<Link, Long> lastArrival = new HashMap<>();
-  private final Map<String, SnapshotStream> streams = new HashMap<>();
+  private final Map<Long, SnapshotStream> streams = new HashMap<>(); // By ticket.
   private final Map<Link, SnapshotStream> newestStream = new HashMap<>();
   private final Map<Long, Consumer<List<Bytes>>> loans = new HashMap<>(); // By ticket.
   private long loanCount;
@@ -282,20 +283,20 @@ final class SimNetwork {
       older.over = true;
     }
     streams.values().removeIf(each -> each.over);
-    streams.put(stream.address, stream);
+    streams.put(stream.ticket, stream);
     stream.begin();
   }
 
   /** The disk of one end has read or written a part. */
-  void snapshotAnswer(String address, SnapshotIo answer) {
-    SnapshotStream stream = streams.get(address);
+  void snapshotAnswer(SnapshotIo answer) {
+    SnapshotStream stream = streams.get(answer.ticket());
     if (stream != null) {
       stream.answered(answer);
     }
   }
 
   private final class SnapshotStream {
-    private final String address = "snapshot " + ++streamCount;
+    private final long ticket = ++streamCount;
     private final SimMember from;
     private final SimMember to;
     private final long fromIncarnation;
@@ -351,8 +352,7 @@ final class SimNetwork {
         finish(false);
         return;
       }
-      from.toDisk(
-          new DiskInput.ReadSnapshot(address, 0, install.snapshot().last(), offset, CHUNK_BYTES));
+      from.toValues(new ValueInput.Export(ticket, install.snapshot().last(), offset, CHUNK_BYTES));
     }
 
     private void answered(SnapshotIo answer) {
@@ -378,8 +378,8 @@ final class SimNetwork {
 
     private void write(Frame.Part part) {
       to.toDisk(
-          new DiskInput.WriteSnapshot(
-              address, 0, from.id, install.snapshot(), part.offset(), part.data(), part.end()));
+          new DiskInput.Import(
+              ticket, from.id, install.snapshot(), part.offset(), part.data(), part.end()));
     }
 
     private void finish(boolean delivered) {

@@ -11,6 +11,7 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.SnapshotIo;
+import io.balsa.engine.ValueInput;
 import io.balsa.kit.Ports;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
@@ -173,8 +174,9 @@ public final class TestPeer {
         vertx
             .eventBus()
             .<RaftInput>localConsumer(peer.addresses.raft(), m -> peer.fromTransport(m.body())));
-    peer.consumers.add(
-        vertx.eventBus().<DiskInput>localConsumer(peer.addresses.disk(), m -> peer.disk(m.body())));
+    for (String address : List.of(peer.addresses.disk(), peer.addresses.values())) {
+      peer.consumers.add(vertx.eventBus().localConsumer(address, m -> peer.disk(m.body())));
+    }
     peer.deployment = await(vertx.deployVerticle(peer.verticle));
     peer.port = peer.verticle.port();
     return peer;
@@ -371,24 +373,22 @@ public final class TestPeer {
     }
   }
 
-  private void disk(DiskInput input) {
+  private void disk(Object input) {
     if (!diskAnswers) {
       return;
     }
-    if (input instanceof DiskInput.ReadSnapshot read
-        && read.offset() > 0
-        && !laterReads.isComplete()) {
+    if (input instanceof ValueInput.Export read && read.offset() > 0 && !laterReads.isComplete()) {
       laterReads.onComplete(done -> disk(input));
-    } else if (input instanceof DiskInput.ReadSnapshot read) {
-      Addresses.send(vertx, read.replyTo(), read(read));
-    } else if (input instanceof DiskInput.WriteSnapshot write && write.offset() >= holdFrom) {
+    } else if (input instanceof ValueInput.Export read) {
+      Addresses.send(vertx, addresses.peer(), new PeerInput.SnapshotAnswer(read(read)));
+    } else if (input instanceof DiskInput.Import write && write.offset() >= holdFrom) {
       held.add(write);
-    } else if (input instanceof DiskInput.WriteSnapshot write) {
-      Addresses.send(vertx, write.replyTo(), write(write));
+    } else if (input instanceof DiskInput.Import write) {
+      Addresses.send(vertx, addresses.peer(), new PeerInput.SnapshotAnswer(write(write)));
     }
   }
 
-  private SnapshotIo read(DiskInput.ReadSnapshot read) {
+  private SnapshotIo read(ValueInput.Export read) {
     byte[] content = snapshots.get(read.last());
     if (content == null || diskFailure != null) {
       return new SnapshotIo.Failed(read.ticket(), "no such snapshot: " + read.last());
@@ -404,7 +404,7 @@ public final class TestPeer {
         from + length == content.length);
   }
 
-  private SnapshotIo write(DiskInput.WriteSnapshot write) {
+  private SnapshotIo write(DiskInput.Import write) {
     if (diskFailure != null) {
       return new SnapshotIo.Failed(write.ticket(), diskFailure);
     }

@@ -9,7 +9,6 @@ import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.Replayed;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.request.Reply;
 import io.balsa.raft.ConfChangeRefusal;
 import io.balsa.raft.ProposalDroppedException;
 import io.balsa.raft.RaftObserver;
@@ -66,7 +65,6 @@ public final class RaftLoop {
   private long removedAt = -1;
   private boolean hadLeader; // Since the start.
 
-  private Reply.Wal wal = Reply.Wal.NONE;
   private DiskUse diskUse = DiskUse.UNKNOWN;
   private boolean viewChanged = true;
   private boolean leading;
@@ -171,7 +169,6 @@ public final class RaftLoop {
 
       maybeMoveLeadership();
     } else if (input instanceof RaftInput.DiskReport report) {
-      wal = report.wal();
       diskUse = report.use();
     } else if (input instanceof RaftInput.Removed && removedAt < 0) {
       // Messages under way may still bring the removal in the log, and with it the answers.
@@ -483,7 +480,6 @@ public final class RaftLoop {
         status.isVoter(options.memberId()),
         status.transferee() != Message.NOBODY,
         activity.progress(status),
-        wal,
         diskUse,
         log.newestSnapshot().last().index(),
         log.bytesSinceSnapshot(),

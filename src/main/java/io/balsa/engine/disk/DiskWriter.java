@@ -6,13 +6,11 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
-import io.balsa.engine.ValueInput;
 import io.balsa.engine.request.Reply;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.Message.StorageAppend;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.DiskRoom;
-import io.balsa.storage.DiskUse;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.ScratchFile;
 import io.balsa.storage.SnapshotPart;
@@ -44,7 +42,6 @@ public final class DiskWriter implements AutoCloseable {
   private DiskInput.Append withoutRoom;
   // Found too many open files; repeated with each report.
   private DiskInput.ReadSnapshot withoutDescriptor;
-  private DiskUse use = DiskUse.UNKNOWN;
   private DiskRoom room = DiskRoom.UNKNOWN;
   private long unmeasuredBytes; // Appended since the room was measured.
   // Found no room for its mark; repeated with each report.
@@ -73,19 +70,13 @@ public final class DiskWriter implements AutoCloseable {
     } else if (input instanceof DiskInput.Report) {
       report();
     } else if (input instanceof DiskInput.ReadSnapshot read) {
-      if (read.replyTo().equals(DiskInput.REPLICA)) {
-        read(read);
-      } else {
-        out.toValues(new ValueInput.Export(read));
-      }
+      read(read);
     } else if (input instanceof DiskInput.ReadLog read) {
       out.toRaft(new RaftInput.LogRead(read.member(), entries(read)));
     } else if (input instanceof DiskInput.WriteSnapshot write) {
-      if (write.replyTo().equals(DiskInput.REPLICA)) {
-        write(write);
-      } else {
-        imports.write(write);
-      }
+      write(write);
+    } else if (input instanceof DiskInput.Import part) {
+      imports.write(part);
     } else if (input instanceof DiskInput.Release release) {
       release(release);
     } else if (input instanceof DiskInput.KeepLeaseTimes times) {
@@ -149,13 +140,13 @@ public final class DiskWriter implements AutoCloseable {
       shortenLog();
     }
     try {
-      use = store.diskUse();
+      out.toRaft(new RaftInput.DiskReport(store.diskUse()));
     } catch (IOException e) { // The value of a second ago is good enough, and the next try comes.
       LOG.debug("size of log and snapshots not found reason={}", e.getMessage());
     }
     WalStats.Values stats = store.stats();
-    out.toRaft(
-        new RaftInput.DiskReport(
+    out.toReplica(
+        new ReplicaInput.WalReport(
             new Reply.Wal(
                 stats.fsyncs(),
                 stats.entries(),
@@ -164,8 +155,7 @@ public final class DiskWriter implements AutoCloseable {
                 stats.syncNanosP99() / 1000,
                 stats.syncNanosMax() / 1000,
                 stats.syncNanosSum() / 1000,
-                stats.syncsWithin()),
-            use));
+                stats.syncsWithin())));
   }
 
   private void measure() {
@@ -187,7 +177,7 @@ public final class DiskWriter implements AutoCloseable {
       index = store.indexReleasingLog();
     }
     if (index > 0) {
-      out.toReplica(new ReplicaInput.Io(new SnapshotIo.Wanted(index)));
+      out.toReplica(new ReplicaInput.SnapshotWanted(index));
     }
   }
 
@@ -212,7 +202,7 @@ public final class DiskWriter implements AutoCloseable {
       }
       answer = new SnapshotIo.Failed(read.ticket(), e.getMessage());
     }
-    out.toReplica(new ReplicaInput.Io(answer));
+    out.toReplica(new ReplicaInput.SnapshotRead(answer));
   }
 
   private void write(DiskInput.WriteSnapshot write) throws StorageException {
@@ -231,7 +221,7 @@ public final class DiskWriter implements AutoCloseable {
         giveUpFallback();
       }
     }
-    out.toReplica(new ReplicaInput.Io(answer));
+    out.toReplica(new ReplicaInput.SnapshotWritten(answer));
   }
 
   /** The last resort: without a new snapshot no space comes back. */

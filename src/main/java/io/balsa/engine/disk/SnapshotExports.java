@@ -1,11 +1,12 @@
 package io.balsa.engine.disk;
 
 import io.balsa.data.Bytes;
-import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
+import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
+import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
 import io.balsa.raft.message.EntryId;
 import io.balsa.storage.MemberStore;
@@ -30,7 +31,7 @@ final class SnapshotExports {
   private static final int IDLE_LOOKS_MAX = 60;
 
   /** A part that waits for the repair of a value. */
-  private record Stalled(DiskInput.ReadSnapshot read, int ticks) {}
+  private record Stalled(ValueInput.Export read, int ticks) {}
 
   private final MemberStore store;
   private final Outbox out;
@@ -44,11 +45,11 @@ final class SnapshotExports {
   }
 
   /** Answers with the part that was asked for, once its corrupt values are repaired. */
-  void read(DiskInput.ReadSnapshot read) {
+  void read(ValueInput.Export read) {
     read(read, 0);
   }
 
-  private void read(DiskInput.ReadSnapshot read, int ticksWaited) {
+  private void read(ValueInput.Export read, int ticksWaited) {
     idleLooks = 0;
     SnapshotIo answer;
     try {
@@ -76,7 +77,7 @@ final class SnapshotExports {
       }
       answer = new SnapshotIo.Failed(read.ticket(), e.getMessage());
     }
-    out.toSnapshotUser(read.replyTo(), answer);
+    out.toPeers(new PeerInput.SnapshotAnswer(answer));
   }
 
   /** Values were repaired: tries the parts again that wait for some. */
@@ -105,7 +106,7 @@ final class SnapshotExports {
   }
 
   /** Skips to the part and reads it; null if a corrupt value is in the way. */
-  private static Bytes partAt(SnapshotExport export, DiskInput.ReadSnapshot read)
+  private static Bytes partAt(SnapshotExport export, ValueInput.Export read)
       throws StorageException {
     while (export.offset() < read.offset() && !export.isAtEnd()) {
       if (export.next((int) Math.min(1 << 20, read.offset() - export.offset())) == null) {

@@ -4,6 +4,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
+import io.balsa.engine.PeerInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.raft.message.EntryId;
@@ -40,7 +41,7 @@ final class SnapshotImports {
    * @throws StorageException final: values cannot be written any more, or the file has its name and
    *     may not be durable
    */
-  void write(DiskInput.WriteSnapshot part) throws StorageException {
+  void write(DiskInput.Import part) throws StorageException {
     idleTicks = 0;
     if (part.offset() == 0) {
       abort();
@@ -52,10 +53,10 @@ final class SnapshotImports {
             : new SnapshotIo.Failed(
                 part.ticket(),
                 Text.format("snapshot: part at %d refused: its transfer is over", part.offset()));
-    out.toSnapshotUser(part.replyTo(), answer);
+    out.toPeers(new PeerInput.SnapshotAnswer(answer));
   }
 
-  private SnapshotIo accept(DiskInput.WriteSnapshot part) throws StorageException {
+  private SnapshotIo accept(DiskInput.Import part) throws StorageException {
     EntryId last = part.snapshot().last();
     boolean isFinishing = false;
     try {
@@ -80,7 +81,7 @@ final class SnapshotImports {
     }
   }
 
-  private SnapshotIo failed(DiskInput.WriteSnapshot part, Exception cause) {
+  private SnapshotIo failed(DiskInput.Import part, Exception cause) {
     abort();
     return new SnapshotIo.Failed(part.ticket(), cause.getMessage());
   }

@@ -107,7 +107,7 @@ public final class ValueKeeper {
     if (input instanceof ValueInput.Force force) {
       force(force.ticket());
     } else if (input instanceof ValueInput.Export export) {
-      exports.read(export.part());
+      exports.read(export);
     } else if (input instanceof ValueInput.Lend lend) {
       lend(lend);
     } else if (input instanceof ValueInput.Repair && exports != null) {

@@ -189,6 +189,8 @@ public final class Replica {
       refused(refused);
     } else if (input instanceof ReplicaInput.DiskWaited waited) {
       slow.diskWaited(waited.nanos(), nowNanos);
+    } else if (input instanceof ReplicaInput.WalReport report) {
+      status.setWal(report.wal());
     } else if (input instanceof ReplicaInput.Looked looked) {
       state.setSurroundings(looked.surroundings());
     } else if (input instanceof ReplicaInput.ClientGone gone) {

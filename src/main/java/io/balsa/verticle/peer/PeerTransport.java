@@ -7,7 +7,6 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.joining.JoinGrants;
 import io.balsa.protocol.Problem;
 import io.balsa.raft.message.Message;
@@ -153,6 +152,8 @@ public final class PeerTransport {
       borrow(borrow);
     } else if (input instanceof PeerInput.Lent lent) {
       server.lent(lent);
+    } else if (input instanceof PeerInput.SnapshotAnswer io) {
+      disk.answered(io.answer());
     }
   }
 
@@ -170,11 +171,6 @@ public final class PeerTransport {
                     vertx,
                     addresses.replica(),
                     new ReplicaInput.Borrowed(borrow.member(), borrow.puts(), values)));
-  }
-
-  /** Handles a message to {@link Addresses#peerSnapshots}. */
-  public void handle(SnapshotIo answer) {
-    disk.answered(answer);
   }
 
   /** The traffic with each other member, by ascending id; any thread. */

@@ -4,6 +4,7 @@ import io.balsa.bus.Addresses;
 import io.balsa.data.Bytes;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.SnapshotIo;
+import io.balsa.engine.ValueInput;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Snapshot;
 import io.vertx.core.Handler;
@@ -12,8 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Sends requests for parts of snapshots to the disk writer, and passes each answer to its
- * requester.
+ * Sends requests for parts of snapshots to the value keeper and the disk writer, and passes each
+ * answer to its requester.
  */
 final class SnapshotDisk {
   private final Vertx vertx;
@@ -28,8 +29,8 @@ final class SnapshotDisk {
 
   /** Reads a part; the answer is a {@link SnapshotIo.Part} or {@link SnapshotIo.Failed}. */
   void read(EntryId last, long offset, int bytesMax, Handler<SnapshotIo> answer) {
-    long ticket = ticket(answer);
-    ask(new DiskInput.ReadSnapshot(addresses.peerSnapshots(), ticket, last, offset, bytesMax));
+    Addresses.send(
+        vertx, addresses.values(), new ValueInput.Export(ticket(answer), last, offset, bytesMax));
   }
 
   /** Writes a part; the answer is a {@link SnapshotIo.Written} or {@link SnapshotIo.Failed}. */
@@ -40,13 +41,12 @@ final class SnapshotDisk {
       Bytes data,
       boolean end,
       Handler<SnapshotIo> answer) {
-    long ticket = ticket(answer);
-    ask(
-        new DiskInput.WriteSnapshot(
-            addresses.peerSnapshots(), ticket, origin, snapshot, offset, data, end));
+    Addresses.send(
+        vertx,
+        addresses.disk(),
+        new DiskInput.Import(ticket(answer), origin, snapshot, offset, data, end));
   }
 
-  /** Handles a message to {@link Addresses#peerSnapshots}. */
   void answered(SnapshotIo answer) {
     Handler<SnapshotIo> asker = waiting.remove(answer.ticket());
     if (asker != null) {
@@ -58,9 +58,5 @@ final class SnapshotDisk {
     long ticket = ++tickets;
     waiting.put(ticket, answer);
     return ticket;
-  }
-
-  private void ask(DiskInput input) {
-    Addresses.send(vertx, addresses.disk(), input);
   }
 }

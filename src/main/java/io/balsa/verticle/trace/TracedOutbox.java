@@ -5,7 +5,6 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Leadership;
@@ -68,11 +67,6 @@ public final class TracedOutbox implements Outbox {
   @Override
   public void toPeers(PeerInput input) {
     out.toPeers(input);
-  }
-
-  @Override
-  public void toSnapshotUser(String address, SnapshotIo answer) {
-    out.toSnapshotUser(address, answer);
   }
 
   @Override

@@ -13,11 +13,9 @@ import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.Replayed;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Leadership;
-import io.balsa.engine.request.Reply;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
@@ -91,11 +89,6 @@ class RaftLoopTest {
     @Override
     public void toReplica(ReplicaInput input) {
       replica.add(input);
-    }
-
-    @Override
-    public void toSnapshotUser(String address, SnapshotIo answer) {
-      throw new AssertionError("not from here");
     }
 
     @Override
@@ -834,7 +827,7 @@ class RaftLoopTest {
   void noLogIsKeptForAMemberWhereTheDiskIsShortOfRoom() {
     outrunASnapshot();
 
-    give(new RaftInput.DiskReport(Reply.Wal.NONE, new DiskUse(1_001, 0, 1_000)));
+    give(new RaftInput.DiskReport(new DiskUse(1_001, 0, 1_000)));
     ticks(1);
     store();
     out.disk.clear();

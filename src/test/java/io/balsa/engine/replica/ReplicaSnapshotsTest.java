@@ -53,7 +53,7 @@ class ReplicaSnapshotsTest {
 
   private static void answer(SoloReplica solo, DiskInput.WriteSnapshot part) {
     solo.give(
-        new ReplicaInput.Io(
+        new ReplicaInput.SnapshotWritten(
             new SnapshotIo.Written(
                 part.ticket(), part.snapshot(), part.offset() + part.data().length(), part.end())));
   }
@@ -117,7 +117,6 @@ class ReplicaSnapshotsTest {
     boolean end = false;
     while (!end) {
       DiskInput.WriteSnapshot part = written(solo);
-      assertThat(part.replyTo()).isEqualTo(DiskInput.REPLICA);
       assertThat(part.origin()).isEqualTo(1);
       loader = loader == null ? new StateMachine.Loader(part.snapshot(), new HeapValues()) : loader;
       loader.accept(part.data());
@@ -191,7 +190,7 @@ class ReplicaSnapshotsTest {
     SoloReplica solo = taking(1);
     solo.call(write("a", "1"));
     DiskInput.WriteSnapshot part = written(solo);
-    solo.give(new ReplicaInput.Io(new SnapshotIo.Failed(part.ticket(), "no space")));
+    solo.give(new ReplicaInput.SnapshotWritten(new SnapshotIo.Failed(part.ticket(), "no space")));
     solo.ticks(10);
     assertThat(solo.disk).isEmpty();
     answer(solo, part); // What comes of it later means nothing.
@@ -273,7 +272,7 @@ class ReplicaSnapshotsTest {
       int length = Math.min(bytes, content.length() - from);
       end = from + length == content.length();
       solo.give(
-          new ReplicaInput.Io(
+          new ReplicaInput.SnapshotRead(
               new SnapshotIo.Part(
                   read.ticket(), snapshot, from, content.slice(from, length), end)));
     }
@@ -395,7 +394,7 @@ class ReplicaSnapshotsTest {
     install(new Ahead().put("a", "1").put("a", "2"));
     assertThat(solo.value("a")).isEqualTo("2");
 
-    solo.give(new ReplicaInput.Io(new SnapshotIo.Failed(lost.ticket(), "released")));
+    solo.give(new ReplicaInput.SnapshotRead(new SnapshotIo.Failed(lost.ticket(), "released")));
     assertThat(solo.value("a")).isEqualTo("2");
   }
 
@@ -426,7 +425,9 @@ class ReplicaSnapshotsTest {
     solo.give(new ReplicaInput.Install(ahead.state.snapshotName()));
     long ticket = readAsked().ticket();
     assertThatThrownBy(
-            () -> solo.give(new ReplicaInput.Io(new SnapshotIo.Failed(ticket, "bad checksum"))))
+            () ->
+                solo.give(
+                    new ReplicaInput.SnapshotRead(new SnapshotIo.Failed(ticket, "bad checksum"))))
         .isInstanceOf(InvariantException.class)
         .hasMessageContaining("index 2")
         .hasMessageContaining("bad checksum");

@@ -17,7 +17,6 @@ import io.balsa.engine.RaftView;
 import io.balsa.engine.Replayed;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ReplicaOptions;
-import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
 import io.balsa.engine.disk.StoredValues;
@@ -242,7 +241,6 @@ public final class SoloReplica implements Outbox {
         voter,
         transferring,
         List.of(),
-        Reply.Wal.NONE,
         new DiskUse(3_000, 200, 1 << 30),
         lastSnapshot,
         logBytesSinceSnapshot,
@@ -410,11 +408,6 @@ public final class SoloReplica implements Outbox {
   @Override
   public void toReplica(ReplicaInput input) {
     throw new AssertionError("the replica does not talk to itself");
-  }
-
-  @Override
-  public void toSnapshotUser(String address, SnapshotIo answer) {
-    throw new AssertionError("not from here");
   }
 
   @Override

@@ -18,22 +18,18 @@ final class Installation {
 
   private final Snapshot snapshot;
   private final StateMachine.Loader loader;
-  private final long ticket;
-
   private final Outbox out;
 
-  Installation(Snapshot snapshot, long ticket, StoredValues values, Outbox out) {
+  Installation(Snapshot snapshot, StoredValues values, Outbox out) {
     this.snapshot = snapshot;
     this.loader = new StateMachine.Loader(snapshot, values);
-    this.ticket = ticket;
-
     this.out = out;
     read(0);
   }
 
   private void read(long offset) {
     out.toDisk(
-        new DiskInput.ReadSnapshot(DiskInput.REPLICA, ticket, snapshot.last(), offset, PART_BYTES));
+        new DiskInput.ReadSnapshot(snapshot.last().index(), snapshot.last(), offset, PART_BYTES));
   }
 
   /** The segments of the restored state, with their lengths. */
@@ -42,7 +38,7 @@ final class Installation {
   }
 
   boolean awaits(SnapshotIo answer) {
-    return answer.ticket() == ticket;
+    return answer.ticket() == snapshot.last().index();
   }
 
   /**

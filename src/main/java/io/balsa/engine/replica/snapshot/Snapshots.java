@@ -182,14 +182,7 @@ final class Snapshots {
     Bytes part = content.nextPart(PART_BYTES);
     DiskInput.WriteSnapshot write =
         new DiskInput.WriteSnapshot(
-            DiskInput.REPLICA,
-            ticket,
-            state.self(),
-            snapshot,
-            offset,
-            part,
-            content.isAtEnd(),
-            isCopy);
+            ticket, state.self(), snapshot, offset, part, content.isAtEnd(), isCopy);
     if (content.isAtEnd()) {
       last = write;
       forceTicket = values.force();
@@ -211,12 +204,13 @@ final class Snapshots {
     }
   }
 
-  /** The disk wrote a part, failed to, or wants a snapshot. */
+  /** The disk is full, and wants a snapshot that reaches this index. */
+  void wanted(long index) {
+    indexWanted = index;
+  }
+
+  /** The disk wrote a part, or failed to. */
   void answered(SnapshotIo answer) {
-    if (answer instanceof SnapshotIo.Wanted wanted) {
-      indexWanted = wanted.index();
-      return;
-    }
     if (snapshot == null || answer.ticket() != ticket) {
       return;
     }

@@ -29,7 +29,6 @@ public final class StateFiles {
   // The segments of received snapshots that are not installed, by index.
   private final SortedMap<Long, List<Long>> received = new TreeMap<>();
   private Installation installation; // Null unless a snapshot of the leader is being restored.
-  private long installations;
   private boolean stopped;
 
   /**
@@ -48,10 +47,12 @@ public final class StateFiles {
 
   /** Takes an input that concerns snapshots or values. */
   public void handle(ReplicaInput input) {
-    if (input instanceof ReplicaInput.Io io) {
-      if (installation == null || !installation.awaits(io.answer())) {
-        snapshots.answered(io.answer());
-      } else {
+    if (input instanceof ReplicaInput.SnapshotWritten io) {
+      snapshots.answered(io.answer());
+    } else if (input instanceof ReplicaInput.SnapshotWanted wanted) {
+      snapshots.wanted(wanted.index());
+    } else if (input instanceof ReplicaInput.SnapshotRead io) {
+      if (installation != null && installation.awaits(io.answer())) {
         StateMachine restored = installation.accept(io.answer());
         if (restored != null) {
           sweep.replaced(values.replace(installation.segments()), state.machine());
@@ -84,8 +85,7 @@ public final class StateFiles {
       // The state may hold it already: what is applied is never given up for something older.
       if (install.snapshot().last().index() > state.applied().index()) {
         snapshots.abandon();
-        // Negative tickets differ from those of this member's own snapshots.
-        installation = new Installation(install.snapshot(), --installations, values, state.out());
+        installation = new Installation(install.snapshot(), values, state.out());
         sweep.abandon();
       }
     } else if (input instanceof ReplicaInput.SnapshotLost) {

@@ -41,7 +41,6 @@ public final class ReplicaState {
             false,
             false,
             List.of(),
-            Reply.Wal.NONE,
             DiskUse.UNKNOWN,
             machine.applied().index(),
             0,

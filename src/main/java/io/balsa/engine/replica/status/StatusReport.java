@@ -35,6 +35,7 @@ public final class StatusReport {
   private final HashChecks checks;
   private final SampleHistory history;
   private final StoredValues values;
+  private Reply.Wal wal = Reply.Wal.NONE;
 
   public StatusReport(
       ReplicaState state,
@@ -57,6 +58,11 @@ public final class StatusReport {
     this.checks = checks;
     this.history = history;
     this.values = values;
+  }
+
+  /** The disk writer has reported its statistics. */
+  public void setWal(Reply.Wal newer) {
+    wal = newer;
   }
 
   public Reply.MemberStatus of(boolean isInstalling, boolean isStopping) {
@@ -96,7 +102,7 @@ public final class StatusReport {
         state.machine().stateHash(),
         agreement,
         view.progress(),
-        view.wal(),
+        wal,
         size,
         disk,
         memory,
