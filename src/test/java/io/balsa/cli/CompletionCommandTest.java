@@ -1,9 +1,9 @@
 package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.deploy.Command;
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ class CompletionCommandTest {
 
   @BeforeAll
   static void writeScript() throws IOException {
-    assumeTrue(Command.exists("bash"), "bash");
+    Subprocess.assumeInstalled("bash");
     Files.writeString(dir.resolve("completion"), Console.run("completion").out());
     Path jar = Path.of("/opt/it's here/balsa.jar");
     Files.writeString(dir.resolve("function"), CompletionCommand.function(jar, Optional.empty()));
@@ -29,9 +29,9 @@ class CompletionCommandTest {
   }
 
   private static String bash(String script) {
-    Command command = Command.run("bash", "-c", "cd " + dir + "; PATH=.:$PATH; " + script);
-    assertThat(command.exitCode()).as(command.output()).isZero();
-    return command.output();
+    Output command = Subprocess.run("bash", "-c", "cd " + dir + "; PATH=.:$PATH; " + script);
+    command.ok();
+    return command.out();
   }
 
   /** What bash offers for the last word. */

@@ -5,6 +5,7 @@ import static io.balsa.storage.Batches.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.StoredMember;
+import io.balsa.kit.Subprocess;
 import io.balsa.raft.message.HardState;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
@@ -178,15 +179,8 @@ class DoctorDirectoryTest {
     assertThat(doctor(directory.toString()).exitCode()).isZero();
   }
 
-  private static void follow(JsonArray steps) throws Exception {
-    for (Object step : steps) {
-      Process shell =
-          new ProcessBuilder("sh", "-c", ((JsonObject) step).getString("run"))
-              .redirectErrorStream(true)
-              .start();
-      String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(shell.waitFor()).as(output).isZero();
-    }
+  private static void follow(JsonArray steps) {
+    steps.forEach(step -> Subprocess.run("sh", "-c", ((JsonObject) step).getString("run")).ok());
   }
 
   @Test

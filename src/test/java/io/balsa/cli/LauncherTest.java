@@ -3,7 +3,8 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.deploy.Command;
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,17 +62,17 @@ class LauncherTest {
         "JAVA_RUNTIME_VERSION=\"%s\"\nJAVA_VERSION=\"%s\"\n".formatted(build, version));
   }
 
-  private Command shell(String line) {
+  private Output shell(String line) {
     String clean =
         "unset JAVA_HOME JAVA_OPTS JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS _JAVA_OPTIONS LC_ALL;"
             + " cd \"$0\"; PATH=$PWD/bin:$PATH; ";
-    return Command.run("sh", "-c", clean + line, directory.toString());
+    return Subprocess.run("sh", "-c", clean + line, directory.toString());
   }
 
   private List<String> run(String line) {
-    Command command = shell(line);
-    assertThat(command.exitCode()).as(command.output()).isZero();
-    return command.output().lines().toList();
+    Output command = shell(line);
+    command.ok();
+    return command.out().lines().toList();
   }
 
   @Test
@@ -90,22 +91,22 @@ class LauncherTest {
     assertThat(run("JAVA_HOME='my java' balsa get")).contains(sharing);
     assertThat(shell("JAVA_HOME=none balsa get"))
         .isEqualTo(
-            new Command(
-                1, "balsa: JAVA_HOME is none, which has no bin/java: correct or unset it\n"));
+            new Output(
+                1, "balsa: JAVA_HOME is none, which has no bin/java: correct or unset it\n", ""));
   }
 
   @Test
   void namesAJavaThatIsTooOldAndAMissingJar() throws IOException {
     release("11.0.2", "11.0.2+9");
-    assertThat(shell("balsa get").output()).contains("is Java 11.0.2: install Java 17 or later");
+    assertThat(shell("balsa get").out()).contains("is Java 11.0.2: install Java 17 or later");
 
     Files.delete(jar);
-    assertThat(shell("balsa get").output()).contains(jar + " does not exist");
+    assertThat(shell("balsa get").out()).contains(jar + " does not exist");
   }
 
   @Test
   void givesJavaALocaleOnlyIfItHasNone() {
-    assumeTrue(shell("locale -a").output().contains("C.utf8"), "the locale C.UTF-8");
+    assumeTrue(shell("locale -a").out().contains("C.utf8"), "the locale C.UTF-8");
 
     assertThat(run("LC_ALL=C balsa get")).contains("LC_ALL=C.UTF-8");
     assertThat(run("LC_CTYPE= LANG= balsa get")).contains("LC_ALL=C.UTF-8");

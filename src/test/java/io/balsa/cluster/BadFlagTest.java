@@ -2,6 +2,7 @@ package io.balsa.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Output;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ class BadFlagTest {
   private static void check(Bad row, Path directory, Queue<String> wrong) {
     List<String> arguments = new ArrayList<>(List.of("server"));
     arguments.addAll(row.arguments());
-    BalsaJar.Run run = BalsaJar.run(directory, arguments);
+    Output run = BalsaJar.run(directory, arguments);
     if (run.exitCode() != 2
         || !run.out().isEmpty()
         || run.err().lines().count() != 1

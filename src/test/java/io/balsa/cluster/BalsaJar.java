@@ -1,14 +1,14 @@
 package io.balsa.cluster;
 
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /** Runs the packaged jar. Whatever it started ends with this JVM at the latest. */
 final class BalsaJar {
@@ -84,40 +84,11 @@ final class BalsaJar {
     }
   }
 
-  /**
-   * Runs a command to its end.
-   *
-   * @throws AssertionError after 30 s
-   */
-  static Run run(Path directory, List<String> arguments) {
-    try {
-      Files.createDirectories(directory);
-      Path out = Files.createTempFile(directory, "run", ".out");
-      Path err = Files.createTempFile(directory, "run", ".err");
-      Process process =
-          new ProcessBuilder(command(directory, List.of(), arguments))
-              .directory(directory.toFile())
-              .redirectOutput(out.toFile())
-              .redirectError(err.toFile())
-              .start();
-      STARTED.add(process);
-      process.onExit().thenAccept(STARTED::remove);
-      if (!process.waitFor(30, TimeUnit.SECONDS)) {
-        process.destroyForcibly();
-        throw new AssertionError("still runs after 30 s: " + arguments);
-      }
-      Run run = new Run(process.exitValue(), text(out), text(err));
-      Files.delete(out);
-      Files.delete(err);
-      return run;
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError("running " + arguments, e);
-    }
-  }
-
-  private static String text(Path file) throws IOException {
-    // Not strictly: what a command makes of hostile bytes must not stop the test.
-    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  /** Runs a command to its end. */
+  static Output run(Path directory, List<String> arguments) {
+    directory.toFile().mkdirs();
+    return Subprocess.run(
+        new ProcessBuilder(command(directory, List.of(), arguments)).directory(directory.toFile()));
   }
 
   /** The words of a command that runs the jar. */
@@ -142,7 +113,4 @@ final class BalsaJar {
     command.add("-Djava.io.tmpdir=" + directory.toAbsolutePath());
     return command;
   }
-
-  /** What a command that ended left behind. */
-  record Run(int exitCode, String out, String err) {}
 }

@@ -3,13 +3,14 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.deploy.Command;
 import io.balsa.deploy.DeployFiles;
 import io.balsa.deploy.Dockerfile;
 import io.balsa.deploy.ExposedMetrics;
 import io.balsa.deploy.Monitoring;
+import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
 import io.balsa.kit.RawGrpc;
+import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -18,10 +19,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -52,15 +51,15 @@ class DeployedImageTest {
     // Not below target: another user may not be allowed to enter the folders above it.
     root = Files.createTempDirectory(Path.of("/tmp"), "balsa-image");
     Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
-    Command layout =
-        Command.run(DeployFiles.path("docker/layout.sh").toString(), "target", root.toString());
-    assertThat(layout.exitCode()).as(layout.output()).isZero();
+    Output layout =
+        Subprocess.run(DeployFiles.path("docker/layout.sh").toString(), "target", root.toString());
+    layout.ok();
 
     List<String> command = new ArrayList<>();
-    if (isRoot() && Command.exists("setpriv")) {
+    if (isRoot() && Subprocess.isInstalled("setpriv")) {
       String uid = Long.toString(IMAGE.uid());
-      Command owner = Command.run("chown", uid + ":" + uid, root + DATA);
-      assertThat(owner.exitCode()).as(owner.output()).isZero();
+      Output owner = Subprocess.run("chown", uid + ":" + uid, root + DATA);
+      owner.ok();
       command.addAll(List.of("setpriv", "--reuid=" + uid, "--regid=" + uid, "--clear-groups"));
     }
     IMAGE.command().forEach(word -> command.add(word.startsWith("/") ? root + word : word));
@@ -103,11 +102,7 @@ class DeployedImageTest {
       if (process != null) {
         process.destroyForcibly();
       }
-      try (Stream<Path> files = Files.walk(root)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
+      Servers.deleteAll(root);
     }
   }
 
@@ -117,7 +112,7 @@ class DeployedImageTest {
     assertThat(MEMBER.get(ClientPort.kv("greeting")).text()).isEqualTo("hello");
     Path data = Path.of(root + DATA + "/data");
     assertThat(data).isDirectory();
-    if (isRoot() && Command.exists("setpriv")) {
+    if (isRoot() && Subprocess.isInstalled("setpriv")) {
       assertThat(Files.getAttribute(data, "unix:uid")).isEqualTo((int) IMAGE.uid());
     }
   }
@@ -133,12 +128,12 @@ class DeployedImageTest {
     assertThat(probe(check.get(0), check.get(2))).isZero();
     assertThat(probe(check.get(0), "/readyz")).isZero();
     assertThat(probe(check.get(0), "/nosuch")).isEqualTo(1);
-    Command nobody = Command.run(root + check.get(0), Integer.toString(Ports.free()), "/livez");
+    Output nobody = Subprocess.run(root + check.get(0), Integer.toString(Ports.free()), "/livez");
     assertThat(nobody.exitCode()).isEqualTo(1);
   }
 
   private static int probe(String script, String path) {
-    return Command.run(root + script, Integer.toString(PORT), path).exitCode();
+    return Subprocess.run(root + script, Integer.toString(PORT), path).exitCode();
   }
 
   @Test

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.kit.Await;
 import io.balsa.kit.Ports;
 import io.balsa.kit.Seed;
+import io.balsa.kit.TempVertx;
+import io.balsa.verticle.FaultyProxy;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +39,7 @@ class HazelcastTest {
   private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
 
   @RegisterExtension final Servers servers = new Servers();
+  @TempVertx private Vertx vertx;
 
   /** The Hazelcast side of some members: a port for each name. */
   private static final class Hazelcast {
@@ -262,7 +266,7 @@ class HazelcastTest {
   @Tag("slow")
   void servesWithoutHazelcastAndIsTheSameAfterIt() throws IOException {
     Hazelcast hazelcast = new Hazelcast();
-    List<PortProxy> proxies = new ArrayList<>();
+    List<FaultyProxy> proxies = new ArrayList<>();
     List<ServerProcess> members = new ArrayList<>();
     String seeds =
         FOUNDERS.stream()
@@ -270,7 +274,7 @@ class HazelcastTest {
             .collect(Collectors.joining(","));
     for (String name : FOUNDERS) {
       int proxy = hazelcast.port(name + "-proxy");
-      proxies.add(servers.closeLater(new PortProxy(proxy, hazelcast.port(name))));
+      proxies.add(FaultyProxy.start(vertx, proxy, hazelcast.port(name)));
       Path directory = Files.createDirectories(servers.directory().resolve(name));
       Path yaml = directory.resolve("hazelcast.yaml");
       Files.writeString(
@@ -291,9 +295,9 @@ class HazelcastTest {
             members.stream().allMatch(each -> members(each).toString().contains("n3 voter http")));
     Set<String> before = members(members.get(0));
     String id = clusterId(members.get(0));
-    assertThat(proxies.stream().mapToInt(PortProxy::connections).sum()).isPositive();
+    assertThat(proxies.stream().mapToInt(FaultyProxy::ends).sum()).isPositive();
 
-    proxies.forEach(PortProxy::cut);
+    proxies.forEach(FaultyProxy::hangUp);
     Await.never(
         "a write or read fails without Hazelcast",
         Duration.ofSeconds(20),
@@ -303,18 +307,18 @@ class HazelcastTest {
                     member ->
                         member.endpoint().put("key", "value").status() != 200
                             || member.endpoint().get("/v1/kv/key").status() != 200));
-    assertThat(proxies.stream().mapToInt(PortProxy::connections).sum()).isZero();
+    assertThat(proxies.stream().mapToInt(FaultyProxy::ends).sum()).isZero();
     // One that was down meanwhile finds the others by what it knew.
     members.get(1).kill();
     members.get(1).start();
     members.get(1).awaitReady(LIMIT);
     assertThat(members.get(1).endpoint().get("/v1/kv/key").text()).isEqualTo("value");
 
-    proxies.forEach(PortProxy::heal);
+    proxies.forEach(FaultyProxy::heal);
     until(
         "Hazelcast connects again",
         LIMIT,
-        () -> proxies.stream().mapToInt(PortProxy::connections).sum() > 0);
+        () -> proxies.stream().mapToInt(FaultyProxy::ends).sum() > 0);
     Await.never(
         "anything changes",
         Duration.ofSeconds(15),

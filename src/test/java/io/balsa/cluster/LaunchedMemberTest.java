@@ -3,8 +3,9 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.deploy.Command;
+import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -73,7 +74,7 @@ class LaunchedMemberTest {
     assertThat(process.resolve("comm")).hasContent("java");
     assertThat(process.resolve("maps")).content().contains("balsa.jsa").doesNotContain("epoll");
     String directory = servers.directory().toString();
-    assertThat(Command.run("sh", "-c", "cd \"$0\" && ls " + ACCENTED, directory).output())
+    assertThat(Subprocess.run("sh", "-c", "cd \"$0\" && ls " + ACCENTED, directory).out())
         .contains("member");
     stop();
     assertThat(Files.readAllLines(servers.directory().resolve("output.log")))
@@ -98,10 +99,10 @@ class LaunchedMemberTest {
   void theTarballHasTheLauncherBesideTheJar() {
     String name = "balsa-" + System.getProperty("balsa.version");
 
-    Command listed =
-        Command.run("tar", "tvzf", BalsaJar.jar().resolveSibling(name + ".tar.gz").toString());
+    Output listed =
+        Subprocess.run("tar", "tvzf", BalsaJar.jar().resolveSibling(name + ".tar.gz").toString());
 
-    assertThat(listed.output())
+    assertThat(listed.out())
         .containsPattern("(?m)^-rwxr-xr-x .* " + name + "/balsa$")
         .contains(name + "/balsa.jar\n", name + "/LICENSE\n");
   }

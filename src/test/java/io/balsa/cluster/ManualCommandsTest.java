@@ -1,8 +1,6 @@
 package io.balsa.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import io.balsa.deploy.Command;
+import io.balsa.kit.Subprocess;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -13,7 +11,7 @@ class ManualCommandsTest {
 
   @BeforeAll
   static void skipWithoutCurl() {
-    assumeTrue(Command.exists("curl"), "curl, which the pages use");
+    Subprocess.assumeInstalled("curl");
   }
 
   @Test
@@ -39,7 +37,7 @@ class ManualCommandsTest {
 
   @Test
   void secure() {
-    assumeTrue(Command.exists("openssl"), "openssl, which makes the certificates");
+    Subprocess.assumeInstalled("openssl");
     shell().run("docs/secure.md");
   }
 

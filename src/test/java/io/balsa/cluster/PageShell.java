@@ -3,8 +3,8 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.deploy.Command;
 import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
 import io.balsa.manual.Block;
 import io.balsa.manual.Page;
 import io.balsa.manual.Step;
@@ -123,7 +123,7 @@ final class PageShell implements AutoCloseable {
         continue;
       }
       hasCommands = true;
-      if (!block.program().isEmpty() && !Command.exists(block.program())) {
+      if (!block.program().isEmpty() && !Subprocess.isInstalled(block.program())) {
         System.out.println(block.place() + ": not run, not installed: " + block.program());
         continue;
       }

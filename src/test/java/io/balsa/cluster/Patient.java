@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.cli.BalsaCommand;
 import io.balsa.cli.Streams;
 import io.balsa.kit.Await;
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -164,20 +165,10 @@ final class Patient {
       command = command.replace(each.getKey(), each.getValue());
     }
     String balsa = String.join(" ", BalsaJar.command(directory, List.of(), List.of()));
-    try {
-      Process shell =
-          new ProcessBuilder(
-                  "sh",
-                  "-c",
-                  // A command that asks is agreed to.
-                  "balsa() { %s \"$@\"; }; echo yes | { %s; }".formatted(balsa, command))
-              .directory(directory.toFile())
-              .redirectErrorStream(true)
-              .start();
-      String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(shell.waitFor()).as(command + ": " + output).isZero();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(command, e);
-    }
+    // A command that asks is agreed to.
+    String script = "balsa() { %s \"$@\"; }; echo yes | { %s; }".formatted(balsa, command);
+    Output ended =
+        Subprocess.run(new ProcessBuilder("sh", "-c", script).directory(directory.toFile()));
+    assertThat(ended.exitCode()).as(command + ": " + ended).isZero();
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Output;
 import io.balsa.kit.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ class TornTailTest {
     int torn = WalFiles.usedBytes(segment) - 1 - random.nextInt(8);
     System.out.printf("cut at byte %d of %s%n", torn, segment.getFileName());
     WalFiles.cut(segment, torn);
-    BalsaJar.Run verified = verify(server.dataDirectory());
+    Output verified = verify(server.dataDirectory());
     assertThat(verified.exitCode()).as(verified.toString()).isZero();
     assertThat(verified.out()).containsIgnoringCase("torn");
     assertRecovers();
@@ -57,7 +58,7 @@ class TornTailTest {
   @Tag("slow")
   void keepsAllBeforeFlippedLastRecord() throws IOException {
     WalFiles.flip(segment, WalFiles.usedBytes(segment) - 1 - random.nextInt(8));
-    BalsaJar.Run verified = verify(server.dataDirectory());
+    Output verified = verify(server.dataDirectory());
     assertThat(verified.exitCode()).as(verified.toString()).isZero();
     assertRecovers();
   }
@@ -67,7 +68,7 @@ class TornTailTest {
   void refusesToServeFromRottenLog() throws IOException {
     WalFiles.flip(segment, WalFiles.usedBytes(segment) / 2);
 
-    BalsaJar.Run verified = verify(server.dataDirectory());
+    Output verified = verify(server.dataDirectory());
     assertThat(verified.exitCode()).as(verified.toString()).isEqualTo(1);
     assertThat(verified.out() + verified.err())
         .contains(segment.getFileName().toString())
@@ -82,12 +83,12 @@ class TornTailTest {
 
   @Test
   void explainsTheLog() throws IOException {
-    BalsaJar.Run inspected = run("inspect", server.dataDirectory());
+    Output inspected = run("inspect", server.dataDirectory());
     assertThat(inspected.exitCode()).as(inspected.toString()).isZero();
     assertThat(inspected.out()).contains(segment.getFileName().toString());
-    BalsaJar.Run verified = verify(server.dataDirectory());
+    Output verified = verify(server.dataDirectory());
     assertThat(verified.exitCode()).as(verified.toString()).isZero();
-    BalsaJar.Run nowhere = verify(servers.directory().resolve("nowhere"));
+    Output nowhere = verify(servers.directory().resolve("nowhere"));
     assertThat(nowhere.exitCode()).as(nowhere.toString()).isNotZero();
     assertThat(nowhere.err().lines()).hasSize(1);
     assertThat(nowhere.err()).contains("nowhere");
@@ -111,11 +112,11 @@ class TornTailTest {
     assertThat(server.alarms()).isEmpty();
   }
 
-  private BalsaJar.Run verify(Path dataDirectory) {
+  private Output verify(Path dataDirectory) {
     return run("verify", dataDirectory);
   }
 
-  private BalsaJar.Run run(String command, Path dataDirectory) {
+  private Output run(String command, Path dataDirectory) {
     return BalsaJar.run(servers.directory(), List.of("wal", command, dataDirectory.toString()));
   }
 }

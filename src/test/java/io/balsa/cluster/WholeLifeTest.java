@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.Await;
+import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +62,7 @@ class WholeLifeTest {
   }
 
   private void saysWhoItIsAndWhatItRuns(ClientPort member) {
-    BalsaJar.Run status =
+    Output status =
         BalsaJar.run(
             servers.directory(), List.of("status", "--endpoints", member.base().toString()));
     assertThat(status.exitCode()).as(status.toString()).isZero();

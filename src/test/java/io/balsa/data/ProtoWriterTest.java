@@ -3,18 +3,15 @@ package io.balsa.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.etcd.proto.etcdserverpb.ResponseHeader;
+import io.balsa.kit.Seed;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The writer makes the same bytes as the generated classes. */
 class ProtoWriterTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seed.of(ProtoWriterTest.class);
 
   private final Random random = new Random(SEED);
-
-  ProtoWriterTest() {
-    System.out.println("ProtoWriterTest: -Dseed=" + SEED);
-  }
 
   @Test
   void writesNumbersOfAnySize() throws Exception {

@@ -1,5 +1,6 @@
 package io.balsa.deploy;
 
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,15 @@ public final class DeployFiles {
       return Files.readString(file);
     } catch (IOException e) {
       throw new AssertionError("reading " + file, e);
+    }
+  }
+
+  /** Runs a program that must succeed; says so where this machine does not have it. */
+  static void checkIfInstalled(String... command) {
+    if (Subprocess.isInstalled(command[0])) {
+      Subprocess.run(command).ok();
+    } else {
+      System.out.println("not installed, so not asked: " + command[0]);
     }
   }
 }

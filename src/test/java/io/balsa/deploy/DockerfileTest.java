@@ -7,6 +7,8 @@ import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Endpoint;
 import io.balsa.deploy.Dockerfile.Instruction;
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -34,10 +36,10 @@ class DockerfileTest {
   static void layOut() throws IOException {
     Files.writeString(layout.resolve("balsa.jar"), "a jar");
     Files.writeString(layout.resolve("balsa"), "a launcher");
-    Command command =
-        Command.run(
+    Output command =
+        Subprocess.run(
             DeployFiles.path("docker/layout.sh").toString(), layout.toString(), layout + LAYOUT);
-    assertThat(command.exitCode()).as(command.output()).isZero();
+    command.ok();
   }
 
   @Test

@@ -81,7 +81,7 @@ class KubernetesTest {
                 .toList());
     assertThat(kustomization.images()).containsExactly(new Image("balsa", DeployFiles.version()));
     assertThat(container.getImage()).isEqualTo("balsa:" + DeployFiles.version());
-    Command.checkIfInstalled("kubectl", "kustomize", DeployFiles.path(FOLDER).toString());
+    DeployFiles.checkIfInstalled("kubectl", "kustomize", DeployFiles.path(FOLDER).toString());
   }
 
   @Test

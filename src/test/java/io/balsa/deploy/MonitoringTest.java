@@ -79,8 +79,8 @@ class MonitoringTest {
   @Test
   void promtoolAgrees() {
     String folder = DeployFiles.path("prometheus") + "/";
-    Command.checkIfInstalled("promtool", "check", "config", folder + "prometheus.yml");
-    Command.checkIfInstalled("promtool", "test", "rules", folder + "alerts-test.yml");
+    DeployFiles.checkIfInstalled("promtool", "check", "config", folder + "prometheus.yml");
+    DeployFiles.checkIfInstalled("promtool", "test", "rules", folder + "alerts-test.yml");
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.balsa.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,8 +52,8 @@ class RolloutScriptTest {
     write("balsa-" + number, "balsa-" + number + "," + state + "\n");
   }
 
-  private Command rollOut() {
-    return Command.run(
+  private Output rollOut() {
+    return Subprocess.run(
         "env",
         "PATH=" + directory + ":" + System.getenv("PATH"),
         "NAMESPACE=",
@@ -65,14 +67,14 @@ class RolloutScriptTest {
   }
 
   private void assertStopsAt(String reason) {
-    Command run = rollOut();
-    assertThat(run.exitCode()).as(run.output()).isEqualTo(1);
-    assertThat(run.output()).contains(reason);
+    Output run = rollOut();
+    assertThat(run.exitCode()).as(run.out()).isEqualTo(1);
+    assertThat(run.out()).contains(reason);
   }
 
   @Test
   void replacesEachOutdatedPodOnce() throws IOException {
-    assertThat(rollOut().output()).endsWith("all 3 pods of balsa are up to date and ready\n");
+    assertThat(rollOut().out()).endsWith("all 3 pods of balsa are up to date and ready\n");
     assertThat(rollOut().exitCode()).isZero();
 
     assertThat(deleted()).containsExactly("balsa-2", "balsa-1", "balsa-0");

@@ -1,10 +1,12 @@
 package io.balsa.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +52,7 @@ class ScaleScriptTest {
 
   @BeforeEach
   void start() throws IOException {
-    assumeTrue(Command.exists("curl"), "curl, which the script uses");
+    Subprocess.assumeInstalled("curl");
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/kubectl", exchange -> answer(exchange, 200, kubectl(body(exchange))));
     server.createContext("/v1/members", this::members);
@@ -147,22 +148,15 @@ class ScaleScriptTest {
     events.clear();
   }
 
-  private Command scaleTo(String count) {
-    try {
-      Path output = directory.resolve("output");
-      ProcessBuilder builder =
-          new ProcessBuilder(DeployFiles.path("kubernetes/scale.sh").toString(), count)
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile());
-      builder.environment().merge("PATH", directory.toString(), (path, own) -> own + ":" + path);
-      builder.environment().put("WAIT_SECONDS", "20");
-      Process process = builder.start();
-      assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      assertNothingIsLeft();
-      return new Command(process.exitValue(), Files.readString(output));
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+  private Output scaleTo(String count) {
+    ProcessBuilder builder =
+        new ProcessBuilder(DeployFiles.path("kubernetes/scale.sh").toString(), count)
+            .redirectErrorStream(true);
+    builder.environment().merge("PATH", directory.toString(), (path, own) -> own + ":" + path);
+    builder.environment().put("WAIT_SECONDS", "20");
+    Output ended = Subprocess.run(builder);
+    assertThatNoException().isThrownBy(this::assertNothingIsLeft);
+    return ended;
   }
 
   private void assertNothingIsLeft() throws IOException {
@@ -177,9 +171,9 @@ class ScaleScriptTest {
   }
 
   private void scalesTo(int count) {
-    Command run = scaleTo(Integer.toString(count));
-    assertThat(run.exitCode()).as(run.output()).isZero();
-    assertThat(run.output())
+    Output run = scaleTo(Integer.toString(count));
+    run.ok();
+    assertThat(run.out())
         .endsWith(
             "balsa has %d members: set replicas: %1$d in your manifests too\n".formatted(count));
     assertThat(replicas).isEqualTo(count);
@@ -215,10 +209,10 @@ class ScaleScriptTest {
     given(5, 5);
     kept = 3;
 
-    Command stopped = scaleTo("3");
+    Output stopped = scaleTo("3");
 
     assertThat(stopped.exitCode()).isEqualTo(1);
-    assertThat(stopped.output()).contains("balsa-3 was not removed", "it would cost the quorum");
+    assertThat(stopped.out()).contains("balsa-3 was not removed", "it would cost the quorum");
     assertThat(replicas).isEqualTo(4);
     assertThat(volumes).contains(3);
     kept = -1;
@@ -241,10 +235,10 @@ class ScaleScriptTest {
   void refusesWhatIsNoNumberOfMembers() {
     given(3, 3);
     for (String wrong : List.of("0", "-1", "three", "3.5", "", "100")) {
-      Command refused = scaleTo(wrong);
+      Output refused = scaleTo(wrong);
 
       assertThat(refused.exitCode()).isEqualTo(2);
-      assertThat(refused.output()).startsWith("usage: scale.sh REPLICAS");
+      assertThat(refused.out()).startsWith("usage: scale.sh REPLICAS");
     }
     assertThat(events).isEmpty();
   }

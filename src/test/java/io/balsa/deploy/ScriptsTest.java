@@ -2,6 +2,8 @@ package io.balsa.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +22,8 @@ class ScriptsTest {
       assertThat(Files.readString(script))
           .startsWith("#!/usr/bin/env bash\n# ")
           .contains("\nset -euo pipefail\n");
-      Command check = Command.run("bash", "-n", script.toString());
-      assertThat(check.exitCode()).as(check.output()).isZero();
+      Output check = Subprocess.run("bash", "-n", script.toString());
+      check.ok();
     }
   }
 
@@ -30,18 +32,18 @@ class ScriptsTest {
     List<String> command = new ArrayList<>(List.of("shellcheck", "--severity=warning"));
     scripts.forEach(script -> command.add(script.toString()));
     command.add("src/main/sh/balsa");
-    Command.checkIfInstalled(command.toArray(String[]::new));
+    DeployFiles.checkIfInstalled(command.toArray(String[]::new));
   }
 
   @Test
   void sayHowTheyAreUsed() {
     for (String script : List.of("docker/layout.sh", "docker/probe.sh", "kubernetes/scale.sh")) {
-      Command bare = Command.run(DeployFiles.path(script).toString());
+      Output bare = Subprocess.run(DeployFiles.path(script).toString());
       assertThat(bare.exitCode()).isEqualTo(2);
-      assertThat(bare.output()).startsWith("usage: ");
+      assertThat(bare.out()).startsWith("usage: ");
     }
     String local = DeployFiles.path("local/three-members.sh").toString();
-    assertThat(Command.run(local, "--help").output()).startsWith("usage: ");
+    assertThat(Subprocess.run(local, "--help").out()).startsWith("usage: ");
     for (String[] wrong :
         new String[][] {
           {local, "--no-such", "1"},
@@ -50,9 +52,9 @@ class ScriptsTest {
           {local, "--ports", "1,2"},
           {local, "--wait", "long"}
         }) {
-      Command refused = Command.run(wrong);
-      assertThat(refused.exitCode()).as(refused.output()).isEqualTo(2);
-      assertThat(refused.output()).isNotEmpty();
+      Output refused = Subprocess.run(wrong);
+      assertThat(refused.exitCode()).as(refused.out()).isEqualTo(2);
+      assertThat(refused.out()).isNotEmpty();
     }
   }
 }

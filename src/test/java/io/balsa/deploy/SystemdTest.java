@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.config.MemberConfig;
+import io.balsa.kit.Subprocess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,11 +71,11 @@ class SystemdTest {
   void passesSystemdsOwnChecks() {
     String file = DeployFiles.path("systemd/balsa.service").toString();
     // How exposed a unit is, from 0 to 100; a service with no protection has 96.
-    Command.checkIfInstalled(
+    DeployFiles.checkIfInstalled(
         "systemd-analyze", "security", "--offline=true", "--threshold=25", file);
-    if (Command.exists("systemd-analyze")) {
+    if (Subprocess.isInstalled("systemd-analyze")) {
       // It also complains that /opt/balsa/balsa is missing: only its words on our file count.
-      assertThat(Command.run("systemd-analyze", "verify", file).output())
+      assertThat(Subprocess.run("systemd-analyze", "verify", file).out())
           .doesNotContain(file + ":");
     }
   }

@@ -6,6 +6,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Op;
 import io.balsa.storage.file.StorageException;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * is started again, and a cluster with a quorum of disks that have space goes on writing.
  */
 class FullDiskTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seed.of(FullDiskTest.class);
   private static final int ELECTION_TICKS = 10;
   // Some segments of 64 KiB.
   private static final int MANY = 150;
@@ -33,7 +34,6 @@ class FullDiskTest {
 
   @BeforeEach
   void begin() throws StorageException {
-    System.out.println("FullDiskTest seed; repeat: mvn test -Dtest=FullDiskTest -Dseed=" + SEED);
     cluster = new EngineCluster(SEED);
     cluster.snapshotEntries = 40;
     cluster.founders(3);

@@ -5,23 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Op;
 import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** When a member that starts may get traffic: not before it is near what was committed then. */
 class ReadinessTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seed.of(ReadinessTest.class);
   private static final int MISSED = 6_000; // More than a ready member may be behind.
   private static final int BEHIND_MAX = 5_000;
-
-  @BeforeAll
-  static void printSeed() {
-    System.out.println("ReadinessTest seed; repeat: mvn test -Dtest=ReadinessTest -Dseed=" + SEED);
-  }
 
   private static void write(EngineCluster cluster, int count) throws StorageException {
     EngineMember leader = cluster.leader();

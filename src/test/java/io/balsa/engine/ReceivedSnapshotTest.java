@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Bytes;
 import io.balsa.engine.disk.SnapshotCopy;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Op;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Snapshot;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * The values of a snapshot from the leader are on the disk once: here 2 MB, with 400 KB of keys.
  */
 class ReceivedSnapshotTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seed.of(ReceivedSnapshotTest.class);
   private static final int KEYS = 40;
   private static final String VALUE = "v".repeat(50_000);
 
@@ -31,7 +32,6 @@ class ReceivedSnapshotTest {
 
   @BeforeEach
   void begin() throws StorageException {
-    System.out.println("ReceivedSnapshotTest seed; repeat: -Dseed=" + SEED);
     cluster = new EngineCluster(SEED);
     cluster.catchUpEntries = 2;
     cluster.catchUpBytes = 200;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Op;
 import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * all that was acknowledged, and comes to the same state as the others.
  */
 class SnapshotCrashTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seed.of(SnapshotCrashTest.class);
   private static final int TAKING_STRIDE = Integer.getInteger("crash.stride", 7);
 
   private static final long NEVER = 1L << 40;
@@ -38,7 +39,6 @@ class SnapshotCrashTest {
 
   @Test
   void aFollowerThatReceivesAndInstallsASnapshot() throws Exception {
-    System.out.println("SnapshotCrashTest seed; repeat: -Dtest=SnapshotCrashTest -Dseed=" + SEED);
     int call = 1;
     for (boolean powerLost = true; powerLost; call++) {
       begin(10);
@@ -64,7 +64,6 @@ class SnapshotCrashTest {
 
   @Test
   void aLeaderThatTakesSnapshotsAndReleasesItsLog() throws Exception {
-    System.out.println("SnapshotCrashTest seed; repeat: -Dtest=SnapshotCrashTest -Dseed=" + SEED);
     int call = 1 + new Random(SEED).nextInt(TAKING_STRIDE);
     int runs = 0;
     for (boolean powerLost = true; powerLost; call += TAKING_STRIDE) {

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.EtcdSettings;
 import io.balsa.config.Flag;
-import io.balsa.deploy.Command;
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,8 +102,8 @@ class ManualTest {
     for (Page page : pages) {
       for (Block block : page.blocks()) {
         if (block.isShell() && !block.isRun()) {
-          Command check = Command.run("bash", "-n", "-c", block.text());
-          assertThat(check.exitCode()).as(block.place() + check.output()).isZero();
+          Output check = Subprocess.run("bash", "-n", "-c", block.text());
+          assertThat(check.exitCode()).as(block.place() + check.out()).isZero();
         }
       }
     }

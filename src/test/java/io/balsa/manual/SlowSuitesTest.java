@@ -2,7 +2,8 @@ package io.balsa.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.deploy.Command;
+import io.balsa.kit.Output;
+import io.balsa.kit.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +33,8 @@ class SlowSuitesTest {
       classes = files.filter(file -> file.toString().endsWith(".java")).toList();
     }
     suites =
-        Command.run(SCRIPT)
-            .output()
+        Subprocess.run(SCRIPT)
+            .out()
             .lines()
             .filter(line -> line.startsWith("  "))
             .map(line -> line.strip().replaceFirst(" .*", ""))
@@ -92,11 +93,11 @@ class SlowSuitesTest {
 
   @Test
   void replacesDefaultsByOptionsOfTheCaller() {
-    assertThat(Command.run(SCRIPT, "--print", "rot", "-Drot.places=5").output().strip())
+    assertThat(Subprocess.run(SCRIPT, "--print", "rot", "-Drot.places=5").out().strip())
         .isEqualTo("mvn -B -ntp test -DexcludedGroups= -Dtest=RotTest -Drot.places=5");
-    assertThat(Command.run(SCRIPT, "--print", "JetcdTest").output())
+    assertThat(Subprocess.run(SCRIPT, "--print", "JetcdTest").out())
         .contains(" verify ", " -Dit.test=JetcdTest ");
-    assertThat(Command.run(SCRIPT, "no-such").exitCode()).isEqualTo(2);
+    assertThat(Subprocess.run(SCRIPT, "no-such").exitCode()).isEqualTo(2);
   }
 
   /** The classes that a suite names; none for a goal and for all tests of a group. */
@@ -108,8 +109,8 @@ class SlowSuitesTest {
   }
 
   private static String command(String suite) {
-    Command printed = Command.run(SCRIPT, "--print", suite);
-    assertThat(printed.exitCode()).as(printed.output()).isZero();
-    return printed.output().replace("\\", "").strip();
+    Output printed = Subprocess.run(SCRIPT, "--print", suite);
+    printed.ok();
+    return printed.out().replace("\\", "").strip();
   }
 }

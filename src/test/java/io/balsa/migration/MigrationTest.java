@@ -7,6 +7,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
 import io.balsa.data.Endpoint;
+import io.balsa.kit.Seed;
 import io.balsa.migration.Reconciliation.Extra;
 import io.balsa.migration.Reconciliation.Summary;
 import io.balsa.parity.Twins;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** A real etcd moves into Balsa. */
 class MigrationTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seed.of(MigrationTest.class);
   private static final int KEYS = 500;
   private static final long LEASE = 0x77;
 
@@ -35,7 +36,6 @@ class MigrationTest {
 
   @BeforeEach
   void start() throws Exception {
-    System.out.println("MigrationTest: -Dseed=" + SEED);
     twins = Twins.start("etcd");
     from = store("from", twins.etcdPort());
     to = store("to", twins.balsaPort());

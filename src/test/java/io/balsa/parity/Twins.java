@@ -3,6 +3,7 @@ package io.balsa.parity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.BalsaOptions;
+import io.balsa.cluster.Servers;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.kit.Subprocess;
@@ -13,9 +14,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** A real etcd and a Balsa, both with one member, both empty. */
 public final class Twins implements AutoCloseable {
@@ -111,10 +110,6 @@ public final class Twins implements AutoCloseable {
     } finally {
       etcd.close();
     }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    Servers.deleteAll(directory);
   }
 }

@@ -63,13 +63,18 @@ public final class FaultyProxy {
   }
 
   /** As a process while it ends: closes all connections, and new ones without a word. */
-  synchronized void hangUp() {
+  public synchronized void hangUp() {
     hangsUp = true;
     cut();
   }
 
+  /** Relays new connections again. */
+  public synchronized void heal() {
+    hangsUp = false;
+  }
+
   /** The new connections that were closed since {@link #hangUp}. */
-  synchronized int hangUps() {
+  public synchronized int hangUps() {
     return hangUps;
   }
 

@@ -11,6 +11,7 @@ import io.balsa.api.etcd.proto.mvccpb.KeyValue;
 import io.balsa.data.Bytes;
 import io.balsa.data.ProtoWriter;
 import io.balsa.engine.request.Answers;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.OpResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +19,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KvResponseTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seed.of(KvResponseTest.class);
   private static final OpResult READ = new OpResult.Ranged(List.of(), 0, false);
   private static final OpResult PUT = new OpResult.Put(8, 1, null);
   private static final OpResult NOTHING_DELETED = new OpResult.Deleted(0, List.of());
 
   private final Random random = new Random(SEED);
-
-  KvResponseTest() {
-    System.out.println("KvResponseTest: -Dseed=" + SEED);
-  }
 
   @Test
   void eachPartOfATransactionCarriesTheRevisionThatItSaw() throws Exception {
