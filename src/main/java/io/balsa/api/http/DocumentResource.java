@@ -1,5 +1,6 @@
 package io.balsa.api.http;
 
+import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Once;
@@ -35,9 +36,11 @@ final class DocumentResource {
     this.limits = new Requests.Limits(options.request().maxBytes(), options.request().maxTxnOps());
   }
 
-  /** Serves a request whose fields all stand in the query or the body. */
+  /** Serves a request whose fields stand in the query or the body, but for an id in the path. */
   void serve(Exchange exchange, RequestKind kind) {
-    serve(exchange, kind, exchange.query());
+    Query query = exchange.query();
+    String id = exchange.pathId();
+    serve(exchange, kind, id == null ? query : query.withPath("id", Bytes.utf8(id)));
   }
 
   /** Serves a request, of which {@code query} has what stands in the path and the headers. */

@@ -5,7 +5,6 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 import static io.vertx.core.http.HttpMethod.PUT;
 
-import io.balsa.data.Bytes;
 import io.balsa.port.EventLoopState;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Handler;
@@ -34,7 +33,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.refuseOtherMethods();
     router.delegate(gateway);
     routeData();
-    routeMembers(new MemberResource(loop));
+    routeMembers();
     StatusResource status = new StatusResource(loop);
     routeMonitoring(router, status);
     routeOperations(loop, status);
@@ -63,18 +62,18 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.route(POST, Route.COMPACT, document(RequestKind.COMPACT));
     router.get(Route.LEASES, document(RequestKind.LEASES));
     router.route(POST, Route.LEASES, document(RequestKind.LEASE_GRANT));
-    router.get(Route.LEASE, lease(RequestKind.LEASE_GET));
-    router.route(DELETE, Route.LEASE, lease(RequestKind.LEASE_REVOKE));
-    router.route(POST, Route.LEASE_KEEPALIVE, lease(RequestKind.LEASE_KEEP_ALIVE));
+    router.get(Route.LEASE, document(RequestKind.LEASE_GET));
+    router.route(DELETE, Route.LEASE, document(RequestKind.LEASE_REVOKE));
+    router.route(POST, Route.LEASE_KEEPALIVE, document(RequestKind.LEASE_KEEP_ALIVE));
     router.get(Route.WHO_AM_I, document(RequestKind.WHO_AM_I));
   }
 
-  private void routeMembers(MemberResource members) {
-    router.get(Route.MEMBERS, members::list);
-    router.route(POST, Route.MEMBERS, members::add);
-    router.route(DELETE, Route.MEMBER, members::remove);
-    router.route(POST, Route.MEMBER_PROMOTE, members::promote);
-    router.route(POST, Route.LEADER, members::transferLeader);
+  private void routeMembers() {
+    router.get(Route.MEMBERS, document(RequestKind.MEMBERS));
+    router.route(POST, Route.MEMBERS, document(RequestKind.MEMBER_ADD));
+    router.route(DELETE, Route.MEMBER, document(RequestKind.MEMBER_REMOVE));
+    router.route(POST, Route.MEMBER_PROMOTE, document(RequestKind.MEMBER_PROMOTE));
+    router.route(POST, Route.LEADER, document(RequestKind.MOVE_LEADER));
   }
 
   private static void routeMonitoring(HttpRouter router, StatusResource status) {
@@ -101,13 +100,6 @@ public final class HttpApi implements Handler<HttpServerRequest> {
 
   private Consumer<Exchange> document(RequestKind kind) {
     return exchange -> documents.serve(exchange, kind);
-  }
-
-  /** An operation on the lease that the path names. */
-  private Consumer<Exchange> lease(RequestKind kind) {
-    return exchange ->
-        documents.serve(
-            exchange, kind, exchange.query().withPath("id", Bytes.utf8(exchange.pathId())));
   }
 
   @Override
