@@ -197,7 +197,6 @@ class LayeringTest {
   /** The tests that may make a Vert.x of their own, and why. So may programs, which have a main. */
   private static final Map<String, String> OWN_VERTX =
       Map.ofEntries(
-          entry("ApiServer", "shared by all classes that use it"),
           entry("BalsaTest", "closes it"),
           entry("BuilderPart", "jetcd closes it"),
           entry("ClusteredEventBusTest", "clustered"),

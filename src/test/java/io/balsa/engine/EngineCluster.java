@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -42,6 +43,7 @@ final class EngineCluster {
   long leaseCheckpointMillis = 300_000;
   WalOptions walOptions = new WalOptions(64 << 10, 0);
   ValueOptions valueOptions = ValueOptions.of(0);
+  BiConsumer<String, Answers> clients = this::record;
   private final List<MemberInfo> founders = new ArrayList<>();
   private final List<Sent> network = new ArrayList<>();
   private final List<Consumer<List<Bytes>>> loans = new ArrayList<>(); // By ticket.
@@ -239,9 +241,14 @@ final class EngineCluster {
   void ticks(int count) throws StorageException {
     for (int i = 0; i < count; i++) {
       tick();
-      while (step()) {
-        continue;
-      }
+      settle();
+    }
+  }
+
+  /** Everything happens that can without time passing. */
+  void settle() throws StorageException {
+    while (step()) {
+      continue;
     }
   }
 
@@ -307,6 +314,10 @@ final class EngineCluster {
   }
 
   void answered(String address, Answers answers) {
+    clients.accept(address, answers);
+  }
+
+  private void record(String address, Answers answers) {
     assertThat(address).isEqualTo(CLIENT);
     for (Answers.Answer answer : answers.answers()) {
       Reply before = replies.put(answer.number(), answer.reply());

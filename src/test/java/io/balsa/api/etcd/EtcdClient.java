@@ -1,6 +1,5 @@
 package io.balsa.api.etcd;
 
-import static io.balsa.api.http.ApiServer.VERTX;
 import static io.balsa.kit.Await.await;
 
 import com.google.protobuf.ByteString;
@@ -12,6 +11,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.RequestOp;
 import io.balsa.api.etcd.proto.etcdserverpb.TxnRequest;
 import io.balsa.kit.RawGrpc;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientBuilder;
 import io.vertx.core.http.HttpClientOptions;
@@ -30,21 +30,21 @@ public final class EtcdClient implements AutoCloseable {
   public final SocketAddress server;
   private final KVGrpcClient kv;
 
-  public EtcdClient(int port) {
+  public EtcdClient(Vertx vertx, int port) {
     server = SocketAddress.inetSocketAddress(port, "127.0.0.1");
-    grpc = GrpcClient.client(VERTX, new GrpcClientOptions().setMaxMessageSize(1 << 25), http2());
+    grpc = GrpcClient.client(vertx, new GrpcClientOptions().setMaxMessageSize(1 << 25), http2());
     kv = KVGrpcClient.create(grpc, server);
   }
 
-  private EtcdClient(int port, HttpClientBuilder http) {
+  private EtcdClient(Vertx vertx, int port, HttpClientBuilder http) {
     server = SocketAddress.inetSocketAddress(port, "127.0.0.1");
     http.withConnectHandler(connection -> connection.pingHandler(ping -> pings.incrementAndGet()));
-    grpc = GrpcClient.client(VERTX, http.build());
+    grpc = GrpcClient.client(vertx, http.build());
     kv = KVGrpcClient.create(grpc, server);
   }
 
-  public static EtcdClient countingPings(int port) {
-    return new EtcdClient(port, VERTX.httpClientBuilder().with(http2()));
+  public static EtcdClient countingPings(Vertx vertx, int port) {
+    return new EtcdClient(vertx, port, vertx.httpClientBuilder().with(http2()));
   }
 
   /** With the windows of RFC 9113: what a client does not read waits at the server, not here. */

@@ -1,7 +1,6 @@
 package io.balsa.api.etcd;
 
 import static io.balsa.api.etcd.EtcdClient.bytes;
-import static io.balsa.api.http.ApiServer.VERTX;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,7 +42,7 @@ class LargeRevisionWaysTest {
 
   @BeforeAll
   static void start() throws Exception {
-    try (EtcdClient client = new EtcdClient(member.port())) {
+    try (EtcdClient client = new EtcdClient(member.vertx(), member.port())) {
       for (int i = 0; i < KEYS; i++) {
         client.put("a" + i, "x".repeat(100_000));
       }
@@ -60,7 +59,7 @@ class LargeRevisionWaysTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void twoWatchesOfOneGrpcCallGetItOneAfterTheOther(boolean fragment) {
-    try (EtcdClient client = new EtcdClient(member.port())) {
+    try (EtcdClient client = new EtcdClient(member.vertx(), member.port())) {
       WatchCall call = client.watch();
       for (int i = 0; i < 2; i++) {
         call.create(
@@ -107,7 +106,9 @@ class LargeRevisionWaysTest {
   @Test
   void comesAsOneMessageOfAWebSocket() {
     WebSocketClient client =
-        VERTX.createWebSocketClient(new WebSocketClientOptions().setMaxMessageSize(1 << 25));
+        member
+            .vertx()
+            .createWebSocketClient(new WebSocketClientOptions().setMaxMessageSize(1 << 25));
     WebSocket socket = await(client.connect(member.port(), "127.0.0.1", "/v3/watch"));
     Promise<String> first = Promise.promise();
     socket.textMessageHandler(
@@ -136,7 +137,7 @@ class LargeRevisionWaysTest {
 
   @Test
   void comesAsOneEventToAnEmbeddedClientAndOverTheEventBus() {
-    BalsaClient overBus = BalsaClient.onEventBus(VERTX, 7_000);
+    BalsaClient overBus = BalsaClient.onEventBus(member.vertx(), 7_000);
     for (BalsaClient client : List.of(member.client(), overBus)) {
       List<WatchEvent> events = new CopyOnWriteArrayList<>();
       Promise<Void> both = Promise.promise();

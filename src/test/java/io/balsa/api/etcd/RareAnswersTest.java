@@ -15,13 +15,16 @@ import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.SnapshotRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.StatusRequest;
 import io.balsa.api.http.ApiServer;
+import io.balsa.api.http.SampleStatus;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.grpc.common.ServiceMethod;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,8 +44,10 @@ class RareAnswersTest {
   private static final String TOO_LONG =
       "grpc: trying to send message larger than max (3221225472 vs. 2147483647)";
 
-  private final ApiServer server = ApiServer.start();
-  private final EtcdClient client = new EtcdClient(server.port);
+  @TempVertx private static Vertx vertx;
+  private final SampleStatus status = new SampleStatus();
+  private final ApiServer server = ApiServer.start(vertx);
+  private final EtcdClient client = new EtcdClient(vertx, server.port);
   private final MaintenanceGrpcClient maintenance =
       MaintenanceGrpcClient.create(client.grpc, client.server);
   private final CompletableFuture<Request> closed = new CompletableFuture<>();
@@ -140,11 +145,11 @@ class RareAnswersTest {
 
   @Test
   void aFullIndexAndADivergedMemberAreAlarms() {
+    server.replica.override = status::answer;
     assertThat(alarms(AlarmType.NONE)).isEmpty();
 
-    server.replica.indexFull = true;
-    server.replica.agreement =
-        new Reply.Agreement(3, 38, List.of(new Reply.Diverged(0xa2, 39)), false);
+    status.indexFull = true;
+    status.agreement = new Reply.Agreement(3, 38, List.of(new Reply.Diverged(0xa2, 39)), false);
 
     assertThat(alarms(AlarmType.NONE))
         .containsExactly(alarm(0xa1, AlarmType.NOSPACE), alarm(0xa2, AlarmType.CORRUPT));
@@ -155,7 +160,8 @@ class RareAnswersTest {
 
   @Test
   void statesThatDifferWithoutAMajorityAreAnAlarmOfNoMember() {
-    server.replica.agreement = new Reply.Agreement(3, 38, List.of(), true);
+    server.replica.override = status::answer;
+    status.agreement = new Reply.Agreement(3, 38, List.of(), true);
 
     assertThat(alarms(AlarmType.NONE)).containsExactly(alarm(0, AlarmType.CORRUPT));
   }

@@ -1,6 +1,5 @@
 package io.balsa.api.etcd;
 
-import static io.balsa.api.http.ApiServer.VERTX;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,9 +10,11 @@ import io.balsa.api.etcd.service.Snapshots;
 import io.balsa.api.etcd.service.WatchService;
 import io.balsa.api.http.ApiServer;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
 import io.balsa.port.ApiOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
@@ -35,15 +36,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StreamRequestsTest {
   private static final int IDLE_MILLIS = 900;
 
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private EtcdClient grpc;
   private HttpClient http2;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(StreamRequestsTest::impatient);
-    grpc = new EtcdClient(server.port);
-    http2 = VERTX.httpClientBuilder().with(EtcdClient.http2()).build();
+    server = ApiServer.start(vertx, StreamRequestsTest::impatient);
+    grpc = new EtcdClient(vertx, server.port);
+    http2 = vertx.httpClientBuilder().with(EtcdClient.http2()).build();
   }
 
   private static ApiOptions impatient(ApiOptions o) {
@@ -103,7 +105,7 @@ class StreamRequestsTest {
   @ValueSource(strings = {"/v3/watch", "/v3/maintenance/snapshot"})
   void whoIsRefusedInsteadIsNotHeardAnyMore(String path) throws Exception {
     server.close();
-    server = ApiServer.start(o -> o.withFlightLimits(0, 0, o.inFlight().watchWindowBytes()));
+    server = ApiServer.start(vertx, o -> o.withFlightLimits(0, 0, o.inFlight().watchWindowBytes()));
     try (RawHttp client = ask(path)) {
       RawHttp.Answer answer = client.read(true);
       assertThat(answer.status()).isEqualTo(429);

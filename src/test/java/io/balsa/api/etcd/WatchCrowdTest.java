@@ -60,8 +60,8 @@ class WatchCrowdTest {
 
   private void crowd(int calls, int watches, int puts) throws Exception {
 
-    try (EtcdClient writer = new EtcdClient(member.port());
-        EtcdClient reader = new EtcdClient(member.port())) {
+    try (EtcdClient writer = new EtcdClient(member.vertx(), member.port());
+        EtcdClient reader = new EtcdClient(member.vertx(), member.port())) {
       long first = writer.put("k", "before");
       Future<Long> last = write(writer, puts);
       CountDownLatch left = new CountDownLatch(calls * watches);

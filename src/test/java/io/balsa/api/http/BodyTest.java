@@ -1,11 +1,12 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
-import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.request.Request;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
@@ -16,18 +17,19 @@ import org.junit.jupiter.api.Test;
 class BodyTest {
   private static final int LIMIT = 1_000;
 
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private RawHttp client;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(options -> options.withRequestLimits(LIMIT, 128, 7_000));
+    server = ApiServer.start(vertx, options -> options.withRequestLimits(LIMIT, 128, 7_000));
     client = server.client();
   }
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
   }
 
@@ -113,7 +115,7 @@ class BodyTest {
 
   @Test
   void aBodyThatIsNeverFinishedChangesNothing() {
-    long before = await(server.replica.stateHash());
+    long before = server.replica.stateHash();
 
     client.write("PUT", "/v1/kv/a", null, "Content-Length: 10");
     client.write(new byte[9]);
@@ -123,7 +125,7 @@ class BodyTest {
       assertThat(other.send("GET", "/v1/kv/a").status()).isEqualTo(404);
     }
     assertThat(server.replica.requests).noneMatch(request -> request instanceof Request.Write);
-    assertThat(await(server.replica.stateHash())).isEqualTo(before);
+    assertThat(server.replica.stateHash()).isEqualTo(before);
   }
 
   @Test

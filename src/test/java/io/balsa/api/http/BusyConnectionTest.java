@@ -6,9 +6,16 @@ import static io.balsa.kit.Http2Frames.headers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.data.Bytes;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.RawHttp2;
+import io.balsa.kit.TempVertx;
+import io.balsa.mvcc.command.KeyValue;
+import io.balsa.mvcc.command.OpResult;
 import io.balsa.port.netty.OpenStreams;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -34,11 +41,12 @@ class BusyConnectionTest {
   private static final String[] GET = headers("GET", "/v1/kv/a", "text/plain");
   private static final byte[] KEY_MESSAGE = {0x0a, 1, 'a'};
 
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
 
   @AfterEach
   void stop() {
-    await(server.replica.speak());
+    server.replica.speak();
     server.close();
   }
 
@@ -65,7 +73,7 @@ class BusyConnectionTest {
       }
       assertThat(server.replica.requests).hasSizeLessThan(SHARE + 200); // And the rest of a read.
 
-      await(server.replica.speak());
+      server.replica.speak();
 
       busy.next(2 * CALLS - 1);
       assertThat(server.replica.requests).hasSize(CALLS);
@@ -88,7 +96,8 @@ class BusyConnectionTest {
   }
 
   private void startWithShare(long requestMillis) {
-    server = ApiServer.start(options -> options.withTimeouts(requestMillis, 2 * HOUR_MILLIS));
+    server =
+        ApiServer.start(vertx, options -> options.withTimeouts(requestMillis, 2 * HOUR_MILLIS));
     server.replica.writeShare = SHARE;
     try (RawHttp first = server.client()) {
       first.send("GET", "/v1/kv/a");
@@ -189,6 +198,13 @@ class BusyConnectionTest {
       slow.call(1, "/etcdserverpb.KV/Txn", range);
       slow.end(1);
       slow.next(frame -> frame.type() == RawHttp2.DATA);
+      // In one piece, so that they cannot wait for room as answers in parts do.
+      List<KeyValue> items =
+          List.of(new KeyValue(Bytes.utf8("a"), Bytes.wrap(new byte[150_000]), 2, 2, 1, 0));
+      OpResult found = new OpResult.Txn(true, List.of(new OpResult.Ranged(items, 1, false)));
+      OpResult deleted = new OpResult.Deleted(1, items);
+      server.replica.override =
+          request -> new Reply.Done(3, request instanceof Request.Read ? found : deleted);
 
       String read = "{\"success\":[{\"request_range\":{\"key\":\"YQ==\"}}]}";
       assertThat(json.send("POST", "/v3/kv/txn", read.getBytes(StandardCharsets.UTF_8)).status())
@@ -204,6 +220,7 @@ class BusyConnectionTest {
   private void startWithValue(int bytes) {
     server =
         ApiServer.start(
+            vertx,
             options ->
                 options.withRequestLimits(200_000, 128, 7_000).within(4 << 20, 200_000, 0, 1));
     try (RawHttp setter = server.client()) {
@@ -213,7 +230,7 @@ class BusyConnectionTest {
 
   @Test
   void itsEndIsNotReportedToEachCallForEachWriteThatWaits() throws IOException {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     OpenStreams streams = new OpenStreams(new AtomicLong(), 1 << 26, 1);
     AtomicInteger calls = new AtomicInteger();
     AtomicInteger failures = new AtomicInteger();
@@ -221,7 +238,7 @@ class BusyConnectionTest {
     String filling = "~".repeat(32 << 10); // For all calls more than the socket takes.
     HttpServer bare =
         await(
-            ApiServer.VERTX
+            vertx
                 .createHttpServer(
                     new HttpServerOptions()
                         .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(CALLS)))
@@ -255,6 +272,7 @@ class BusyConnectionTest {
   private void startWithRoomForTenUnfinished() {
     server =
         ApiServer.start(
+            vertx,
             options ->
                 options
                     .withRequestLimits(1_000, 128, 7_000)

@@ -1,10 +1,11 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
-import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -14,12 +15,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** RFC 9110 §13, with the key "a" at mod revision 3, and "b" missing. */
 class ConditionsTest {
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private RawHttp client;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     client = server.client();
     client.send("PUT", "/v1/kv/a", new byte[] {1});
     client.send("PUT", "/v1/kv/a", new byte[] {2});
@@ -27,7 +29,7 @@ class ConditionsTest {
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
   }
 
@@ -58,7 +60,7 @@ class ConditionsTest {
         "b | If-None-Match: \"0\"             | 200",
       })
   void makesAPutConditional(String key, String header, int status) {
-    long before = await(server.replica.stateHash());
+    long before = server.replica.stateHash();
 
     RawHttp.Answer put = client.send("PUT", "/v1/kv/" + key, new byte[] {9}, header);
 
@@ -68,7 +70,7 @@ class ConditionsTest {
       assertThat(client.send("GET", "/v1/kv/" + key).body()).containsExactly(9);
     } else {
       assertProblem(put, 412, null);
-      assertThat(await(server.replica.stateHash())).isEqualTo(before);
+      assertThat(server.replica.stateHash()).isEqualTo(before);
     }
   }
 

@@ -1,13 +1,14 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
-import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -19,43 +20,50 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** All routes but those of keys, transactions and watches; and what holds for all. */
 class HttpApiTest {
+  @TempVertx private static Vertx vertx;
+  private final SampleStatus status = new SampleStatus();
   private ApiServer server;
   private RawHttp client;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
+    server.replica.override = status::answer;
     client = server.client();
   }
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
   }
 
   @Test
   void grantsShowsRenewsAndRevokesALease() {
     RawHttp.Answer granted = post("/v1/leases", "{\"ttlSeconds\":10}");
-    client.send("PUT", "/v1/kv/a?lease=7000", new byte[] {1});
-    client.send("PUT", "/v1/kv/%ff?lease=7000", new byte[] {1});
+    String id = granted.json().getString("id");
+    client.send("PUT", "/v1/kv/a?lease=" + id, new byte[] {1});
+    client.send("PUT", "/v1/kv/%ff?lease=" + id, new byte[] {1});
 
     assertThat(granted.text())
-        .isEqualTo("{\"id\":\"7000\",\"ttlSeconds\":10,\"remainingSeconds\":10,\"keys\":[]}");
-    assertThat(client.send("GET", "/v1/leases/7000").text())
+        .isEqualTo("{\"id\":\"" + id + "\",\"ttlSeconds\":10,\"remainingSeconds\":10,\"keys\":[]}");
+    assertThat(client.send("GET", "/v1/leases/" + id).text())
         .isEqualTo(
-            "{\"id\":\"7000\",\"ttlSeconds\":10,\"remainingSeconds\":10,\"keys\":[\"a\"],\"keysBase64\":[\"/w==\"]}");
-    assertThat(post("/v1/leases/7000/keepalive", null).json().getInteger("ttlSeconds"))
+            "{\"id\":\""
+                + id
+                + "\",\"ttlSeconds\":10,\"remainingSeconds\":10,\"keys\":[\"a\"],\"keysBase64\":[\"/w==\"]}");
+    assertThat(post("/v1/leases/" + id + "/keepalive", null).json().getInteger("ttlSeconds"))
         .isEqualTo(10);
     assertThat(client.send("GET", "/v1/leases").text())
-        .isEqualTo("{\"leases\":[{\"id\":\"7000\",\"ttlSeconds\":10,\"remainingSeconds\":10}]}");
-    assertThat(client.send("DELETE", "/v1/leases/7000").text())
-        .isEqualTo("{\"id\":\"7000\",\"revision\":4}");
+        .isEqualTo(
+            "{\"leases\":[{\"id\":\"" + id + "\",\"ttlSeconds\":10,\"remainingSeconds\":10}]}");
+    assertThat(client.send("DELETE", "/v1/leases/" + id).text())
+        .isEqualTo("{\"id\":\"" + id + "\",\"revision\":4}");
     assertThat(client.send("GET", "/v1/kv/a").status()).isEqualTo(404);
     assertThat(client.send("GET", "/v1/leases").text()).isEqualTo("{\"leases\":[]}");
-    assertProblem(client.send("GET", "/v1/leases/7000"), 404, null);
-    assertProblem(client.send("DELETE", "/v1/leases/7000"), 404, null);
-    assertProblem(post("/v1/leases/7000/keepalive", null), 404, null);
+    assertProblem(client.send("GET", "/v1/leases/" + id), 404, null);
+    assertProblem(client.send("DELETE", "/v1/leases/" + id), 404, null);
+    assertProblem(post("/v1/leases/" + id + "/keepalive", null), 404, null);
   }
 
   @Test
@@ -73,9 +81,10 @@ class HttpApiTest {
   void listsAndChangesMembers() {
     assertThat(client.send("GET", "/v1/members").text())
         .isEqualTo(
-            "{\"clusterId\":\"c1\",\"leader\":\"a1\",\"members\":[{\"id\":\"a1\",\"name\":\"n1\","
-                + "\"peerUrls\":[\"http://127.0.0.1:2380\"],\"clientUrls\":[\"http://127.0.0.1:2379\"],"
-                + "\"learner\":false}]}");
+            "{\"clusterId\":\"4d\",\"leader\":\"1\",\"members\":[{\"id\":\"1\",\"name\":\"m1\","
+                + "\"peerUrls\":[\"http://m1\"],\"clientUrls\":[],\"learner\":false}]}");
+
+    server.replica.override = request -> new Reply.Members(1, 1, 0xa2, List.of());
     assertThat(
             post("/v1/members", "{\"name\":\"n2\",\"peerUrls\":[\"http://[::1]:2380\"]}")
                 .json()
@@ -100,7 +109,7 @@ class HttpApiTest {
 
   @Test
   void leavesTheLoggerOfAnApplicationAlone() {
-    server.replica.override = request -> new Reply.Permitted();
+
     String detail =
         "the log belongs to the application that embeds this member: set its level there";
 
@@ -126,16 +135,14 @@ class HttpApiTest {
             "{\"clusterId\":\"c1\",\"peerClusterId\":\"c1\",\"self\":{\"id\":\"a1\",\"name\":\"n1\"},"
                 + "\"leader\":{\"id\":\"a1\",\"name\":\"n1\"},\"term\":3,\"commitIndex\":41,"
                 + "\"appliedIndex\":40,\"revision\":1,\"compactRevision\":0,"
-                + "\"stateHash\":\""
-                + String.format("%016x", await(server.replica.stateHash()))
-                + "\",\"clusterVersion\":3,"
+                + "\"stateHash\":\"0000000000000abc\",\"clusterVersion\":3,"
                 + "\"hashes\":{\"agreedIndex\":38,\"diverged\":[],\"undecided\":false},"
                 + "\"members\":[{\"id\":\"a2\",\"state\":\"replicate\",\"match\":40,\"next\":41,"
                 + "\"recentActive\":true,\"learner\":false}],"
                 + "\"wal\":{\"fsyncs\":7,\"entries\":40,\"bytes\":9000,"
                 + "\"fsyncMicros\":{\"p50\":120,\"p99\":950,\"max\":4000}},"
-                + "\"store\":{\"keys\":0,\"revisions\":0,\"bytes\":700,\"inUseBytes\":600,"
-                + "\"liveBytes\":0,\"quotaBytes\":2147483648},"
+                + "\"store\":{\"keys\":1,\"revisions\":2,\"bytes\":700,\"inUseBytes\":600,"
+                + "\"liveBytes\":3,\"quotaBytes\":2147483648},"
                 + "\"disk\":{\"logBytes\":3000,\"snapshotBytes\":200,\"freeBytes\":90000,\"full\":false},"
                 + "\"memory\":{\"indexBytes\":50,\"valueBytes\":60,\"heapBytes\":4000,"
                 + "\"budgetBytes\":3900,\"indexLimitBytes\":900,\"shares\":{"
@@ -161,7 +168,7 @@ class HttpApiTest {
         .isEqualTo(
             "{\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"3.6.0\",\"storage\":\"3.6.0\",\"balsa\":\"1.2.3\"}");
 
-    server.replica.notReady = List.of("no leader is known");
+    status.notReady = List.of("no leader is known");
 
     assertThat(client.send("GET", "/livez").status()).isEqualTo(200);
     assertThat(client.send("GET", "/readyz").status()).isEqualTo(503);
@@ -184,13 +191,12 @@ class HttpApiTest {
 
   @Test
   void aHealthCheckMayLeaveOutTheLeaderAndTheAlarm() {
-    server.replica.notReady = List.of("no leader is known");
+    status.notReady = List.of("no leader is known");
     assertThat(client.send("GET", "/health").status()).isEqualTo(503);
     assertThat(client.send("GET", "/health?serializable=true").status()).isEqualTo(200);
 
-    server.replica.notReady = List.of();
-    client.send("PUT", "/v1/kv/a", new byte[] {1});
-    server.replica.quotaBytes = 0;
+    status.notReady = List.of();
+    status.quotaBytes = 0;
     assertThat(client.send("GET", "/health").text())
         .isEqualTo("{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}");
     assertThat(client.send("GET", "/health?exclude=NOSPACE").status()).isEqualTo(200);
@@ -198,7 +204,7 @@ class HttpApiTest {
 
   @Test
   void aFullIndexRaisesTheAlarmAndShowsInTheMetrics() {
-    server.replica.indexFull = true;
+    status.indexFull = true;
 
     assertThat(client.send("GET", "/health").text()).contains("ALARM NOSPACE");
     assertThat(client.send("GET", "/readyz").status()).isEqualTo(200);
@@ -212,15 +218,13 @@ class HttpApiTest {
 
   @Test
   void onlyTheDivergedMemberFailsItsProbesAndItNeedsNoRestart() {
-    server.replica.agreement =
-        new Reply.Agreement(3, 38, List.of(new Reply.Diverged(0xa2, 39)), false);
+    status.agreement = new Reply.Agreement(3, 38, List.of(new Reply.Diverged(0xa2, 39)), false);
     assertThat(client.send("GET", "/health").status()).isEqualTo(200);
     assertThat(client.send("GET", "/readyz/data_corruption").status()).isEqualTo(200);
     assertThat(client.send("GET", "/v1/status").text())
         .contains("\"diverged\":[{\"id\":\"a2\",\"sinceIndex\":39}]");
 
-    server.replica.agreement =
-        new Reply.Agreement(3, 38, List.of(new Reply.Diverged(0xa1, 39)), false);
+    status.agreement = new Reply.Agreement(3, 38, List.of(new Reply.Diverged(0xa1, 39)), false);
 
     String reason =
         "this member's state differs from the majority's since index 39: remove it from the cluster, move its data directory aside and add it as a new member";
@@ -249,7 +253,7 @@ class HttpApiTest {
         .isEqualTo("[+]serializable_read ok\nok\n");
     assertThat(client.send("GET", "/livez/non_learner").status()).isEqualTo(404);
 
-    server.replica.notReady = List.of("no leader is known", "the member is not a voter");
+    status.notReady = List.of("no leader is known", "the member is not a voter");
 
     RawHttp.Answer all = client.send("GET", "/readyz?verbose=");
     assertThat(all.status()).isEqualTo(503);
@@ -324,7 +328,7 @@ class HttpApiTest {
             "balsa_member_entries_behind{member=\"a2\"} 1.0\n",
             "balsa_store_bytes 700.0\n",
             "balsa_store_in_use_bytes 600.0\n",
-            "balsa_store_live_bytes ",
+            "balsa_store_live_bytes 3.0\n",
             "balsa_disk_log_bytes 3000.0\n",
             "balsa_disk_snapshot_bytes 200.0\n",
             "balsa_disk_free_bytes 90000.0\n",

@@ -2,8 +2,12 @@ package io.balsa.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
 import io.balsa.fuzz.Fuzzer;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,22 +38,27 @@ class HttpFuzzTest {
       List.of("/v1/txn", "/v1/leases", "/v1/compact", "/v1/members", "/v1/leader");
   private static final List<String> METHODS = List.of("GET", "PUT", "DELETE", "POST", "HEAD");
 
+  @TempVertx private static Vertx vertx;
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private ApiServer server;
   private RawHttp client;
 
   @BeforeEach
   void start() {
-    ApiServer.VERTX.exceptionHandler(failures::add);
-    server = ApiServer.start(options -> options.withRequestLimits(100_000, 16, 7_000));
+    vertx.exceptionHandler(failures::add);
+    server = ApiServer.start(vertx, options -> options.withRequestLimits(100_000, 16, 7_000));
+    // A second voter would cost the only member its majority.
+    server.replica.override =
+        request ->
+            request instanceof Request.MemberAdd ? new Reply.Members(1, 1, 2, List.of()) : null;
     client = server.client();
   }
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
-    ApiServer.VERTX.exceptionHandler(null);
+    vertx.exceptionHandler(null);
     assertThat(failures).isEmpty();
   }
 
@@ -241,7 +250,7 @@ class HttpFuzzTest {
           case 0 -> "1{\"ttlSeconds\":" + (1 + random.nextInt(100)) + "}";
           case 1 -> "2{\"revision\":1}";
           case 2 -> "3{\"name\":\"n2\",\"peerUrls\":[\"http://127.0.0.1:1\"],\"learner\":true}";
-          case 3 -> "4{\"member\":\"n1\"}";
+          case 3 -> "4{\"member\":\"m1\"}";
           default ->
               "0{\"compare\":[{\"key\":\"a\",\"target\":\"version\",\"op\":\">\",\"value\":0}],"
                   + "\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"b\"}},{\"get\":{\"prefix\":\"c\"}}],"

@@ -3,6 +3,8 @@ package io.balsa.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,12 +32,13 @@ class HttpUpgradeTest {
     "Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAMAAABkAARAAAAA"
   };
 
+  @TempVertx private static Vertx vertx;
   private static ApiServer server;
   private RawHttp client;
 
   @BeforeAll
   static void start() {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
   }
 
   @AfterAll

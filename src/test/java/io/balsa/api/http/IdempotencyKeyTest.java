@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.request.Request;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.Once;
+import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,22 +16,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class IdempotencyKeyTest {
-  private static final String LEASE = "7000"; // The first that the replica grants.
+  private static final String LEASE = "7000";
 
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private RawHttp client;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     client = server.client();
-    RawHttp.Answer lease = client.send("POST", "/v1/leases", bytes("{\"ttlSeconds\":60}"));
-    assertThat(lease.json().getString("id")).isEqualTo(LEASE);
+    byte[] grant = bytes("{\"ID\":" + 0x7000 + ",\"TTL\":60}"); // Only here a client picks the id.
+    assertThat(client.send("POST", "/v3/lease/grant", grant).status()).isEqualTo(200);
   }
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
   }
 

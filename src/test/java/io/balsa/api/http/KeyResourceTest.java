@@ -1,12 +1,13 @@
 package io.balsa.api.http;
 
-import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.Op;
+import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
@@ -17,18 +18,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyResourceTest {
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private RawHttp client;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     client = server.client();
   }
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
   }
 
@@ -237,14 +239,14 @@ class KeyResourceTest {
         "DELETE | /v1/kv/a?all=true | unknown parameter 'all', expected timeoutMs"
       })
   void refusesBadInputByNameAndRule(String method, String target, String detail) {
-    long before = await(server.replica.stateHash());
+    long before = server.replica.stateHash();
 
     RawHttp.Answer answer =
         client.send(method, target, method.equals("PUT") ? new byte[] {1} : null);
 
     assertProblem(answer, 400, detail);
     assertThat(server.replica.requests).isEmpty();
-    assertThat(await(server.replica.stateHash())).isEqualTo(before);
+    assertThat(server.replica.stateHash()).isEqualTo(before);
   }
 
   @ParameterizedTest

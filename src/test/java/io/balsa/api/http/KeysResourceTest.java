@@ -1,10 +1,11 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
-import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,18 +17,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KeysResourceTest {
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private RawHttp client;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     client = server.client();
   }
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
   }
 
@@ -162,12 +164,12 @@ class KeysResourceTest {
       })
   void refusesBadInputByNameAndRule(String method, String query, String detail) {
     put("a", "1");
-    long before = await(server.replica.stateHash());
+    long before = server.replica.stateHash();
 
     RawHttp.Answer answer = client.send(method, "/v1/kv?" + (query == null ? "" : query));
 
     assertProblem(answer, 400, detail);
-    assertThat(await(server.replica.stateHash())).isEqualTo(before);
+    assertThat(server.replica.stateHash()).isEqualTo(before);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.balsa.api.http;
 
-import static io.balsa.api.http.ApiServer.VERTX;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Http2Frames.headers;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,8 +14,10 @@ import io.balsa.client.TxnResult;
 import io.balsa.kit.Ports;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.RawHttp2;
+import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,7 @@ class LongPagesTest {
   private static final String VALUE = "x".repeat(100_000);
   private static final String LARGE = "y".repeat(1_400_000);
 
+  @TempVertx private static Vertx vertx;
   private static Balsa member;
   private static int port;
 
@@ -47,7 +49,7 @@ class LongPagesTest {
     member =
         await(
             Balsa.start(
-                VERTX,
+                vertx,
                 TestMember.options(directory)
                     .setName("n1")
                     .setMemoryBudgetBytes(32L << 20)
@@ -141,7 +143,7 @@ class LongPagesTest {
 
   @Test
   void theEmbeddedClientAndTheEventBusGetThemInOnePiece() {
-    BalsaClient overBus = BalsaClient.onEventBus(VERTX, 7_000);
+    BalsaClient overBus = BalsaClient.onEventBus(vertx, 7_000);
     for (BalsaClient client : List.of(member.client(), overBus)) {
       List<Future<RangeResult>> pages =
           Stream.generate(() -> client.range(new RangeOptions().setPrefix(Buffer.buffer("a"))))

@@ -4,7 +4,9 @@ import static io.balsa.api.http.KeyResourceTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
 import io.balsa.port.WebAccess;
+import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -19,17 +21,18 @@ class OriginPolicyTest {
   private static final byte[] PUT =
       "{\"key\":\"YQ==\",\"value\":\"MQ==\"}".getBytes(StandardCharsets.US_ASCII);
 
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private RawHttp client;
 
   private void start(WebAccess web) {
-    server = ApiServer.start(options -> options.withWebAccess(web));
+    server = ApiServer.start(vertx, options -> options.withWebAccess(web));
     client = server.client();
   }
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
   }
 

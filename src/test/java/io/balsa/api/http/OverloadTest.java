@@ -9,6 +9,8 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.RawHttp2;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,25 +21,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OverloadTest {
-  private final List<RawHttp> clients = new ArrayList<>();
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
 
   @AfterEach
   void stop() {
-    clients.forEach(RawHttp::close);
+
     server.close();
   }
 
   @Test
   void refusesRequestsBeyondItsLimitAtOnce() {
-    server = ApiServer.start(options -> options.withFlightLimits(3, 10, 1 << 16));
+    server = ApiServer.start(vertx, options -> options.withFlightLimits(3, 10, 1 << 16));
     server.replica.silent = true;
     for (int i = 0; i < 3; i++) {
-      client().write("GET", "/v1/kv/a", null);
+      server.client().write("GET", "/v1/kv/a", null);
     }
     until(() -> server.replica.requests.size() == 3);
 
-    RawHttp other = client();
+    RawHttp other = server.client();
     RawHttp.Answer refused = other.send("GET", "/v1/kv/a");
 
     assertProblem(refused, 429, "3 requests are in flight, the limit is 3");
@@ -47,7 +49,7 @@ class OverloadTest {
 
   @Test
   void aClientThatIsRefusedLeavesPlacesForOthers() throws IOException {
-    server = ApiServer.start(options -> options.withFlightLimits(8, 10, 1 << 16));
+    server = ApiServer.start(vertx, options -> options.withFlightLimits(8, 10, 1 << 16));
     server.replica.silent = true;
     try (RawHttp2 busy = new RawHttp2(server.port)) {
       for (int stream = 1; stream <= 9; stream += 2) {
@@ -57,7 +59,7 @@ class OverloadTest {
       assertThat(busy.next(9).text())
           .contains("too-many-requests", "4 requests of this client are in flight");
 
-      client().write("GET", "/v1/kv/a", null);
+      server.client().write("GET", "/v1/kv/a", null);
       until(() -> server.replica.requests.size() == 5);
     }
   }
@@ -72,9 +74,9 @@ class OverloadTest {
     "/etcdserverpb.KV/Put, application/grpc"
   })
   void thousandsOfRefusalsAreSlowedDownAndAllArrive(String path, String type) throws IOException {
-    server = ApiServer.start(options -> options.withFlightLimits(1, 10, 1 << 16));
+    server = ApiServer.start(vertx, options -> options.withFlightLimits(1, 10, 1 << 16));
     server.replica.silent = true;
-    client().write("GET", "/v1/kv/a", null);
+    server.client().write("GET", "/v1/kv/a", null);
     until(() -> server.replica.requests.size() == 1);
     try (RawHttp2 busy = new RawHttp2(server.port)) {
       busy.widen(0, 1 << 30);
@@ -101,7 +103,7 @@ class OverloadTest {
 
   @Test
   void aConnectionWithManyOpenCallsIsReadInSmallParts() throws IOException {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     server.replica.silent = true;
     String[] head = headers("GET", "/v1/kv/" + "a".repeat(100), "text/plain");
     try (RawHttp2 busy = new RawHttp2(server.port)) {
@@ -121,10 +123,10 @@ class OverloadTest {
 
   @Test
   void connectionsAreClientsThatTakeTurns() {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     byte[] put = "{\"key\":\"YQ==\"}".getBytes(StandardCharsets.UTF_8);
-    RawHttp one = client();
-    RawHttp other = client();
+    RawHttp one = server.client();
+    RawHttp other = server.client();
 
     one.send("PUT", "/v1/kv/a", new byte[1]);
     other.send("PUT", "/v1/kv/a", new byte[1]);
@@ -139,8 +141,8 @@ class OverloadTest {
 
   @Test
   void takesRequestsAgainWhenOthersAreDone() {
-    server = ApiServer.start(options -> options.withFlightLimits(1, 10, 1 << 16));
-    RawHttp client = client();
+    server = ApiServer.start(vertx, options -> options.withFlightLimits(1, 10, 1 << 16));
+    RawHttp client = server.client();
 
     // Each kind of end must give back what was taken.
     for (int i = 0; i < 3; i++) {
@@ -150,7 +152,7 @@ class OverloadTest {
       assertThat(client.send("PUT", "/v1/kv/a", new byte[2 << 20]).status()).isEqualTo(413);
       assertThat(client.send("GET", "/v1/kv?prefix=").status()).isEqualTo(200);
       assertThat(client.send("POST", "/v1/txn", new byte[] {'{'}).status()).isEqualTo(400);
-      RawHttp leaver = client();
+      RawHttp leaver = server.client();
       leaver.write("PUT", "/v1/kv/a", null, "Content-Length: 10", "Expect: 100-continue");
       assertThat(leaver.read(false).status()).as("it has come").isEqualTo(100);
       assertThat(client.send("GET", "/v1/kv/a").status()).isEqualTo(429);
@@ -163,17 +165,17 @@ class OverloadTest {
   void refusesBodiesBeyondWhatItHolds() {
     server =
         ApiServer.start(
-            options -> options.withRequestLimits(1_000, 128, 7_000).within(11_076, 0, 0, 1));
+            vertx, options -> options.withRequestLimits(1_000, 128, 7_000).within(11_076, 0, 0, 1));
     server.replica.silent = true;
-    client().write("PUT", "/v1/kv/a", new byte[1_000]);
+    server.client().write("PUT", "/v1/kv/a", new byte[1_000]);
     until(() -> server.replica.requests.size() == 1);
 
     assertProblem( // Each call counts as 4,096 bytes.
-        client().send("PUT", "/v1/kv/b", new byte[501]),
+        server.client().send("PUT", "/v1/kv/b", new byte[501]),
         429,
         "requests take 9192 bytes, the limit for all clients is 9692, wanted 501;"
             + " try again later, or raise the member's memory budget");
-    client().write("PUT", "/v1/kv/c", new byte[500]);
+    server.client().write("PUT", "/v1/kv/c", new byte[500]);
 
     until(() -> server.replica.requests.size() == 2);
   }
@@ -182,17 +184,18 @@ class OverloadTest {
   void slowClientsDoNotKeepOutThoseWhoAreDoneAtOnce() {
     server =
         ApiServer.start(
+            vertx,
             options -> options.withRequestLimits(20_000, 128, 7_000).within(80_000, 0, 0, 1));
-    RawHttp slow = client();
+    RawHttp slow = server.client();
     slow.write("PUT", "/v1/kv/a", null, "Content-Length: 20000");
     slow.write(new byte[19_999]);
-    client().write("PUT", "/v1/kv/a", null, "Content-Length: 10000", "Expect: 100-continue");
+    server.client().write("PUT", "/v1/kv/a", null, "Content-Length: 10000", "Expect: 100-continue");
 
-    RawHttp chunked = client();
+    RawHttp chunked = server.client();
     until(() -> putChunked(chunked, 15_000).status() == 429);
     assertThat(putChunked(chunked, 15_000).text())
         .contains("slow clients take", "the limit for all clients is 40000, wanted");
-    assertThat(client().send("PUT", "/v1/kv/b", new byte[1_000]).status()).isEqualTo(200);
+    assertThat(server.client().send("PUT", "/v1/kv/b", new byte[1_000]).status()).isEqualTo(200);
     assertThat(putChunked(chunked, 4_000).status()).isEqualTo(200);
 
     slow.write(new byte[1]);
@@ -210,21 +213,21 @@ class OverloadTest {
 
   @Test
   void aReplyThatComesTooLateForItsClientIsDropped() {
-    server = ApiServer.start(options -> options.withFlightLimits(1, 10, 1 << 16));
+    server = ApiServer.start(vertx, options -> options.withFlightLimits(1, 10, 1 << 16));
     server.replica.override = request -> new Reply.Refused(Refusal.NO_LEADER, false, "none");
     for (int i = 0; i < 20; i++) {
-      RawHttp leaver = client();
+      RawHttp leaver = server.client();
       leaver.write("GET", "/v1/kv/a", null);
       leaver.close();
     }
 
-    RawHttp client = client();
+    RawHttp client = server.client();
     until(() -> client.send("GET", "/v1/kv/a").status() == 503);
   }
 
   @Test
   void aClientThatSendsWithoutReadingIsServedNoFasterThanItReads() throws Exception {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     try (RawHttp setter = server.client()) {
       setter.send("PUT", "/v1/kv/short", new byte[4_000]);
       setter.send("PUT", "/v1/kv/long", new byte[200_000]);
@@ -237,7 +240,7 @@ class OverloadTest {
   /** How many of so many gets are served before the first answer is read; then reads them all. */
   private int servedWithoutReading(String key, int gets) throws Exception {
     server.replica.requests.clear();
-    RawHttp greedy = client();
+    RawHttp greedy = server.client();
     Thread sender =
         new Thread(
             () -> {
@@ -272,8 +275,9 @@ class OverloadTest {
   void aWriteThatIsDoneIsNotRefusedForTheLengthOfItsAnswer() {
     server =
         ApiServer.start(
+            vertx,
             options -> options.withRequestLimits(20_000, 128, 7_000).within(1 << 20, 20_000, 0, 1));
-    RawHttp client = client();
+    RawHttp client = server.client();
     client.send("PUT", "/v1/kv/long", new byte[20_000]); // 120,000 as JSON.
     String half = "x".repeat(10_000);
     client.send("PUT", "/v1/kv/half", half.getBytes(StandardCharsets.UTF_8));
@@ -293,11 +297,5 @@ class OverloadTest {
     assertThat(bounded.body()).hasSizeGreaterThan(20_000);
     assertThat(inParts.status()).isEqualTo(200);
     assertThat(inParts.body()).hasSizeGreaterThan(100_000);
-  }
-
-  private RawHttp client() {
-    RawHttp client = server.client();
-    clients.add(client);
-    return client;
   }
 }

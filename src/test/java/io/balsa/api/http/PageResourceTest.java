@@ -2,8 +2,11 @@ package io.balsa.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.request.Reply;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
 import io.balsa.port.WebAccess;
+import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -15,10 +18,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PageResourceTest {
   private static final Pattern FILE = Pattern.compile("(?:src|href|from)=?\\s?\"([^\"#]+)\"");
 
+  private static final Reply HISTORY =
+      new Reply.History(
+          5_000,
+          List.of(
+              new Reply.Sample(3_000, 3, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
+              new Reply.Sample(4_000, 4, 0xa1, 2, 3, 1, 100, 200, 5, 600, 70, 80, 90, 100)));
+
+  @TempVertx private static Vertx vertx;
+
   private static RawHttp.Answer get(boolean writes, String path) {
     WebAccess web = new WebAccess(List.of(), List.of("*"), List.of(), writes);
-    try (ApiServer server = ApiServer.start(options -> options.withWebAccess(web));
+    try (ApiServer server = ApiServer.start(vertx, options -> options.withWebAccess(web));
         RawHttp client = server.client()) {
+      server.replica.override = request -> HISTORY;
       return client.send("GET", path);
     }
   }
@@ -44,7 +57,7 @@ class PageResourceTest {
 
   @Test
   void everyFileThatIsNamedIsThere() {
-    try (ApiServer server = ApiServer.start();
+    try (ApiServer server = ApiServer.start(vertx);
         RawHttp client = server.client()) {
       for (String file : new String[] {"/", "/page/main.js", "/page/keys.js", "/page/cluster.js"}) {
         String text = client.send("GET", file).text();

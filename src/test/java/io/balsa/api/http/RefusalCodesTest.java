@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
 import io.balsa.protocol.RefusalCodes;
+import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,18 +16,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a client without a library sees of each refusal, by both APIs of the client port. */
 class RefusalCodesTest {
+  @TempVertx private static Vertx vertx;
   private static ApiServer server;
   private static RawHttp client;
 
   @BeforeAll
   static void start() {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     client = server.client();
   }
 
   @AfterAll
   static void stop() {
-    client.close();
+
     server.close();
   }
 

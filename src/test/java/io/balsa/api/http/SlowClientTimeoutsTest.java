@@ -13,10 +13,12 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.RawHttp2;
+import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
 import io.balsa.port.ApiOptions;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
@@ -24,7 +26,6 @@ import io.vertx.core.http.HttpVersion;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,17 +40,17 @@ class SlowClientTimeoutsTest {
   private static final int LIMIT_MILLIS = 1_500;
   private static final byte[] BYTE = {'x'};
 
-  private final List<RawHttp> clients = new ArrayList<>();
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(SlowClientTimeoutsTest::impatient);
+    server = ApiServer.start(vertx, SlowClientTimeoutsTest::impatient);
   }
 
   @AfterEach
   void stop() {
-    clients.forEach(RawHttp::close);
+
     server.close();
   }
 
@@ -59,7 +60,7 @@ class SlowClientTimeoutsTest {
 
   @Test
   void closesAConnectionThatNeverEndsItsHead() {
-    RawHttp client = client();
+    RawHttp client = server.client();
     client.write("GET /version HTTP/1.1\r\nX: ");
 
     assertCutOffWhileItDrips(client);
@@ -67,7 +68,7 @@ class SlowClientTimeoutsTest {
 
   @Test
   void closesAConnectionThatNeverEndsItsSecondHead() {
-    RawHttp client = client();
+    RawHttp client = server.client();
     assertThat(client.send("GET", "/version").status()).isEqualTo(200);
     client.write("GET /version HTTP/1.1\r\nX: ");
 
@@ -76,7 +77,7 @@ class SlowClientTimeoutsTest {
 
   @Test
   void refusesABodyThatNeverEnds() {
-    RawHttp client = client();
+    RawHttp client = server.client();
     client.write("PUT", "/v1/kv/a", null, "Content-Length: 1000000");
     Thread dripping = new Thread(() -> assertCutOffWhileItDrips(client));
     dripping.start();
@@ -91,7 +92,7 @@ class SlowClientTimeoutsTest {
 
   @Test
   void keepsAConnectionOnWhichRequestsAreMade() {
-    RawHttp client = client();
+    RawHttp client = server.client();
     long end = System.nanoTime() + 2 * LIMIT_MILLIS * 1_000_000L;
     while (System.nanoTime() - end < 0) {
       assertThat(client.send("PUT", "/v1/kv/a", BYTE).status()).isEqualTo(200);
@@ -103,7 +104,7 @@ class SlowClientTimeoutsTest {
   @ValueSource(booleans = {false, true})
   void keepsAnHttp2ConnectionWhoseClientAnswersPings(boolean upgraded) {
     HttpClientAgent http2 =
-        ApiServer.VERTX.createHttpClient(
+        vertx.createHttpClient(
             new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(upgraded));
@@ -143,22 +144,22 @@ class SlowClientTimeoutsTest {
 
   @Test
   void keepsAWatchForAsLongAsThereAreEvents() {
-    RawHttp watch = client();
+    RawHttp watch = server.client();
     watch.write("GET", "/v1/watch", null);
     assertThat(watch.read(true).status()).isEqualTo(200);
-    RawHttp writer = client();
+    RawHttp writer = server.client();
     long end = System.nanoTime() + 2 * LIMIT_MILLIS * 1_000_000L;
     while (System.nanoTime() - end < 0) {
       assertThat(writer.send("PUT", "/v1/kv/a", BYTE).status()).isEqualTo(200);
     }
-    assertThat(await(server.replica.openWatches())).isEqualTo(1);
+    assertThat(server.replica.counters().watches()).isEqualTo(1);
   }
 
   /** Answers each range with one of 1 GB, of which the client reads nothing. */
   @Test
   void endsALongAnswerThatIsNotReadAndServesWhoWaitsForItsRoom() throws IOException {
     server.close();
-    server = ApiServer.start(o -> impatient(o).within(8 << 20, 250_000, 0, 1));
+    server = ApiServer.start(vertx, o -> impatient(o).within(8 << 20, 250_000, 0, 1));
     byte[] value = new byte[1_000_000];
     KeyValue item = new KeyValue(Bytes.utf8("a"), Bytes.wrap(value), 2, 2, 1, 0);
     server.replica.override =
@@ -215,11 +216,5 @@ class SlowClientTimeoutsTest {
           }
           return false;
         });
-  }
-
-  private RawHttp client() {
-    RawHttp client = server.client();
-    clients.add(client);
-    return client;
   }
 }

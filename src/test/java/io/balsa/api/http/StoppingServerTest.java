@@ -6,15 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.RawHttp2;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 class StoppingServerTest {
+  @TempVertx private static Vertx vertx;
+
   @Test
   void answersRequestsThatWereOnTheirWayAndThenEndsTheConnection() throws IOException {
-    try (ApiServer server = ApiServer.start();
+    try (ApiServer server = ApiServer.start(vertx);
         RawHttp busy = server.client();
         RawHttp idle = server.client()) {
       assertThat(busy.send("GET", "/version").header("connection")).isNull();
@@ -37,7 +41,7 @@ class StoppingServerTest {
   @Test
   void announcesItsEndOverHttp2BeforeItRefusesAStream() throws IOException {
     String[] version = headers("GET", "/version", "text/plain");
-    try (ApiServer server = ApiServer.start();
+    try (ApiServer server = ApiServer.start(vertx);
         RawHttp2 client = new RawHttp2(server.port)) {
       client.request(1, version);
       client.next(1);

@@ -10,10 +10,12 @@ import io.balsa.data.Endpoint;
 import io.balsa.kit.EventStream;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.RawHttp2;
+import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestKeys;
 import io.balsa.port.ApiOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
@@ -40,11 +42,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** HTTP/2 on the same port, and how a server stops. */
 class TransportTest {
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(options -> options.withRequestLimits(1_000, 128, 7_000));
+    server = ApiServer.start(vertx, options -> options.withRequestLimits(1_000, 128, 7_000));
   }
 
   @AfterEach
@@ -73,8 +76,7 @@ class TransportTest {
   @Test
   void upgradesToHttp2() {
     HttpClientAgent upgrading =
-        ApiServer.VERTX.createHttpClient(
-            new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2));
+        vertx.createHttpClient(new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2));
 
     assertThat(send(upgrading, HttpMethod.GET, "/version", null).version())
         .isEqualTo(HttpVersion.HTTP_2);
@@ -121,7 +123,7 @@ class TransportTest {
 
     until(() -> text.indexOf("event: change") >= 0);
     watch.request().reset();
-    until(() -> await(server.replica.openWatches()) == 0);
+    until(() -> server.replica.counters().watches() == 0);
     await(http2.close());
   }
 
@@ -244,7 +246,7 @@ class TransportTest {
 
     until(() -> text.indexOf("event: change") >= 0);
     assertThat(connections.stream().distinct()).hasSize(1);
-    until(() -> await(server.replica.openWatches()) == 1);
+    until(() -> server.replica.counters().watches() == 1);
     watch.reset();
     await(http2.close());
   }
@@ -266,7 +268,7 @@ class TransportTest {
   void servesManyRequestsOfOneConnectionAtOnce() {
     WebClient client =
         WebClient.create(
-            ApiServer.VERTX,
+            vertx,
             new WebClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false));
@@ -300,7 +302,7 @@ class TransportTest {
     // Only now the server surely has a request to wait for.
     assertThat(client.read(false).status()).isEqualTo(100);
     client.write(new byte[1]);
-    until(() -> await(server.replica.openWatches()) == 1);
+    until(() -> server.replica.counters().watches() == 1);
 
     Future<Void> stopped = server.undeploy();
     assertThat(watch.next()).isNull();
@@ -310,7 +312,7 @@ class TransportTest {
     assertThat(client.read(false).status()).isEqualTo(200);
     await(stopped);
     assertThat(client.isClosedByServer()).isTrue();
-    until(() -> await(server.replica.openWatches()) == 0);
+    until(() -> server.replica.counters().watches() == 0);
   }
 
   @Test
@@ -334,6 +336,7 @@ class TransportTest {
     server.close();
     server =
         ApiServer.start(
+            vertx,
             options ->
                 ApiOptions.of(
                     List.of(new Endpoint(true, "127.0.0.1", 0), ApiServer.CLEARTEXT),
@@ -346,7 +349,7 @@ class TransportTest {
 
     for (HttpVersion version : List.of(HttpVersion.HTTP_2, HttpVersion.HTTP_1_1)) {
       HttpClientAgent client =
-          ApiServer.VERTX.createHttpClient(
+          vertx.createHttpClient(
               new HttpClientOptions()
                   .setSsl(true)
                   .setUseAlpn(true)
@@ -361,7 +364,7 @@ class TransportTest {
 
   private HttpClientAgent http2() {
     return held(
-        ApiServer.VERTX.createHttpClient(
+        vertx.createHttpClient(
             new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false)));
@@ -380,7 +383,6 @@ class TransportTest {
   /** From another thread an answer may be over before somebody asks for its body. */
   private static <T> T onEventLoop(Supplier<Future<T>> exchange) {
     return await(
-        Future.future(
-            done -> ApiServer.VERTX.runOnContext(none -> exchange.get().onComplete(done))));
+        Future.future(done -> vertx.runOnContext(none -> exchange.get().onComplete(done))));
   }
 }

@@ -1,11 +1,12 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
-import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.request.Request;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
@@ -15,18 +16,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TxnResourceTest {
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private RawHttp client;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start();
+    server = ApiServer.start(vertx);
     client = server.client();
   }
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
   }
 
@@ -173,13 +175,13 @@ class TxnResourceTest {
         "{'compare':[{'target':'value','op':'=','value':'1'}]} | compare[0].key: missing",
       })
   void refusesBadInputByPlaceAndRule(String body, String detail) {
-    long before = await(server.replica.stateHash());
+    long before = server.replica.stateHash();
 
     RawHttp.Answer answer = post(body == null ? "" : body);
 
     assertProblem(answer, 400, detail);
     assertThat(server.replica.requests).isEmpty();
-    assertThat(await(server.replica.stateHash())).isEqualTo(before);
+    assertThat(server.replica.stateHash()).isEqualTo(before);
   }
 
   @Test

@@ -1,12 +1,13 @@
 package io.balsa.api.http;
 
 import static io.balsa.api.http.KeyResourceTest.assertProblem;
-import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.EventStream;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -18,18 +19,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WatchTest {
   private static final int WINDOW_BYTES = 64 << 10;
 
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private RawHttp client;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(options -> options.withFlightLimits(100, 3, WINDOW_BYTES));
+    server = ApiServer.start(vertx, options -> options.withFlightLimits(100, 3, WINDOW_BYTES));
     client = server.client();
   }
 
   @AfterEach
   void stop() {
-    client.close();
+
     server.close();
   }
 
@@ -191,18 +193,18 @@ class WatchTest {
   void closesItsWatchWhenTheClientLeaves() {
     EventStream stream = new EventStream(server.client(), "/v1/watch");
     stream.next();
-    assertThat(await(server.replica.openWatches())).isEqualTo(1);
+    assertThat(server.replica.counters().watches()).isEqualTo(1);
 
     stream.close();
 
-    until(() -> await(server.replica.openWatches()) == 0);
+    until(() -> server.replica.counters().watches() == 0);
   }
 
   @Test
   void saysWhyTheReplicaEndsIt() {
     try (EventStream stream = new EventStream(server.client(), "/v1/watch")) {
       stream.next();
-      await(server.replica.endWatches());
+      server.replica.shutDown();
 
       assertThat(stream.next().raw()).startsWith("event: ended\ndata: {\"reason\":\"");
       assertThat(stream.next()).isNull();
@@ -228,7 +230,7 @@ class WatchTest {
       assertThat(List.of(one.next(), two.next(), three.next())).hasSize(3);
       assertProblem(client.send("GET", "/v1/watch"), 429, "3 watches are open, the limit is 3");
     }
-    until(() -> await(server.replica.openWatches()) == 0);
+    until(() -> server.replica.counters().watches() == 0);
     try (EventStream again = new EventStream(server.client(), "/v1/watch")) {
       assertThat(again.next()).isNotNull();
     }
@@ -277,7 +279,8 @@ class WatchTest {
       assertThat(client.send("PUT", "/v1/kv/k", value).status()).isEqualTo(200);
     }
     awaitStall();
-    assertThat(await(server.replica.cutOffStalled())).isEqualTo(1);
+    server.replica.pass(5);
+    assertThat(server.replica.counters().watchesCutOff()).isEqualTo(1);
 
     long expected = 2;
     EventStream.Event event = slow.nextChange();
@@ -303,7 +306,7 @@ class WatchTest {
     long[] place = {0, 0};
     until(
         () -> {
-          long stalledAt = await(server.replica.stalledAt());
+          long stalledAt = server.replica.stalled().stream().findFirst().orElse(0L);
           if (stalledAt == 0 || stalledAt != place[0]) {
             place[0] = stalledAt;
             place[1] = System.nanoTime();

@@ -25,8 +25,10 @@ import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
+import io.balsa.kit.TempVertx;
 import io.balsa.protocol.RefusalCodes;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -47,6 +49,8 @@ class EveryLinkTest {
   private static final int REQUEST_BYTES_MAX = 100_000;
   private static final long TIMEOUT_MILLIS = 2_000;
 
+  @TempVertx private static Vertx vertx;
+
   /** The ways from a client to a member. */
   enum Way {
     HTTP,
@@ -64,23 +68,22 @@ class EveryLinkTest {
 
   @BeforeAll
   static void start() throws Exception {
-    server = ApiServer.start(options -> options.withRequestLimits(REQUEST_BYTES_MAX, 128, 7_000));
+    server =
+        ApiServer.start(vertx, options -> options.withRequestLimits(REQUEST_BYTES_MAX, 128, 7_000));
     eventBus =
         new EventBusApi(
-            ApiServer.VERTX, EventBusOptions.of(false, REQUEST_BYTES_MAX, 7_000), server.addresses);
+            vertx, EventBusOptions.of(false, REQUEST_BYTES_MAX, 7_000), server.addresses);
     await(
-        Future.future(
-            promise -> ApiServer.VERTX.runOnContext(none -> eventBus.start().onComplete(promise))));
+        Future.future(promise -> vertx.runOnContext(none -> eventBus.start().onComplete(promise))));
     BalsaClientOptions options =
         new BalsaClientOptions()
             .setEndpoints(List.of("http://127.0.0.1:" + server.port))
             .setRequestTimeoutMillis(TIMEOUT_MILLIS);
-    LINKS.put(Way.HTTP, new HttpLink(ApiServer.VERTX, options));
-    LINKS.put(Way.EVENT_BUS, new EventBusLink(ApiServer.VERTX, TIMEOUT_MILLIS));
+    LINKS.put(Way.HTTP, new HttpLink(vertx, options));
+    LINKS.put(Way.EVENT_BUS, new EventBusLink(vertx, TIMEOUT_MILLIS));
     LINKS.put(
         Way.IN_PROCESS,
-        await(
-            LocalLink.open(ApiServer.VERTX, server.addresses, TIMEOUT_MILLIS, REQUEST_BYTES_MAX)));
+        await(LocalLink.open(vertx, server.addresses, TIMEOUT_MILLIS, REQUEST_BYTES_MAX)));
   }
 
   @AfterAll

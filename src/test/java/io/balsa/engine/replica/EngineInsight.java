@@ -28,6 +28,7 @@ import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.lease.RenewalTimes;
+import io.balsa.mvcc.watch.Watches;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
@@ -137,6 +138,12 @@ public final class EngineInsight {
   /** Whether a watch has to tell a value that is not at hand. */
   public static boolean isWatchWaiting(Replica replica) {
     return ((WatchDesk) get(WATCHES, replica)).isWaiting();
+  }
+
+  /** The open watches of a replica. */
+  public static Watches watches(Replica replica) {
+    Object desk = get(WATCHES, replica);
+    return (Watches) get(field(desk.getClass(), "watches"), desk);
   }
 
   /** Whether a hash covers a value that is not at hand. */

@@ -3,8 +3,9 @@ package io.balsa.port.netty;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.api.http.ApiServer;
 import io.balsa.kit.RawHttp;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import java.net.Socket;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class DescriptorReserveTest {
   private static final long SECOND = 1_000_000_000L;
 
+  @TempVertx private static Vertx vertx;
   private final AtomicLong open = new AtomicLong();
   private final AtomicLong nanos = new AtomicLong();
 
@@ -66,7 +68,7 @@ class DescriptorReserveTest {
   void aClientBeyondTheLimitIsClosedAtOnceAndOthersAreServed() throws Exception {
     DescriptorReserve descriptors = new DescriptorReserve(300, open::get, nanos::get);
     HttpServer server =
-        ClientServer.create(ApiServer.VERTX, new HttpServerOptions(), descriptors, each -> {})
+        ClientServer.create(vertx, new HttpServerOptions(), descriptors, each -> {})
             .requestHandler(request -> request.response().end());
     int port = await(server.listen(0, "127.0.0.1")).actualPort();
     try (RawHttp served = new RawHttp(port)) {

@@ -11,8 +11,10 @@ import io.balsa.api.http.ApiServer;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.Command;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.grpc.client.GrpcClientRequest;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** LeaseKeepAlive over gRPC. */
 class KeepAlivesTest {
+  @TempVertx private static Vertx vertx;
   private final BlockingQueue<LeaseKeepAliveResponse> responses = new LinkedBlockingQueue<>();
   private final Promise<String> end = Promise.promise();
   private ApiServer server;
@@ -31,8 +34,8 @@ class KeepAlivesTest {
 
   @BeforeEach
   void start() {
-    server = ApiServer.start();
-    client = new EtcdClient(server.port);
+    server = ApiServer.start(vertx);
+    client = new EtcdClient(vertx, server.port);
     call = await(client.grpc.request(client.server, LeaseGrpcClient.LeaseKeepAlive));
     call.response()
         .onSuccess(
@@ -85,7 +88,7 @@ class KeepAlivesTest {
       assertThat(answer.getID()).isEqualTo(id);
       assertThat(answer.getTTL()).isEqualTo(id == 77 ? 0 : id * 10);
       assertThat(answer.getHeader().getRevision()).isEqualTo(1);
-      assertThat(answer.getHeader().getClusterId()).isEqualTo(0xba15a);
+      assertThat(answer.getHeader().getClusterId()).isEqualTo(77);
     }
     assertThat(await(end.future())).isEqualTo("OK null");
   }

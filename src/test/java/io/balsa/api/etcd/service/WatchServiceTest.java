@@ -13,6 +13,8 @@ import io.balsa.api.etcd.proto.mvccpb.Event;
 import io.balsa.api.http.ApiServer;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -25,6 +27,7 @@ class WatchServiceTest {
   private static final int WINDOW_BYTES = 64 << 10;
   private static final int NOTICE_MILLIS = 100;
 
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private EtcdClient client;
   private EtcdClient slow; // On a connection of its own: its window is full.
@@ -41,13 +44,14 @@ class WatchServiceTest {
   private void start(int watchesMax, int idleMillis, int requestBytesMax) {
     server =
         ApiServer.start(
+            vertx,
             o ->
                 o.withRequestLimits(requestBytesMax, o.request().maxTxnOps(), 300)
                     .withTimeouts(300, idleMillis)
                     .withFlightLimits(o.inFlight().maxRequests(), watchesMax, WINDOW_BYTES)
                     .withWatchProgress(NOTICE_MILLIS));
-    client = new EtcdClient(server.port);
-    slow = new EtcdClient(server.port);
+    client = new EtcdClient(vertx, server.port);
+    slow = new EtcdClient(vertx, server.port);
   }
 
   @AfterEach
@@ -62,8 +66,8 @@ class WatchServiceTest {
     start(watchesMax, idleMillis);
   }
 
-  private int openWatches() {
-    return await(server.replica.openWatches());
+  private long openWatches() {
+    return server.replica.counters().watches();
   }
 
   private static String text(WatchResponse response) {
@@ -105,7 +109,7 @@ class WatchServiceTest {
     assertThat(first.getCreated()).isTrue();
     assertThat(first.getWatchId()).isZero();
     assertThat(first.getHeader().getRevision()).isEqualTo(2);
-    assertThat(first.getHeader().getClusterId()).isEqualTo(0xba15a);
+    assertThat(first.getHeader().getClusterId()).isEqualTo(77);
     assertThat(call.created("a", o -> o.setWatchId(1)).getWatchId()).isEqualTo(1);
     assertThat(call.created("a", o -> o.setWatchId(-7)).getWatchId()).isEqualTo(-7);
     assertThat(call.created("a").getWatchId()).isEqualTo(2);
@@ -399,10 +403,11 @@ class WatchServiceTest {
     for (int i = 2; i <= 401; i++) { // 4 MB.
       client.put("a", value);
     }
-    until(() -> await(server.replica.stalledAt()) > 0);
+    until(() -> !server.replica.stalled().isEmpty());
     // One window, a part, and what the sockets hold.
-    assertThat(await(server.replica.stalledAt())).isLessThan(300);
-    assertThat(await(server.replica.cutOffStalled())).isEqualTo(1);
+    assertThat(server.replica.stalled().get(0)).isLessThan(300);
+    server.replica.pass(5);
+    assertThat(server.replica.counters().watchesCutOff()).isEqualTo(1);
     assertThat(openWatches()).isEqualTo(1);
 
     call.resume();
@@ -423,8 +428,8 @@ class WatchServiceTest {
     for (int i = 2; i <= 41; i++) {
       client.put("a", value);
     }
-    until(() -> await(server.replica.stalledWatches()) == 150);
-    assertThat(await(server.replica.stalledAt())).isLessThan(7); // A whole window holds up to 8.
+    until(() -> server.replica.stalled().size() == 150);
+    assertThat(server.replica.stalled().get(0)).isLessThan(7); // A whole window holds up to 8.
 
     call.resume();
     long[] told = new long[150];
@@ -456,13 +461,15 @@ class WatchServiceTest {
       client.put("a", value);
       assertThat(text(reading.next())).isEqualTo("0: PUT a@" + i);
     }
-    until(() -> await(server.replica.stalledWatches()) == 150);
-    long held = await(server.replica.deliveredToStalled(2)) * value.length();
+    until(() -> server.replica.stalled().size() == 150);
+    long held =
+        server.replica.stalled().stream().mapToLong(next -> next - 2).sum() * value.length();
     // Windows, what is on its way to sockets, one event more of both kinds for each; and what the
     // clients' side of HTTP/2 has taken in.
     assertThat(held).isLessThan(150L * (WINDOW_BYTES + (64 << 10) + 2 * 10_100 + (64 << 10)));
 
-    assertThat(await(server.replica.cutOffStalled())).isEqualTo(150);
+    server.replica.pass(5);
+    assertThat(server.replica.counters().watchesCutOff()).isEqualTo(150);
     for (WatchCall call : calls) {
       call.resume();
     }
@@ -480,8 +487,8 @@ class WatchServiceTest {
     for (int i = 2; i <= 401; i++) {
       client.put("a", value);
     }
-    until(() -> await(server.replica.stalledAt()) > 0);
-    await(server.replica.cutOffStalled());
+    until(() -> !server.replica.stalled().isEmpty());
+    server.replica.pass(5);
     client.compact(400);
 
     call.resume();
@@ -570,7 +577,7 @@ class WatchServiceTest {
   void watchesThatTheReplicaEndsEndTheCall() {
     WatchCall call = client.watch();
     call.created("a");
-    await(server.replica.endWatches());
+    server.replica.shutDown();
     assertThat(call.end()).isEqualTo("UNAVAILABLE etcdserver: server stopped");
   }
 
@@ -597,7 +604,7 @@ class WatchServiceTest {
   @Test
   void aQuietCallIsKeptOpenByPings() {
     restart(6, 600);
-    try (EtcdClient counting = EtcdClient.countingPings(server.port)) {
+    try (EtcdClient counting = EtcdClient.countingPings(vertx, server.port)) {
       WatchCall call = counting.watch();
       call.created("a");
       until(() -> counting.pings.get() >= 7); // Two idle timeouts and more.

@@ -1,6 +1,5 @@
 package io.balsa.api.etcd.transport;
 
-import static io.balsa.api.http.ApiServer.VERTX;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +16,9 @@ import io.balsa.api.http.ApiServer;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
@@ -40,13 +41,14 @@ class GrpcCallTest {
   private static final byte[] GET_K =
       RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build().toByteArray();
 
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private HttpClient http2;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(o -> o.withRequestLimits(100_000, 128, 7_000));
-    http2 = VERTX.httpClientBuilder().with(EtcdClient.http2()).build();
+    server = ApiServer.start(vertx, o -> o.withRequestLimits(100_000, 128, 7_000));
+    http2 = vertx.httpClientBuilder().with(EtcdClient.http2()).build();
   }
 
   @AfterEach

@@ -1,15 +1,17 @@
 package io.balsa.api.etcd.transport;
 
-import static io.balsa.api.http.ApiServer.VERTX;
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.etcd.EtcdClient;
 import io.balsa.api.http.ApiServer;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.TempVertx;
 import io.balsa.port.ApiOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientRequest;
@@ -35,18 +37,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Watch and keep-alive as JSON: lines that etcd's gateway would write. */
 class JsonStreamTest {
   private static final String HEADER =
-      "{\"result\":{\"header\":{\"cluster_id\":\"762202\",\"member_id\":\"1\",\"revision\":\"%d\",\"raft_term\":\"1\"}";
+      "{\"result\":{\"header\":{\"cluster_id\":\"77\",\"member_id\":\"1\",\"revision\":\"%d\",\"raft_term\":\"2\"}";
   private static final String END = "end";
 
+  @TempVertx private static Vertx vertx;
   private ApiServer server;
   private EtcdClient grpc;
   private HttpClientAgent http;
 
   @BeforeEach
   void start() {
-    server = ApiServer.start(JsonStreamTest::impatient);
-    grpc = new EtcdClient(server.port);
-    http = VERTX.createHttpClient();
+    server = ApiServer.start(vertx, JsonStreamTest::impatient);
+    grpc = new EtcdClient(vertx, server.port);
+    http = vertx.createHttpClient();
   }
 
   private static ApiOptions impatient(ApiOptions o) {
@@ -175,7 +178,7 @@ class JsonStreamTest {
   @Test
   void aWebSocketCarriesTheSameMessages() {
     BlockingQueue<String> messages = new LinkedBlockingQueue<>();
-    WebSocketClient client = VERTX.createWebSocketClient();
+    WebSocketClient client = vertx.createWebSocketClient();
     WebSocket socket =
         await(
             client
@@ -200,7 +203,7 @@ class JsonStreamTest {
 
   @Test
   void aWebSocketOfAnotherSiteIsRefused() {
-    WebSocketClient client = VERTX.createWebSocketClient();
+    WebSocketClient client = vertx.createWebSocketClient();
     WebSocketConnectOptions foreign =
         new WebSocketConnectOptions()
             .setHost("127.0.0.1")
@@ -255,11 +258,14 @@ class JsonStreamTest {
   void aQuietWatchIsKeptOpen() {
     Call call = new Call("/v3/watch").send("{\"create_request\":{\"key\":\"YQ==\"}}").end();
     call.next();
-    long timer = VERTX.setPeriodic(100, none -> server.replica.tellProgress());
     for (int i = 0; i < 4; i++) { // Each after half an idle timeout at least.
+      until(
+          () -> {
+            server.replica.pass(10);
+            return !call.lines.isEmpty();
+          });
       assertThat(call.next()).isEqualTo(HEADER.formatted(1) + "}}");
     }
-    VERTX.cancelTimer(timer);
     grpc.put("a", "1");
     assertThat(call.next()).startsWith(HEADER.formatted(2) + ",\"events\"");
   }

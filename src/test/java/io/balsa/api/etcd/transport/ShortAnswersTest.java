@@ -11,10 +11,12 @@ import io.balsa.api.etcd.proto.etcdserverpb.RangeRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.RangeResponse;
 import io.balsa.api.http.ApiServer;
 import io.balsa.kit.RawHttp2;
+import io.balsa.kit.TempVertx;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Flags;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShortAnswersTest {
   private static final int WINDOW_BYTES = 65_535;
 
-  private final ApiServer server = ApiServer.start(options -> options.withMaxStreams(40));
+  @TempVertx private static Vertx vertx;
+  private final ApiServer server = ApiServer.start(vertx, options -> options.withMaxStreams(40));
   private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();
   private final Map<Integer, Answer> answers = new HashMap<>();
   private RawHttp2 client;
