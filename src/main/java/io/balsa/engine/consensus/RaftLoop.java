@@ -231,7 +231,10 @@ public final class RaftLoop {
       long target = handover.next(node.status(), ticks, disks::isFull);
       if (target != Message.NOBODY) {
         logger.warn(
-            "{}, leadership moves ticks={} to={}", unfitToLead(), stalledTicks(), hex(target));
+            "{}, transferring leadership ticks={} to={}",
+            unfitToLead(),
+            stalledTicks(),
+            hex(target));
         node.transferLeader(target);
       }
     }
@@ -239,7 +242,7 @@ public final class RaftLoop {
 
   private void gone(long member) {
     if (!node.isLeader() && member == node.leader()) {
-      logger.info("the leader's process has ended leader={}", hex(member));
+      logger.info("the leader's process has exited leader={}", hex(member));
       node.forgetLeader();
       succession.begin(member, node.term(), ticks);
     }
@@ -362,7 +365,7 @@ public final class RaftLoop {
         logger.warn(
             "disk full: puts and lease grants are refused; delete keys and compact, or enlarge the disk");
       } else {
-        logger.info("disk has space again: writes are taken");
+        logger.info("disk has space again: accepting writes");
         if (handover.isUnderWay() && isHandingOver() && !diverged) {
           node.transferLeader(options.memberId()); // Withdraws the offer.
         }
@@ -504,7 +507,10 @@ public final class RaftLoop {
         logger.info("{} member={} term={}", event, hex(options.memberId()), term);
       } else if (leader != Message.NOBODY && !leads) {
         logger.info(
-            "follows member={} term={} leader={}", hex(options.memberId()), term, hex(leader));
+            "became follower member={} term={} leader={}",
+            hex(options.memberId()),
+            term,
+            hex(leader));
       }
     }
 
