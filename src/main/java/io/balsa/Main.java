@@ -3,9 +3,12 @@ package io.balsa;
 import io.balsa.cli.BalsaCommand;
 import io.balsa.cli.Streams;
 import io.balsa.cli.TypedArguments;
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.Slf4JLoggerFactory;
 import java.security.Security;
 import java.util.List;
 import java.util.Locale;
+import java.util.logging.LogManager;
 
 /** The main class of the jar: runs a command and exits with its code. */
 public final class Main {
@@ -18,10 +21,6 @@ public final class Main {
 
   // Vert.x would unpack and load Netty's native library, which only systemd's datagram needs.
   private static final String NO_NATIVE_PROPERTY = "io.netty.transport.noNative";
-
-  // Vert.x asks for a logger even to read JSON. Log4j loads slower than a small command runs.
-  private static final String VERTX_LOGGING = "vertx.logger-delegate-factory-class-name";
-  private static final String JDK_LOGGING = "io.vertx.core.logging.JULLogDelegateFactory";
 
   // Seconds for which the JVM caches DNS answers: a member may restart at another address.
   private static final String ADDRESSES_KEPT = "networkaddress.cache.ttl";
@@ -40,8 +39,8 @@ public final class Main {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       setUnlessSet(NO_NATIVE_PROPERTY, "true");
     }
-    if (BalsaCommand.isShort(arguments)) {
-      setUnlessSet(VERTX_LOGGING, JDK_LOGGING);
+    if (BalsaCommand.isQuiet(arguments)) {
+      prepareClient(arguments[0]);
     }
     if (Security.getProperty(ADDRESSES_KEPT) == null) {
       Security.setProperty(ADDRESSES_KEPT, "0");
@@ -50,6 +49,21 @@ public final class Main {
     boolean isServer = arguments.length > 0 && SERVERS.contains(arguments[0]);
     Streams streams = isServer ? Streams.ofServer() : Streams.ofProcess();
     System.exit(BalsaCommand.run(TypedArguments.of(arguments), System.getenv(), streams));
+  }
+
+  private static void prepareClient(String command) {
+    // Nothing is logged, and Log4j would load slower than a small command runs.
+    setUnlessSet("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+    setUnlessSet("slf4j.internal.verbosity", "WARN");
+    setUnlessSet(
+        "vertx.logger-delegate-factory-class-name", "io.vertx.core.logging.JULLogDelegateFactory");
+    LogManager.getLogManager().reset();
+    InternalLoggerFactory.setDefaultFactory(Slf4JLoggerFactory.INSTANCE);
+    if (!command.equals("bench")) { // The client looks hosts up through the operating system.
+      setUnlessSet("vertx.disableDnsResolver", "true");
+    }
+    // A value may be longer than Jackson allows by default.
+    setUnlessSet("vertx.jackson.defaultReadMaxStringLength", Integer.toString(Integer.MAX_VALUE));
   }
 
   private static void setUnlessSet(String property, String value) {

@@ -146,16 +146,17 @@ class LayeringTest {
                   "engine.ReplicaOptions",
                   "port",
                   "discovery.HazelcastOptions")),
+          entry("cli.server", List.of("data", "config", "discovery", "logging", "member")),
           entry(
-              "cli..",
+              "cli",
               List.of(
-                  "cli..",
-                  "member",
+                  "cli.server",
+                  "client..",
+                  "protocol.RequestKind",
                   "restore",
                   "data",
                   "net",
                   "config",
-                  "discovery",
                   "storage..",
                   "engine.MemberInfo",
                   "engine.backup.Progress",
@@ -165,8 +166,7 @@ class LayeringTest {
                   "doctor",
                   "load",
                   "logging",
-                  "migration",
-                  "verticle..")));
+                  "migration")));
 
   /** Who may use the {@code internal} packages of Vert.x: for contexts, close hooks and tracers. */
   private static final List<String> VERTX_INTERNAL_USERS =
@@ -329,6 +329,18 @@ class LayeringTest {
   @Test
   void fewClassesUseTheInternalApiOfVertx() {
     assertThat(usesOfVertx("internal", VERTX_INTERNAL_USERS)).isEmpty();
+  }
+
+  @Test
+  void theCommandLineHasNoHttpClientOfItsOwn() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.balsa.cli")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "java\\.net\\.(http\\..*|.*URLConnection)|io\\.vertx\\..*(Http|Web)Client(?!Options).*")
+        .check(BALSA);
   }
 
   private static Stream<String> usesOfVertx(String part, List<String> except) {

@@ -127,7 +127,7 @@ final class ArchiveCommand implements Callable<Integer> {
     }
   }
 
-  /** The short commands have an HTTP client of their own. */
+  /** A member does not load the classes of the client. */
   private static boolean put(Path jar, Path classes, String clients)
       throws IOException, InterruptedException {
     Process put =

@@ -1,5 +1,9 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.ClusterOptions.command;
+import static io.balsa.cli.ClusterOptions.subcommands;
+
+import io.balsa.cli.server.Launch;
 import io.balsa.config.BadSettingException;
 import io.balsa.data.PathText;
 import io.balsa.logging.ServerLog;
@@ -30,10 +34,10 @@ import picocli.CommandLine.ScopeType;
     footer = {"", "Try: balsa dev", "For the options of a command: balsa help COMMAND"})
 public final class BalsaCommand {
   /** The command succeeded. */
-  public static final int OK = 0;
+  static final int OK = 0;
 
   /** The command failed; standard error has the reason. */
-  public static final int FAILED = 1;
+  static final int FAILED = 1;
 
   /** Nothing was done, because the command line or a setting breaks a rule. */
   static final int USAGE = 2;
@@ -44,7 +48,7 @@ public final class BalsaCommand {
   /** Nothing was done: a key or revision is missing, or a condition does not hold. */
   static final int UNMET = 4;
 
-  /** Commands that end after a few requests, and use nothing of Vert.x but its JSON. */
+  /** Commands that do little work, for which the launcher tunes the JVM for a fast start. */
   static final List<String> SHORT_COMMANDS =
       List.of("status", "get", "put", "del", "watch", "lease", "member", "completion", "version");
 
@@ -63,9 +67,11 @@ public final class BalsaCommand {
       description = "Print the version.")
   private boolean version;
 
-  /** Whether the arguments name a command that ends after a few requests. */
-  public static boolean isShort(String[] arguments) {
-    return arguments.length > 0 && SHORT_COMMANDS.contains(arguments[0]);
+  /** Whether the arguments name a command that has no log, and reports a failure in one line. */
+  public static boolean isQuiet(String[] arguments) {
+    String command = arguments.length == 0 ? "" : arguments[0];
+    return SHORT_COMMANDS.contains(command)
+        || List.of("doctor", "snapshot", "bench").contains(command);
   }
 
   /**
@@ -144,16 +150,17 @@ public final class BalsaCommand {
     group.put("server", () -> ServerCommand.spec(environment));
     group.put("dev", () -> new DevCommand(environment));
     group = group(groups, "Use keys");
-    group.put("get", () -> GetCommand.spec(environment, streams));
-    group.put("put", () -> PutCommand.spec(environment, streams));
-    group.put("del", () -> DeleteCommand.spec(environment));
-    group.put("watch", () -> WatchCommand.spec(environment));
-    group.put("lease", () -> LeaseCommand.line(environment));
+    group.put("get", () -> command(environment, options -> new GetCommand(options, streams)));
+    group.put("put", () -> command(environment, options -> new PutCommand(options, streams)));
+    group.put("del", () -> command(environment, DeleteCommand::new));
+    group.put("watch", () -> command(environment, WatchCommand::new));
+    group.put("lease", () -> subcommands(environment, LeaseCommand::new));
     group = group(groups, "Operate a cluster");
-    group.put("status", () -> StatusCommand.spec(environment));
-    group.put("doctor", () -> DoctorCommand.spec(environment));
-    group.put("member", () -> MemberCommand.line(environment, streams));
-    group.put("bench", () -> BenchCommand.spec(environment));
+    group.put("status", () -> command(environment, StatusCommand::new));
+    group.put("doctor", () -> command(environment, DoctorCommand::new));
+    group.put(
+        "member", () -> subcommands(environment, options -> new MemberCommand(options, streams)));
+    group.put("bench", () -> command(environment, BenchCommand::new));
     group = group(groups, "Back up and repair");
     group.put("snapshot", () -> SnapshotCommand.line(environment, streams));
     group.put("wal", () -> new WalCommand(environment));
@@ -208,6 +215,7 @@ public final class BalsaCommand {
     }
     boolean isForPeople =
         failure instanceof CommandException
+            || failure instanceof Launch.Failure
             || failure instanceof StorageException
             || failure instanceof MigrationException;
     return isForPeople ? failure.getMessage() : failure.toString();

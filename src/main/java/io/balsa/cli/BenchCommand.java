@@ -16,7 +16,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.HdrHistogram.Histogram;
@@ -115,12 +114,8 @@ final class BenchCommand implements Callable<Integer> {
   private final ClusterOptions options;
   private Workload workload;
 
-  private BenchCommand(ClusterOptions options) {
+  BenchCommand(ClusterOptions options) {
     this.options = options;
-  }
-
-  static CommandSpec spec(Map<String, String> environment) {
-    return ClusterOptions.command(environment, BenchCommand::new);
   }
 
   @Override
@@ -159,7 +154,10 @@ final class BenchCommand implements Callable<Integer> {
             serializable,
             warmUp,
             seconds);
-    String token = new MemberClient(connection).token(connection.endpoints().get(0));
+    String token;
+    try (Cluster cluster = new Cluster(connection)) {
+      token = cluster.await(() -> cluster.link().token(connection.endpoints().get(0)));
+    }
     ClientTls tls = connection.tls();
     Vertx vertx = Vertx.vertx();
     HttpClientOptions http = Http2Client.options(tls.keys(), tls.trust());

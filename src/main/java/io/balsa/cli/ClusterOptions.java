@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.client.BalsaClientOptions;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.ClientTls;
 import io.balsa.config.Setting;
@@ -13,7 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /**
  * The options by which a command reaches a cluster: URLs, certificates and user.
@@ -38,8 +42,7 @@ record ClusterOptions(
   private static final String FILE = "FILE";
   private static final String DEFAULT_URL = "http://127.0.0.1:2379";
 
-  /** For commands that use one cluster. */
-  static ClusterOptions of(Map<String, String> environment) {
+  private static ClusterOptions of(Map<String, String> environment) {
     return new ClusterOptions("--endpoints", "Client URLs of members", false, "--", environment);
   }
 
@@ -52,12 +55,22 @@ record ClusterOptions(
     return spec;
   }
 
+  /** A command whose subcommands are methods that use one cluster. */
+  static CommandLine subcommands(
+      Map<String, String> environment, Function<ClusterOptions, Object> command) {
+    ClusterOptions options = of(environment);
+    CommandLine line = new CommandLine(command.apply(options));
+    line.getSubcommands().values().forEach(each -> options.addTo(each.getCommandSpec()));
+    return line;
+  }
+
   /**
    * How to reach a cluster.
    *
    * @param endpoints client URLs; https if certificates are given and the URL has no scheme
+   * @param login has the user and the password, if any
    */
-  record Connection(List<Endpoint> endpoints, ClientTls tls, User user) {}
+  record Connection(List<Endpoint> endpoints, ClientTls tls, BalsaClientOptions login) {}
 
   void addTo(CommandSpec spec) {
     spec.addOption(
@@ -99,13 +112,38 @@ record ClusterOptions(
             find(spec, prefix + "cacert"), find(spec, prefix + "cert"), find(spec, prefix + "key"));
     List<Endpoint> endpoints =
         find(spec, urls).orElse(new Setting(urls, DEFAULT_URL, false)).servers(tls.isGiven());
-    Optional<Setting> user = find(spec, prefix + "user");
-    return new Connection(
-        endpoints,
-        tls,
-        user.isPresent()
-            ? User.of(user.get().origin(), user.get().value(), Terminal::password)
-            : User.NOBODY);
+    Setting user = find(spec, prefix + "user").orElse(new Setting(prefix + "user", "", false));
+    return new Connection(endpoints, tls, login(user.origin(), user.value(), Terminal::password));
+  }
+
+  /** The cluster that the options of a command, or of its running subcommand, name. */
+  Cluster open(CommandSpec spec) throws BadSettingException {
+    ParseResult parsed = spec.commandLine().getParseResult();
+    return new Cluster(read(parsed.hasSubcommand() ? parsed.subcommand().commandSpec() : spec));
+  }
+
+  /**
+   * Reads {@code NAME:PASSWORD} or {@code NAME}; empty text is no user.
+   *
+   * @param prompt asks for the password of a name; returns null if nobody can be asked
+   */
+  static BalsaClientOptions login(String origin, String text, UnaryOperator<String> prompt)
+      throws BadSettingException {
+    if (text.isEmpty()) {
+      return new BalsaClientOptions();
+    }
+    String[] parts = text.split(":", 2);
+    if (parts[0].isEmpty()) {
+      throw BadSettingException.of(origin, "", "must be NAME or NAME:PASSWORD");
+    }
+    String password = parts.length == 1 ? prompt.apply(parts[0]) : parts[1];
+    if (password == null) {
+      throw BadSettingException.of(
+          origin,
+          parts[0],
+          "must be NAME:PASSWORD, because there is no terminal to ask for the password");
+    }
+    return new BalsaClientOptions().setUser(parts[0]).setPassword(password);
   }
 
   /**

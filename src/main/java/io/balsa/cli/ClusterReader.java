@@ -9,13 +9,9 @@ import io.balsa.doctor.ClusterFacts.Progress;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.ClusterFacts.Silence;
 import io.balsa.doctor.ClusterFacts.Warning;
-import io.vertx.core.json.DecodeException;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,24 +21,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /**
  * Asks all members of a cluster how they are, those that the endpoints name and those they know.
  */
 final class ClusterReader {
-  // A suspended process accepts connections but never answers.
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
   private static final int UNAUTHORIZED = 401;
 
-  private final MemberClient client;
+  private final Cluster cluster;
   private final Map<String, Answer> answers = new LinkedHashMap<>(); // By URL.
   private final Map<String, String> silences = new LinkedHashMap<>();
 
-  ClusterReader(MemberClient client) {
-    this.client = client;
+  ClusterReader(Cluster cluster) {
+    this.cluster = cluster;
   }
 
   /** What a URL answered. */
@@ -53,8 +45,8 @@ final class ClusterReader {
    *
    * @throws CommandException if the members want a user
    */
-  ClusterFacts read(List<Endpoint> endpoints) throws CommandException, InterruptedException {
-    askAll(endpoints.stream().map(Endpoint::toString).toList());
+  ClusterFacts read() throws CommandException, InterruptedException {
+    askAll(cluster.endpoints().stream().map(Endpoint::toString).toList());
     askAll(members().stream().flatMap(member -> member.clientUrls().stream()).toList());
     List<Member> members = members().stream().sorted(Comparator.comparing(Member::name)).toList();
     // One process may answer at several URLs. Two may have started in the same hundredth of a
@@ -95,55 +87,60 @@ final class ClusterReader {
     fresh.removeAll(answers.keySet());
     fresh.removeAll(silences.keySet());
     Map<String, Future<Answer>> asked = new LinkedHashMap<>();
-    for (String url : fresh) {
-      Endpoint.parse(url)
-          .ifPresent(endpoint -> asked.put(url, client.submit(() -> answer(endpoint))));
-    }
-    for (Map.Entry<String, Future<Answer>> each : asked.entrySet()) {
-      try {
-        answers.put(each.getKey(), each.getValue().get());
-      } catch (ExecutionException e) {
-        String reason = String.valueOf(e.getCause().getMessage());
-        if (isAboutUser(each.getKey(), reason)) {
-          throw new CommandException(reason);
-        }
-        silences.put(each.getKey(), reason.replace(each.getKey() + " ", ""));
+    cluster.await(
+        () -> {
+          fresh.forEach(url -> Endpoint.parse(url).ifPresent(at -> asked.put(url, answer(at))));
+          return Future.join(List.copyOf(asked.values())).otherwiseEmpty();
+        });
+    for (String url : asked.keySet()) {
+      Future<Answer> answer = asked.get(url);
+      if (answer.succeeded()) {
+        answers.put(url, answer.result());
+      } else if (isAboutUser(url, answer.cause().getMessage())) {
+        throw new CommandException(answer.cause().getMessage());
+      } else {
+        silences.put(url, answer.cause().getMessage().replace(url + " ", ""));
       }
     }
   }
 
   /** Whether the member answers, and wants another user or password. */
   private static boolean isAboutUser(String url, String reason) {
-    return reason.endsWith(User.HINT) || reason.startsWith(url + ": user ");
+    return reason.endsWith(Cluster.LOGIN_HINT) || reason.startsWith(url + ": user ");
   }
 
-  private Answer answer(Endpoint url) throws CommandException {
-    JsonObject status = ask(url, "/v1/status");
-    long receivedMillis = System.currentTimeMillis();
-    JsonObject cluster = ask(url, "/v1/members");
-    JsonObject ready = ask(url, "/readyz");
-    try {
-      return new Answer(
-          report(url, status, texts(ready, "reasons"), receivedMillis),
-          status.getLong("appliedIndex"),
-          list(cluster, "members", ClusterReader::member));
-    } catch (ClassCastException | NullPointerException e) {
-      throw MemberClient.notBalsa(url.toString());
-    }
+  private Future<Answer> answer(Endpoint url) {
+    return ask(url, "/v1/status")
+        .compose(
+            status -> {
+              long receivedMillis = System.currentTimeMillis();
+              Future<JsonObject> members = ask(url, "/v1/members");
+              Future<JsonObject> ready = ask(url, "/readyz");
+              return Future.all(members, ready)
+                  .map(
+                      both ->
+                          new Answer(
+                              report(url, status, texts(ready.result(), "reasons"), receivedMillis),
+                              status.getLong("appliedIndex"),
+                              list(members.result(), "members", ClusterReader::member)));
+            })
+        .recover(
+            failure ->
+                failure instanceof ClassCastException || failure instanceof NullPointerException
+                    ? Cluster.failed(Cluster.notBalsa(url))
+                    : Future.failedFuture(failure));
   }
 
-  private JsonObject ask(Endpoint url, String path) throws CommandException {
-    HttpResponse<String> response =
-        client.send(
-            url, path, HttpRequest.newBuilder().timeout(ANSWER_MAX), BodyHandlers.ofString());
-    if (response.statusCode() == UNAUTHORIZED) {
-      throw new CommandException(url + path + " answers " + UNAUTHORIZED + User.HINT);
-    }
-    try {
-      return new JsonObject(response.body());
-    } catch (DecodeException e) {
-      throw MemberClient.notBalsa(url.toString());
-    }
+  private Future<JsonObject> ask(Endpoint url, String path) {
+    return cluster
+        .get(url, path)
+        .compose(
+            answer ->
+                answer.status() == UNAUTHORIZED
+                    ? Cluster.failed(Cluster.status(url + path, answer))
+                    : Cluster.json(answer)
+                        .map(Future::succeededFuture)
+                        .orElseGet(() -> Cluster.failed(Cluster.notBalsa(url))));
   }
 
   private static Report report(

@@ -1,11 +1,11 @@
 package io.balsa.cli;
 
+import io.balsa.client.BalsaClient;
+import io.balsa.client.DeleteOptions;
+import io.balsa.client.DeleteResult;
 import io.balsa.config.BadSettingException;
-import io.balsa.data.Bytes;
 import io.balsa.data.Text;
-import io.vertx.core.json.JsonObject;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.util.Map;
+import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,34 +42,29 @@ final class DeleteCommand implements Callable<Integer> {
 
   private final ClusterOptions options;
 
-  private DeleteCommand(ClusterOptions options) {
+  DeleteCommand(ClusterOptions options) {
     this.options = options;
-  }
-
-  static CommandSpec spec(Map<String, String> environment) {
-    return ClusterOptions.command(environment, DeleteCommand::new);
   }
 
   @Override
   public Integer call() throws Exception {
-    Bytes bytes = Notation.of(encoding).readKey("KEY", key);
+    Buffer bytes = Notation.of(encoding).readKey("KEY", key);
     if (isPrefix && ifRevision != null) {
       throw BadSettingException.of(
           "--if-revision", ifRevision.toString(), "cannot be combined with --prefix");
     }
-    JsonObject answer =
-        new ClusterClient(options.read(spec))
-            .write(
-                "DELETE",
-                isPrefix ? "/v1/kv?prefix=" + KeyPath.escaped(bytes) : KeyPath.of(bytes),
-                BodyPublishers.noBody(),
-                Outcomes.ifRevision(ifRevision));
-    Outcomes.print(
-        spec,
-        json,
-        answer,
-        Text.format(
-            "revision %d, %d deleted", answer.getLong("revision"), answer.getLong("deleted")));
+    Outcomes.checkRevision(ifRevision);
+    DeleteOptions how = new DeleteOptions().setIfModRevision(ifRevision);
+    try (Cluster cluster = options.open(spec)) {
+      BalsaClient client = cluster.client();
+      DeleteResult done =
+          cluster.write(() -> isPrefix ? client.deletePrefix(bytes) : client.delete(bytes, how));
+      Outcomes.print(
+          spec,
+          json,
+          done.toJson(),
+          Text.format("revision %d, %d deleted", done.revision(), done.deleted()));
+    }
     return BalsaCommand.OK;
   }
 }

@@ -117,11 +117,12 @@ final class DevCommand implements Callable<Integer> {
                   .with(Flag.LOG_LEVEL, logLevel)
                   .sharingHeap(MEMBERS)));
     }
-    return Launch.run(
+    Launch.run(
         members,
         Launch.logger(members.get(0).process(), null),
         spec.commandLine().getErr(),
         () -> greet(clientPorts, dataDir));
+    return BalsaCommand.OK;
   }
 
   private static String name(int i) {

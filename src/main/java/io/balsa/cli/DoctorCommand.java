@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -55,12 +54,8 @@ final class DoctorCommand implements Callable<Integer> {
 
   private final ClusterOptions options;
 
-  private DoctorCommand(ClusterOptions options) {
+  DoctorCommand(ClusterOptions options) {
     this.options = options;
-  }
-
-  static CommandSpec spec(Map<String, String> environment) {
-    return ClusterOptions.command(environment, DoctorCommand::new);
   }
 
   @Override
@@ -104,8 +99,8 @@ final class DoctorCommand implements Callable<Integer> {
   /** For a directory the cluster only adds to what there is to see. */
   private ClusterFacts cluster(Connection connection)
       throws CommandException, InterruptedException {
-    try {
-      return new ClusterReader(new MemberClient(connection)).read(connection.endpoints());
+    try (Cluster cluster = new Cluster(connection)) {
+      return new ClusterReader(cluster).read();
     } catch (CommandException e) {
       if (directory == null) {
         throw e;

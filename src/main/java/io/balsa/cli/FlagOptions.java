@@ -19,8 +19,6 @@ import picocli.CommandLine.ParameterException;
 
 /** Gives a command the settings of a member as options, and reads them from all sources. */
 final class FlagOptions {
-  static final String CONFIG_FILE = "--config-file";
-  static final String CONFIG_FILE_HELP = "YAML file of the server, for its data-dir.";
   static final String DATA_DIR_DEFAULT =
       " Default: that of the server's variables (BALSA_DATA_DIR) or file.";
 

@@ -1,11 +1,16 @@
 package io.balsa.cli;
 
+import io.balsa.client.Consistency;
+import io.balsa.client.GetOptions;
+import io.balsa.client.KeyValue;
+import io.balsa.client.RangeOptions;
+import io.balsa.client.RangeResult;
+import io.balsa.client.recipe.PageReader;
 import io.balsa.config.BadSettingException;
-import io.balsa.data.Bytes;
-import io.vertx.core.json.JsonObject;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.io.PrintWriter;
-import java.util.Base64;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,8 +27,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false)
 final class GetCommand implements Callable<Integer> {
-  private static final int ITEMS_PER_CHECK = 1_000;
-  static final Bytes FIRST_KEY = Bytes.utf8("\0");
+  private static final String FIRST_KEY = "\0"; // As the end of a range: no end.
 
   @Spec private CommandSpec spec;
 
@@ -69,37 +73,81 @@ final class GetCommand implements Callable<Integer> {
   private final ClusterOptions options;
   private final Streams streams;
   private Notation notation;
-  private long items;
 
-  private GetCommand(ClusterOptions options, Streams streams) {
+  GetCommand(ClusterOptions options, Streams streams) {
     this.options = options;
     this.streams = streams;
-  }
-
-  static CommandSpec spec(Map<String, String> environment, Streams streams) {
-    return ClusterOptions.command(environment, options -> new GetCommand(options, streams));
   }
 
   @Override
   public Integer call() throws Exception {
     notation = Notation.of(encoding);
-    JsonObject range = range();
-    ClusterClient cluster = new ClusterClient(options.read(spec));
-    RangeReader reader = new RangeReader();
-    RangeOutput output = output(reader);
-    cluster.read(range, reader, item -> take(item, output));
-    output.end();
-    if (reader.count() == 0 && isOneKey()) {
-      String hint = keyText.endsWith("/") ? "; for the keys that begin with it, add --prefix" : "";
-      throw CommandException.unmet("the key does not exist" + hint, "key-not-found");
+    check("--limit", limit);
+    check("--revision", revision);
+    if (isPrefix && endText != null) {
+      throw BadSettingException.of("END", endText, "cannot be combined with --prefix");
+    }
+    Buffer key = isPrefix ? notation.read("KEY", keyText) : notation.readKey("KEY", keyText);
+    Buffer end = endText == null ? Buffer.buffer() : notation.readKey("END", endText);
+    long wanted = countOnly ? 0 : limit == 0 ? Long.MAX_VALUE : limit;
+    RangeOptions range =
+        new RangeOptions()
+            .setPrefix(key)
+            .setRevision(revision)
+            .setConsistency(serializable ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE)
+            .setKeysOnly(keysOnly || countOnly)
+            .setLimit((int) Math.max(1, Math.min(wanted, RangeOptions.LIMIT_MAX)));
+    try (Cluster cluster = options.open(spec)) {
+      print(cluster, new PageReader(page -> read(cluster, key, end, page), range), wanted);
     }
     return BalsaCommand.OK;
   }
 
-  private void take(RangeReader.Item item, RangeOutput output) throws CommandException {
-    output.take(item);
-    if (++items % ITEMS_PER_CHECK == 0 && spec.commandLine().getOut().checkError()) {
-      throw new CommandException("cannot write to standard output"); // Such as a closed pipe.
+  /**
+   * The client reads no range between two keys, and does not tell the store's current revision with
+   * one key or with old ones.
+   */
+  private Future<RangeResult> read(Cluster cluster, Buffer key, Buffer end, RangeOptions page) {
+    if (revision == 0 && isPrefix) {
+      return cluster.client().range(page);
+    }
+    if (revision == 0 && isOneValue()) {
+      return cluster
+          .client()
+          .get(key, new GetOptions().setConsistency(page.getConsistency()))
+          .map(item -> item == null ? List.<KeyValue>of() : List.of(item))
+          .map(items -> new RangeResult(0, items.size(), items, null));
+    }
+    return cluster
+        .link()
+        .range(
+            key.length() == 0 ? Buffer.buffer(FIRST_KEY) : key,
+            isPrefix ? endOfPrefix(key) : end,
+            page);
+  }
+
+  private void print(Cluster cluster, PageReader pages, long wanted)
+      throws CommandException, InterruptedException {
+    RangeResult page = cluster.read(pages::next);
+    long count = page.count();
+    RangeOutput output = output(page.revision(), count);
+    for (long left = wanted; ; page = cluster.read(pages::next)) {
+      for (KeyValue item : page.items()) {
+        if (left-- > 0) {
+          output.take(item);
+        }
+      }
+      if (left <= 0 || page.next() == null) {
+        break;
+      }
+      if (spec.commandLine().getOut().checkError()) {
+        throw new CommandException("cannot write to standard output"); // Such as a closed pipe.
+      }
+    }
+    output.end();
+    if (count == 0 && isOneKey()) {
+      String hint = keyText.endsWith("/") ? "; for the keys that begin with it, add --prefix" : "";
+      throw CommandException.unmet("the key does not exist" + hint);
     }
   }
 
@@ -107,37 +155,18 @@ final class GetCommand implements Callable<Integer> {
     return endText == null && !isPrefix && !countOnly;
   }
 
-  private JsonObject range() throws BadSettingException {
-    check("--limit", limit);
-    check("--revision", revision);
-    if (isPrefix && endText != null) {
-      throw BadSettingException.of("END", endText, "cannot be combined with --prefix");
-    }
-    Bytes key = isPrefix ? notation.read("KEY", keyText) : notation.readKey("KEY", keyText);
-    JsonObject range = new JsonObject().put("key", base64(key.isEmpty() ? FIRST_KEY : key));
-    if (isPrefix) {
-      range.put("range_end", base64(endOfPrefix(key)));
-    } else if (endText != null) {
-      range.put("range_end", base64(notation.readKey("END", endText)));
-    }
-    return range
-        .put("limit", limit)
-        .put("revision", revision)
-        .put("serializable", serializable)
-        .put("keys_only", keysOnly)
-        .put("count_only", countOnly);
+  private boolean isOneValue() {
+    return isOneKey() && !keysOnly && !json;
   }
 
-  /** The first key after all that begin so; a zero byte, which stands for no end, if none is. */
-  private static Bytes endOfPrefix(Bytes prefix) {
-    byte[] end = prefix.toArray();
-    for (int i = end.length - 1; i >= 0; i--) {
-      if (end[i] != (byte) 0xff) {
-        end[i]++;
-        return Bytes.copyOf(end, 0, i + 1);
+  /** The first key after all that begin so. */
+  private static Buffer endOfPrefix(Buffer prefix) {
+    for (int i = prefix.length() - 1; i >= 0; i--) {
+      if (prefix.getByte(i) != (byte) 0xff) {
+        return Buffer.buffer(prefix.getBytes(0, i)).appendByte((byte) (prefix.getByte(i) + 1));
       }
     }
-    return FIRST_KEY;
+    return Buffer.buffer(FIRST_KEY);
   }
 
   static void check(String option, long number) throws BadSettingException {
@@ -146,19 +175,15 @@ final class GetCommand implements Callable<Integer> {
     }
   }
 
-  private static String base64(Bytes bytes) {
-    return Base64.getEncoder().encodeToString(bytes.toArray());
-  }
-
-  private RangeOutput output(RangeReader reader) {
+  private RangeOutput output(long storeRevision, long count) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      return new RangeOutput.Json(notation, keysOnly, reader, out);
+      return new RangeOutput.Json(notation, keysOnly, storeRevision, count, out);
     }
     if (countOnly) {
-      return new RangeOutput.Count(reader, out);
+      return new RangeOutput.Count(count, out);
     }
-    return isOneKey() && !keysOnly
+    return isOneValue()
         ? new RangeOutput.Value(notation, streams, out)
         : new RangeOutput.Rows(notation, keysOnly, out);
   }

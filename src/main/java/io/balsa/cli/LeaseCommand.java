@@ -1,16 +1,16 @@
 package io.balsa.cli;
 
+import io.balsa.client.link.Effect;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Setting;
-import io.balsa.data.Bytes;
 import io.balsa.data.Text;
+import io.balsa.protocol.RequestKind;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
-import java.util.Map;
-import picocli.CommandLine;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
       "See also: balsa put --lease"
     })
 final class LeaseCommand {
-  private static final String LEASES = "/v1/leases";
+
   private static final String ID = "ID";
   private static final String SECONDS = "SECONDS";
   private static final String ID_HELP = "Id of the lease.";
@@ -36,18 +36,13 @@ final class LeaseCommand {
 
   private final ClusterOptions options;
 
-  private LeaseCommand(ClusterOptions options) {
+  LeaseCommand(ClusterOptions options) {
     this.options = options;
-  }
-
-  static CommandLine line(Map<String, String> environment) {
-    ClusterOptions options = ClusterOptions.of(environment);
-    return ClusterCommands.line(new LeaseCommand(options), options);
   }
 
   @Command(description = "Show all leases.")
   int list(@Option(names = JSON, description = JSON_HELP) boolean json) throws Exception {
-    JsonObject leases = client().read(LEASES);
+    JsonObject leases = call(RequestKind.LEASES, new JsonObject(), Effect.READ);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(leases.encode());
@@ -76,9 +71,8 @@ final class LeaseCommand {
           String ttl,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    String body = new JsonObject().put("ttlSeconds", seconds(ttl)).encode();
     JsonObject lease =
-        client().write("POST", LEASES, BodyPublishers.ofString(body), Outcomes.JSON_BODY);
+        call(RequestKind.LEASE_GRANT, JsonObject.of("ttlSeconds", seconds(ttl)), Effect.WRITE);
     Outcomes.print(spec, json, lease, text(lease));
     return BalsaCommand.OK;
   }
@@ -88,7 +82,7 @@ final class LeaseCommand {
       @Parameters(paramLabel = ID, description = ID_HELP) String id,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    JsonObject lease = client().read(path(id));
+    JsonObject lease = call(RequestKind.LEASE_GET, JsonObject.of("id", id), Effect.READ);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(lease.encode());
@@ -112,14 +106,16 @@ final class LeaseCommand {
       @Option(names = JSON, description = "Print JSON, a line for each renewal.") boolean json)
       throws Exception {
     PrintWriter out = spec.commandLine().getOut();
-    Attempts.run(
-        new Renewals(
-            client(),
-            path(id) + "/keepalive",
-            lease -> {
-              Outcomes.print(spec, json, lease, text(lease));
-              return !once && !out.checkError();
-            }));
+    try (Cluster cluster = options.open(spec)) {
+      cluster.follow(
+          cluster.client().keepAlive(id),
+          true,
+          renewed -> {
+            JsonObject lease = renewed.toJson().put("keys", new JsonArray()); // As over HTTP.
+            Outcomes.print(spec, json, lease, text(lease));
+            return !once && !out.checkError();
+          });
+    }
     return BalsaCommand.OK;
   }
 
@@ -130,7 +126,7 @@ final class LeaseCommand {
       @Parameters(paramLabel = ID, description = ID_HELP) String id,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    JsonObject revoked = client().write("DELETE", path(id), BodyPublishers.noBody());
+    JsonObject revoked = call(RequestKind.LEASE_REVOKE, JsonObject.of("id", id), Effect.WRITE);
     Outcomes.print(spec, json, revoked, Text.format("lease %s revoked", SafeText.line(id)));
     return BalsaCommand.OK;
   }
@@ -154,12 +150,12 @@ final class LeaseCommand {
     }
   }
 
-  private ClusterClient client() throws BadSettingException {
-    return ClusterCommands.client(spec, options);
-  }
-
-  private static String path(String id) {
-    return LEASES + "/" + KeyPath.escaped(Bytes.utf8(id));
+  /** Below the client, whose leases end with it: these outlive the command. */
+  private JsonObject call(RequestKind kind, JsonObject request, Effect effect) throws Exception {
+    try (Cluster cluster = options.open(spec)) {
+      Supplier<Future<JsonObject>> call = () -> cluster.link().call(kind, request, effect, null);
+      return effect == Effect.READ ? cluster.read(call) : cluster.write(call);
+    }
   }
 
   private static String text(JsonObject lease) {

@@ -1,15 +1,14 @@
 package io.balsa.cli;
 
-import io.balsa.data.Bytes;
+import io.balsa.client.Admin;
+import io.balsa.client.MemberInfo;
+import io.balsa.client.Membership;
 import io.balsa.data.Text;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.io.PrintWriter;
-import java.net.http.HttpRequest.BodyPublishers;
+import io.vertx.core.Future;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -19,7 +18,7 @@ import picocli.CommandLine.Spec;
 /** {@code balsa member}. */
 @Command(name = "member", description = "List, add, promote, update and remove members.")
 final class MemberCommand {
-  private static final String MEMBERS = "/v1/members";
+
   private static final String MEMBER = "MEMBER";
   private static final String MEMBER_HELP = "Name or id of the member.";
   private static final String URLS = "URLS";
@@ -34,24 +33,17 @@ final class MemberCommand {
   private final ClusterOptions options;
   private final Streams streams;
 
-  private MemberCommand(ClusterOptions options, Streams streams) {
+  MemberCommand(ClusterOptions options, Streams streams) {
     this.options = options;
     this.streams = streams;
   }
 
-  static CommandLine line(Map<String, String> environment, Streams streams) {
-    ClusterOptions options = ClusterOptions.of(environment);
-    return ClusterCommands.line(new MemberCommand(options, streams), options);
-  }
-
   @Command(description = "Show the members. See also: balsa status")
   int list(@Option(names = JSON, description = JSON_HELP) boolean json) throws Exception {
-    JsonObject cluster = client().read(MEMBERS);
-    PrintWriter out = spec.commandLine().getOut();
-    if (json) {
-      out.println(cluster.encode());
-    } else {
-      table(cluster).forEach(out::println);
+    try (Cluster cluster = options.open(spec)) {
+      Membership members = cluster.read(cluster.client().admin()::members);
+      List<String> lines = json ? List.of(members.toJson().encode()) : table(members);
+      lines.forEach(spec.commandLine().getOut()::println);
     }
     return BalsaCommand.OK;
   }
@@ -68,19 +60,15 @@ final class MemberCommand {
       @Option(names = "--voter", description = "Let it vote at once.") boolean voter,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    JsonObject member =
-        new JsonObject().put("name", name).put("peerUrls", list(urls)).put("learner", !voter);
-    JsonObject cluster =
-        client()
-            .write("POST", MEMBERS, BodyPublishers.ofString(member.encode()), Outcomes.JSON_BODY);
+    Membership members = change(admin -> admin.addMember(name, list(urls), !voter));
     if (!json) {
-      spec.commandLine().getOut().println("Start it with: " + start(cluster, name, urls));
+      spec.commandLine().getOut().println("Start it with: " + start(members, name, urls));
     }
     Outcomes.print(
         spec,
         json,
-        cluster,
-        Text.format("member %s added, id %s", name, cluster.getString("changed")));
+        members.toJson(),
+        Text.format("member %s added, id %s", name, members.changedId()));
     return BalsaCommand.OK;
   }
 
@@ -93,25 +81,27 @@ final class MemberCommand {
       @Option(names = ProgressLines.OPTION, description = ProgressLines.HELP) boolean progress,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    ClusterClient client = client();
     ProgressLines lines = new ProgressLines(spec, streams, progress, "waiting");
-    String path = path(member) + "/promote";
-    Attempts.run(
-        () -> {
-          try {
-            JsonObject cluster = client.write("POST", path, BodyPublishers.noBody());
-            Outcomes.print(spec, json, cluster, "member " + SafeText.line(member) + " votes");
-            return Attempts.DONE;
-          } catch (CommandException e) {
-            boolean isBehind = e.is("conflict") || e.is("no-leader");
-            if (!wait || !isBehind || !find(client.read(MEMBERS), member).getBoolean("learner")) {
-              throw e;
-            }
-            lines.reached(e.getMessage());
-            return ASK_AGAIN_MILLIS;
+    try (Cluster cluster = options.open(spec)) {
+      Admin admin = cluster.client().admin();
+      while (true) {
+        try {
+          Membership members = cluster.write(() -> admin.promoteMember(member));
+          Outcomes.print(
+              spec, json, members.toJson(), "member " + SafeText.line(member) + " votes");
+          return BalsaCommand.OK;
+        } catch (CommandException e) {
+          boolean isBehind = e.is("conflict") || e.is("no-leader");
+          if (!wait
+              || !isBehind
+              || cluster.read(admin::members).find(member).filter(MemberInfo::learner).isEmpty()) {
+            throw e;
           }
-        });
-    return BalsaCommand.OK;
+          lines.reached(e.getMessage());
+          cluster.pause(ASK_AGAIN_MILLIS);
+        }
+      }
+    }
   }
 
   @Command(
@@ -122,21 +112,11 @@ final class MemberCommand {
       @Parameters(paramLabel = URLS, description = URLS_HELP) String urls,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    ClusterClient client = client();
-    String id = find(client.read(MEMBERS), member).getString("id");
-    JsonObject change =
-        new JsonObject()
-            .put("ID", Long.toUnsignedString(Long.parseUnsignedLong(id, 16)))
-            .put("peerURLs", list(urls));
-    client.write(
-        "POST",
-        "/v3/cluster/member/update",
-        BodyPublishers.ofString(change.encode()),
-        Outcomes.JSON_BODY);
+    Membership members = change(admin -> admin.updateMember(member, list(urls)));
     Outcomes.print(
         spec,
         json,
-        client.read(MEMBERS),
+        members.toJson(),
         Text.format("member %s is reached at %s", SafeText.line(member), SafeText.line(urls)));
     return BalsaCommand.OK;
   }
@@ -152,70 +132,49 @@ final class MemberCommand {
           boolean force,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    JsonObject cluster =
-        client()
-            .write("DELETE", path(member) + (force ? "?force=true" : ""), BodyPublishers.noBody());
-    Outcomes.print(spec, json, cluster, "member " + SafeText.line(member) + " removed");
+    Membership members = change(admin -> admin.removeMember(member, force));
+    Outcomes.print(spec, json, members.toJson(), "member " + SafeText.line(member) + " removed");
     return BalsaCommand.OK;
   }
 
-  private ClusterClient client() throws Exception {
-    return ClusterCommands.client(spec, options);
+  private Membership change(Function<Admin, Future<Membership>> change) throws Exception {
+    try (Cluster cluster = options.open(spec)) {
+      return cluster.write(() -> change.apply(cluster.client().admin()));
+    }
   }
 
-  private static String path(String member) {
-    return MEMBERS + "/" + KeyPath.escaped(Bytes.utf8(member));
-  }
-
-  private static JsonArray list(String urls) {
-    return new JsonArray(List.of(urls.split(",")));
-  }
-
-  private static List<JsonObject> members(JsonObject cluster) {
-    return cluster.getJsonArray("members").stream().map(JsonObject.class::cast).toList();
-  }
-
-  private static JsonObject find(JsonObject cluster, String member) throws CommandException {
-    return members(cluster).stream()
-        .filter(
-            each -> member.equals(each.getString("name")) || member.equals(each.getString("id")))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                CommandException.refused(
-                    "no member has the name or id " + SafeText.line(member), "member-not-found"));
+  private static List<String> list(String urls) {
+    return List.of(urls.split(","));
   }
 
   /** The command that starts the new member: it needs the addresses of all, also its own. */
-  private static String start(JsonObject cluster, String name, String urls) {
+  private static String start(Membership cluster, String name, String urls) {
     return Text.format(
         "%s server --name %s --listen-peer-urls %s --initial-cluster-state existing --initial-cluster %s",
         ThisProgram.command(),
         name,
         urls,
-        members(cluster).stream()
-            .map(
-                member ->
-                    member.getString("name") + "=" + member.getJsonArray("peerUrls").getString(0))
+        cluster.members().stream()
+            .map(member -> member.name() + "=" + member.peerUrls().get(0))
             .collect(Collectors.joining(",")));
   }
 
-  private static List<String> table(JsonObject cluster) {
+  private static List<String> table(Membership cluster) {
     Table table = new Table("NAME", "ID", "ROLE", "PEER URLS", "CLIENT URLS");
-    for (JsonObject member : StatusCommand.byName(cluster)) {
-      table.row(
-          member.getString("name"),
-          member.getString("id"),
-          StatusCommand.role(member, cluster.getString("leader")),
-          joined(member.getJsonArray("peerUrls")),
-          joined(member.getJsonArray("clientUrls")));
-    }
+    cluster.members().stream()
+        .sorted(Comparator.comparing(MemberInfo::name))
+        .forEach(
+            member ->
+                table.row(
+                    member.name(),
+                    member.id(),
+                    StatusCommand.role(member, cluster.leaderId()),
+                    joined(member.peerUrls()),
+                    joined(member.clientUrls())));
     return table.lines();
   }
 
-  private static String joined(JsonArray urls) {
-    return urls.isEmpty()
-        ? "-"
-        : urls.stream().map(String::valueOf).collect(Collectors.joining(","));
+  private static String joined(List<String> urls) {
+    return urls.isEmpty() ? "-" : String.join(",", urls);
   }
 }

@@ -15,6 +15,7 @@ import io.balsa.migration.StoreOptions;
 import io.vertx.core.Vertx;
 import java.io.PrintWriter;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -61,8 +62,8 @@ final class MigrationCommands {
         new StoreOptions(
             name,
             connection.endpoints(),
-            connection.user().name(),
-            connection.user().password(),
+            Objects.requireNonNullElse(connection.login().getUser(), ""),
+            Objects.requireNonNullElse(connection.login().getPassword(), ""),
             tls.keys(),
             tls.trust()));
   }

@@ -1,11 +1,12 @@
 package io.balsa.cli;
 
+import io.balsa.client.JsonBytes;
 import io.balsa.config.BadSettingException;
 import io.balsa.data.Bytes;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.Optional;
 
 /** How keys and values, which are bytes, are written on the command line and in the output. */
 enum Notation {
@@ -18,18 +19,13 @@ enum Notation {
     }
 
     @Override
-    String show(Bytes bytes) {
-      return SafeText.line(bytes);
+    String show(Buffer bytes) {
+      return SafeText.line(Bytes.wrap(bytes.getBytes()));
     }
 
     @Override
-    void put(JsonObject json, String name, Bytes bytes) {
-      Optional<String> text = bytes.asUtf8();
-      if (text.isPresent()) {
-        json.put(name, text.get());
-      } else {
-        BASE64.put(json, name, bytes);
-      }
+    void put(JsonObject json, String name, Buffer bytes) {
+      JsonBytes.put(json, name, bytes);
     }
   },
   HEX {
@@ -43,12 +39,12 @@ enum Notation {
     }
 
     @Override
-    String show(Bytes bytes) {
-      return HexFormat.of().formatHex(bytes.toArray());
+    String show(Buffer bytes) {
+      return HexFormat.of().formatHex(bytes.getBytes());
     }
 
     @Override
-    void put(JsonObject json, String name, Bytes bytes) {
+    void put(JsonObject json, String name, Buffer bytes) {
       json.put(name + "Hex", show(bytes));
     }
   },
@@ -63,12 +59,12 @@ enum Notation {
     }
 
     @Override
-    String show(Bytes bytes) {
-      return Base64.getEncoder().encodeToString(bytes.toArray());
+    String show(Buffer bytes) {
+      return Base64.getEncoder().encodeToString(bytes.getBytes());
     }
 
     @Override
-    void put(JsonObject json, String name, Bytes bytes) {
+    void put(JsonObject json, String name, Buffer bytes) {
       json.put(name + "Base64", show(bytes));
     }
   };
@@ -93,13 +89,13 @@ enum Notation {
   abstract Bytes read(String text);
 
   /** One line for people, without control characters. */
-  abstract String show(Bytes bytes);
+  abstract String show(Buffer bytes);
 
   /** Adds a field that holds the exact bytes, and whose name tells the notation. */
-  abstract void put(JsonObject json, String name, Bytes bytes);
+  abstract void put(JsonObject json, String name, Buffer bytes);
 
   /** The bytes of an argument. */
-  final Bytes read(String argument, String text) throws BadSettingException {
+  final Buffer read(String argument, String text) throws BadSettingException {
     Bytes bytes = read(text);
     if (bytes == null) {
       throw BadSettingException.of(
@@ -107,13 +103,13 @@ enum Notation {
           text,
           this == TEXT ? "must be UTF-8, or written with --encoding hex" : "must be " + word());
     }
-    return bytes;
+    return Buffer.buffer(bytes.toArray());
   }
 
   /** The bytes of an argument that names a key. */
-  final Bytes readKey(String argument, String text) throws BadSettingException {
-    Bytes key = read(argument, text);
-    if (key.isEmpty() || key.length() > KEY_BYTES_MAX) {
+  final Buffer readKey(String argument, String text) throws BadSettingException {
+    Buffer key = read(argument, text);
+    if (key.length() == 0 || key.length() > KEY_BYTES_MAX) {
       throw BadSettingException.of(argument, text, "must have 1 to " + KEY_BYTES_MAX + " bytes");
     }
     return key;

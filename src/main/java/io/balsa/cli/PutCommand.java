@@ -1,15 +1,14 @@
 package io.balsa.cli;
 
+import io.balsa.client.PutOptions;
+import io.balsa.client.PutResult;
 import io.balsa.config.BadSettingException;
-import io.balsa.data.Bytes;
 import io.balsa.data.Text;
-import io.vertx.core.json.JsonObject;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -65,46 +64,43 @@ final class PutCommand implements Callable<Integer> {
   private final ClusterOptions options;
   private final Streams streams;
 
-  private PutCommand(ClusterOptions options, Streams streams) {
+  PutCommand(ClusterOptions options, Streams streams) {
     this.options = options;
     this.streams = streams;
-  }
-
-  static CommandSpec spec(Map<String, String> environment, Streams streams) {
-    return ClusterOptions.command(environment, options -> new PutCommand(options, streams));
   }
 
   @Override
   public Integer call() throws Exception {
     Notation notation = Notation.of(encoding);
-    String path = KeyPath.of(notation.readKey("KEY", key));
+    Buffer name = notation.readKey("KEY", key);
     if (ifMissing && ifRevision != null) {
       throw BadSettingException.of(
           "--if-revision", ifRevision.toString(), "cannot be combined with --if-missing");
     }
-    byte[] bytes = value(notation);
-    ClusterClient cluster = new ClusterClient(options.read(spec));
-    JsonObject answer =
-        cluster.write(
-            "PUT",
-            lease == null ? path : path + "?lease=" + KeyPath.escaped(Bytes.utf8(lease)),
-            BodyPublishers.ofByteArray(bytes),
-            ifMissing ? new String[] {"If-None-Match", "*"} : Outcomes.ifRevision(ifRevision));
-    Outcomes.print(
-        spec,
-        json,
-        answer,
-        Text.format(
-            "revision %d, version %d", answer.getLong("revision"), answer.getLong("version")));
+    Outcomes.checkRevision(ifRevision);
+    Buffer bytes = value(notation);
+    PutOptions how =
+        new PutOptions()
+            .setLeaseId(lease)
+            .setIfModRevision(ifRevision)
+            .setIfExists(ifMissing ? false : null);
+    try (Cluster cluster = options.open(spec)) {
+      PutResult put = cluster.write(() -> cluster.client().put(name, bytes, how));
+      Outcomes.print(
+          spec,
+          json,
+          put.toJson(),
+          Text.format("revision %d, version %d", put.revision(), put.version()));
+    }
     return BalsaCommand.OK;
   }
 
-  private byte[] value(Notation notation) throws BadSettingException, CommandException {
+  private Buffer value(Notation notation) throws BadSettingException, CommandException {
     if ((value == null) == (file == null)) {
       throw new BadSettingException("VALUE or --file: exactly one of them must be given");
     }
     if (value != null) {
-      return notation.read("VALUE", value).toArray();
+      return notation.read("VALUE", value);
     }
     try (InputStream in =
         file.toString().equals(STANDARD_INPUT) ? streams.in() : Files.newInputStream(file)) {
@@ -113,7 +109,7 @@ final class PutCommand implements Callable<Integer> {
         throw BadSettingException.of(
             "--file", file.toString(), "must have at most " + VALUE_BYTES_MAX + " bytes");
       }
-      return bytes;
+      return Buffer.buffer(bytes);
     } catch (IOException e) {
       throw new CommandException("cannot read " + file + ": " + FileFailure.reason(e, "file"));
     }

@@ -1,27 +1,30 @@
 package io.balsa.cli;
 
-import io.balsa.cli.RangeReader.Item;
+import io.balsa.client.KeyValue;
 import io.balsa.data.Bytes;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 
 /** Prints items as they arrive. */
-interface RangeOutput extends RangeReader.Sink {
+interface RangeOutput {
+  void take(KeyValue item) throws CommandException;
+
   /** Prints the rest after the last item. */
   void end() throws CommandException;
 
   /** One value as it is; for people, without control characters. */
   record Value(Notation notation, Streams streams, PrintWriter out) implements RangeOutput {
     @Override
-    public void take(Item item) throws CommandException {
+    public void take(KeyValue item) throws CommandException {
       if (notation != Notation.TEXT) {
         out.println(notation.show(item.value()));
       } else if (streams.outIsTerminal()) {
-        out.println(SafeText.lines(item.value()));
+        out.println(SafeText.lines(Bytes.wrap(item.value().getBytes())));
       } else {
         try {
-          streams.out().write(item.value().toArray());
+          streams.out().write(item.value().getBytes());
           streams.out().flush();
         } catch (IOException e) {
           throw new CommandException("cannot write the value: " + e.getMessage());
@@ -34,13 +37,13 @@ interface RangeOutput extends RangeReader.Sink {
   }
 
   /** The number of keys alone. */
-  record Count(RangeReader reader, PrintWriter out) implements RangeOutput {
+  record Count(long count, PrintWriter out) implements RangeOutput {
     @Override
-    public void take(Item item) {}
+    public void take(KeyValue item) {}
 
     @Override
     public void end() {
-      out.println(reader.count());
+      out.println(count);
     }
   }
 
@@ -60,13 +63,13 @@ interface RangeOutput extends RangeReader.Sink {
     }
 
     @Override
-    public void take(Item item) {
+    public void take(KeyValue item) {
       table.row(
           notation.show(item.key()),
           item.createRevision(),
           item.modRevision(),
           item.version(),
-          item.lease() == 0 ? "-" : Long.toHexString(item.lease()),
+          item.leaseId() == null ? "-" : item.leaseId(),
           shortened(notation, item.value()));
       if (++rows % ROWS_MAX == 0) {
         end();
@@ -83,19 +86,21 @@ interface RangeOutput extends RangeReader.Sink {
   final class Json implements RangeOutput {
     private final Notation notation;
     private final boolean keysOnly;
-    private final RangeReader reader;
+    private final long revision;
+    private final long count;
     private final PrintWriter out;
     private boolean isBegun;
 
-    Json(Notation notation, boolean keysOnly, RangeReader reader, PrintWriter out) {
+    Json(Notation notation, boolean keysOnly, long revision, long count, PrintWriter out) {
       this.notation = notation;
       this.keysOnly = keysOnly;
-      this.reader = reader;
+      this.revision = revision;
+      this.count = count;
       this.out = out;
     }
 
     @Override
-    public void take(Item item) {
+    public void take(KeyValue item) {
       begin(",");
       JsonObject printed = new JsonObject();
       notation.put(printed, "key", item.key());
@@ -106,32 +111,32 @@ interface RangeOutput extends RangeReader.Sink {
           .put("createRevision", item.createRevision())
           .put("modRevision", item.modRevision())
           .put("version", item.version());
-      if (item.lease() != 0) {
-        printed.put("lease", Long.toHexString(item.lease()));
+      if (item.leaseId() != null) {
+        printed.put("lease", item.leaseId());
       }
       out.print(printed.encode());
     }
 
     private void begin(String otherwise) {
-      out.print(isBegun ? otherwise : "{\"revision\":" + reader.revision() + ",\"items\":[");
+      out.print(isBegun ? otherwise : "{\"revision\":" + revision + ",\"items\":[");
       isBegun = true;
     }
 
     @Override
     public void end() {
       begin("");
-      out.println("],\"count\":" + reader.count() + "}");
+      out.println("],\"count\":" + count + "}");
     }
   }
 
   /** A value as a cell of a table. */
-  static String shortened(Notation notation, Bytes value) {
+  static String shortened(Notation notation, Buffer value) {
     int bytesMax = 80;
     if (value.length() <= bytesMax) {
       return notation.show(value);
     }
     int end = bytesMax;
-    while (end > 0 && (value.at(end) & 0xc0) == 0x80) { // Not within a character of UTF-8.
+    while (end > 0 && (value.getByte(end) & 0xc0) == 0x80) { // Not within a character of UTF-8.
       end--;
     }
     return notation.show(value.slice(0, end == 0 ? bytesMax : end))

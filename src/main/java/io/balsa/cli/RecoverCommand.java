@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,11 +45,7 @@ final class RecoverCommand implements Callable<Integer> {
       description = "Data directory of the survivor." + FlagOptions.DATA_DIR_DEFAULT)
   private Path argument;
 
-  @Option(
-      names = FlagOptions.CONFIG_FILE,
-      paramLabel = "FILE",
-      description = FlagOptions.CONFIG_FILE_HELP)
-  private Path configFile;
+  @Mixin private ConfigFileOption configFile;
 
   @Option(names = "--yes", description = "Do not ask.")
   private boolean yes;

@@ -75,11 +75,12 @@ final class ServerCommand implements Callable<Integer> {
         config.dataDir(),
         config.listenClientUrls(),
         List.of(config.listenPeerUrl()));
-    return Launch.run(
+    Launch.run(
         List.of(config),
         log,
         spec.commandLine().getErr(),
         () -> log.info("serving clientUrls={}", config.listenClientUrls()));
+    return BalsaCommand.OK;
   }
 
   /**

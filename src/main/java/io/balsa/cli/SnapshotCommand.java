@@ -40,7 +40,9 @@ final class SnapshotCommand {
   /** The command with its subcommands. */
   static CommandLine line(Map<String, String> environment, Streams streams) {
     return new CommandLine(new SnapshotCommand(streams))
-        .addSubcommand(SnapshotSaveCommand.spec(environment, streams))
+        .addSubcommand(
+            ClusterOptions.command(
+                environment, options -> new SnapshotSaveCommand(options, streams)))
         .addSubcommand(SnapshotRestoreCommand.spec(environment, streams));
   }
 

@@ -1,22 +1,17 @@
 package io.balsa.cli;
 
-import io.balsa.cli.ClusterOptions.Connection;
+import io.balsa.client.MemberInfo;
+import io.balsa.client.MemberStatus;
 import io.balsa.data.Endpoint;
 import io.balsa.data.Text;
-import io.vertx.core.json.DecodeException;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -31,16 +26,12 @@ import picocli.CommandLine.Spec;
     description = "Show the members of a cluster, their roles and their progress.",
     sortOptions = false)
 final class StatusCommand implements Callable<Integer> {
-  // A suspended process accepts connections but never answers.
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
-
   @Spec private CommandSpec spec;
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
   private final ClusterOptions options;
-  private MemberClient client;
 
   /**
    * A connection between two members.
@@ -50,78 +41,75 @@ final class StatusCommand implements Callable<Integer> {
    */
   private record Link(boolean isConnected, long downSinceMillis, long nowMillis) {}
 
-  private StatusCommand(ClusterOptions options) {
+  StatusCommand(ClusterOptions options) {
     this.options = options;
-  }
-
-  static CommandSpec spec(Map<String, String> environment) {
-    return ClusterOptions.command(environment, StatusCommand::new);
   }
 
   @Override
   public Integer call() throws Exception {
-    Connection connection = options.read(spec);
-    client = new MemberClient(connection);
-    JsonObject cluster =
-        client.first(
-            connection.endpoints(), url -> ask(url, "/v1/members", "members", JsonArray.class));
-    List<JsonObject> members =
-        cluster.getJsonArray("members").stream().map(JsonObject.class::cast).toList();
-    List<Future<JsonObject>> statuses =
-        members.stream().map(member -> client.submit(() -> status(member))).toList();
-    boolean allAnswer = true;
-    for (int i = 0; i < members.size(); i++) {
-      try {
-        members.get(i).put("status", statuses.get(i).get());
-      } catch (ExecutionException e) {
-        members.get(i).put("error", String.valueOf(e.getCause().getMessage()));
-        allAnswer = false;
-      }
+    JsonObject report;
+    try (Cluster cluster = options.open(spec)) {
+      report =
+          cluster.await(
+              () ->
+                  Cluster.first(
+                          cluster.endpoints(),
+                          url -> ask(cluster, url, "/v1/members", "members", JsonArray.class))
+                      .compose(
+                          all ->
+                              Future.all(
+                                      byName(all).stream()
+                                          .map(member -> addStatus(cluster, member))
+                                          .toList())
+                                  .map(all)));
     }
     if (json) {
-      spec.commandLine().getOut().println(cluster.encodePrettily());
+      spec.commandLine().getOut().println(report.encodePrettily());
     } else {
-      print(cluster);
+      print(report);
     }
+    boolean allAnswer = byName(report).stream().noneMatch(member -> member.containsKey("error"));
     return allAnswer ? BalsaCommand.OK : BalsaCommand.FAILED;
   }
 
-  /** Asks the member itself, and checks that no other member answers at its URLs. */
-  private JsonObject status(JsonObject member) throws Exception {
+  /** Adds to a member the status that it reports itself, or the error. */
+  private static Future<JsonObject> addStatus(Cluster cluster, JsonObject member) {
     List<Endpoint> urls =
         member.getJsonArray("clientUrls", new JsonArray()).stream()
             .flatMap(url -> Endpoint.parse(String.valueOf(url)).stream())
             .toList();
     if (urls.isEmpty()) {
-      throw new CommandException("not started yet");
+      return Future.succeededFuture(member.put("error", "not started yet"));
     }
-    JsonObject status = client.first(urls, url -> ask(url, "/v1/status", "self", JsonObject.class));
-    String found = status.getJsonObject("self").getString("id");
-    if (!member.getString("id").equals(found)) {
-      throw new CommandException("member " + found + " answers at its URL");
-    }
-    return status;
+    return Cluster.first(urls, url -> ask(cluster, url, "/v1/status", "self", JsonObject.class))
+        .map(
+            status -> {
+              String found = new MemberStatus(status).id();
+              return member.getString("id").equals(found)
+                  ? member.put("status", status)
+                  : member.put("error", "member " + found + " answers at its URL");
+            })
+        .otherwise(failure -> member.put("error", String.valueOf(failure.getMessage())));
   }
 
   /** Asks for JSON with this field. Other servers may listen at the URL, and answer without it. */
-  private JsonObject ask(Endpoint url, String path, String field, Class<?> type)
-      throws CommandException {
-    HttpResponse<String> response =
-        client.send(
-            url, path, HttpRequest.newBuilder().timeout(ANSWER_MAX), BodyHandlers.ofString());
-    if (response.statusCode() != 200) {
-      String hint = response.statusCode() == 401 ? User.HINT : "";
-      throw new CommandException(url + path + " answers " + response.statusCode() + hint);
-    }
-    try {
-      JsonObject answer = new JsonObject(response.body());
-      if (type.isInstance(answer.getValue(field))) {
-        return answer;
-      }
-      throw new CommandException(url + path + " answers without " + field);
-    } catch (DecodeException e) {
-      throw MemberClient.notBalsa(url + path);
-    }
+  private static Future<JsonObject> ask(
+      Cluster cluster, Endpoint url, String path, String field, Class<?> type) {
+    return cluster
+        .get(url, path)
+        .compose(
+            answer -> {
+              if (!answer.isOk()) {
+                return Cluster.failed(Cluster.status(url + path, answer));
+              }
+              JsonObject document = Cluster.json(answer).orElse(null);
+              if (document == null) {
+                return Cluster.failed(Cluster.notBalsa(url + path));
+              }
+              return type.isInstance(document.getValue(field))
+                  ? Future.succeededFuture(document)
+                  : Cluster.failed(url + path + " answers without " + field);
+            });
   }
 
   private void print(JsonObject cluster) {
@@ -151,7 +139,7 @@ final class StatusCommand implements Callable<Integer> {
           member.getString("name"),
           member.getString("id"),
           member.getJsonArray("clientUrls").stream().findFirst().orElse("-"),
-          isSilent(member) ? silence(links) : role(member, leader),
+          isSilent(member) ? silence(links) : role(new MemberInfo(member), leader),
           status.getValue("term", "-"),
           status.getValue("commitIndex", "-"),
           status.getValue("appliedIndex", "-"),
@@ -180,7 +168,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   /** The members of a cluster, in the order of their names. */
-  static List<JsonObject> byName(JsonObject cluster) {
+  private static List<JsonObject> byName(JsonObject cluster) {
     return cluster.getJsonArray("members").stream()
         .map(JsonObject.class::cast)
         .sorted(Comparator.comparing(member -> member.getString("name", "")))
@@ -262,10 +250,10 @@ final class StatusCommand implements Callable<Integer> {
             + "%";
   }
 
-  static String role(JsonObject member, String leader) {
-    if (member.getString("id").equals(leader)) {
+  static String role(MemberInfo member, String leader) {
+    if (member.id().equals(leader)) {
       return "leader";
     }
-    return member.getBoolean("learner", false) ? "learner" : "follower";
+    return member.learner() ? "learner" : "follower";
   }
 }

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -40,11 +40,7 @@ final class WalCommand {
   @Command(description = "Print the contents of a data directory.", footer = EXIT_CODES)
   int inspect(
       @Parameters(paramLabel = "DIR", arity = "0..1", description = DIR) Path directory,
-      @Option(
-              names = FlagOptions.CONFIG_FILE,
-              paramLabel = "FILE",
-              description = FlagOptions.CONFIG_FILE_HELP)
-          Path configFile)
+      @Mixin ConfigFileOption configFile)
       throws Exception {
     return report(directory, WalInspector::inspect, Report::lines);
   }
@@ -54,11 +50,7 @@ final class WalCommand {
       footer = EXIT_CODES)
   int verify(
       @Parameters(paramLabel = "DIR", arity = "0..1", description = DIR) Path directory,
-      @Option(
-              names = FlagOptions.CONFIG_FILE,
-              paramLabel = "FILE",
-              description = FlagOptions.CONFIG_FILE_HELP)
-          Path configFile)
+      @Mixin ConfigFileOption configFile)
       throws Exception {
     return report(directory, ValueInspector::inspect, Report::findings);
   }

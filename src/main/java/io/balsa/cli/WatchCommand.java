@@ -1,12 +1,15 @@
 package io.balsa.cli;
 
-import io.balsa.data.Bytes;
-import io.vertx.core.json.JsonArray;
+import io.balsa.client.Change;
+import io.balsa.client.JsonBytes;
+import io.balsa.client.KeyValue;
+import io.balsa.client.WatchEvent;
+import io.balsa.client.WatchOptions;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
-import java.util.Base64;
-import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -58,18 +61,14 @@ final class WatchCommand implements Callable<Integer> {
   private Table table;
   private long events;
 
-  private WatchCommand(ClusterOptions options) {
+  WatchCommand(ClusterOptions options) {
     this.options = options;
-  }
-
-  static CommandSpec spec(Map<String, String> environment) {
-    return ClusterOptions.command(environment, WatchCommand::new);
   }
 
   @Override
   public Integer call() throws Exception {
     notation = Notation.of(encoding);
-    Bytes key = isPrefix ? notation.read("KEY", keyText) : notation.readKey("KEY", keyText);
+    Buffer key = isPrefix ? notation.read("KEY", keyText) : notation.readKey("KEY", keyText);
     GetCommand.check("--from", from);
     GetCommand.check("--events", eventsMax);
     PrintWriter out = spec.commandLine().getOut();
@@ -78,35 +77,30 @@ final class WatchCommand implements Callable<Integer> {
         previous
             ? new Table("REVISION", "TYPE", "KEY", "VALUE", "PREVIOUS")
             : new Table("REVISION", "TYPE", "KEY", "VALUE");
-    new WatchReader(
-            new ClusterClient(options.read(spec)),
-            key.isEmpty() ? GetCommand.FIRST_KEY : key,
-            (isPrefix ? "prefix=" : "key=")
-                + KeyPath.escaped(key)
-                + (previous ? "&previous=true" : ""),
-            from,
-            reason -> err.println("balsa: connecting again: " + reason))
-        .read(
-            event -> {
-              print(event, out);
-              return ++events != eventsMax && !out.checkError();
-            });
+    WatchOptions watched =
+        isPrefix ? new WatchOptions().setPrefix(key) : new WatchOptions().setKey(key);
+    watched.setFrom(from).setPrevious(previous);
+    Consumer<String> onLoss =
+        reason -> err.println("balsa: connecting again: " + SafeText.line(reason));
+    try (Cluster cluster = options.open(spec)) {
+      cluster.follow(
+          cluster.read(() -> cluster.client().watch(watched, onLoss)),
+          false,
+          event -> {
+            print(event, out);
+            return ++events != eventsMax && !out.checkError();
+          });
+    }
     return BalsaCommand.OK;
   }
 
-  private void print(JsonObject event, PrintWriter out) {
-    JsonArray changes = event.getJsonArray("changes");
-    for (int i = 0; i < changes.size(); i++) {
-      JsonObject change = changes.getJsonObject(i);
-      if (json) {
-        write(change);
-      } else {
-        row(event.getLong("revision"), change);
-      }
-    }
+  private void print(WatchEvent event, PrintWriter out) {
     if (json) {
-      out.println(event.encode());
+      JsonObject document = event.toJson();
+      document.getJsonArray("changes").forEach(change -> write((JsonObject) change));
+      out.println(document.encode());
     } else {
+      event.changes().forEach(change -> row(event.revision(), change));
       table.lines().forEach(out::println);
     }
   }
@@ -117,7 +111,7 @@ final class WatchCommand implements Callable<Integer> {
       return;
     }
     for (String name : new String[] {"key", "value"}) {
-      Bytes bytes = bytes(item, name);
+      Buffer bytes = JsonBytes.find(item, name).orElse(null);
       if (bytes != null) {
         item.remove(name);
         item.remove(name + "Base64");
@@ -129,29 +123,18 @@ final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  private void row(long revision, JsonObject change) {
-    String type = change.getString("type");
-    String key = notation.show(bytes(change, "key"));
-    String value = shown(change);
+  private void row(long revision, Change change) {
+    String type = change.isDelete() ? "delete" : "put";
+    String key = notation.show(change.key());
+    String value = shown(change.isDelete() ? null : change.item());
     if (previous) {
-      table.row(revision, type, key, value, shown(change.getJsonObject("previous")));
+      table.row(revision, type, key, value, shown(change.previous()));
     } else {
       table.row(revision, type, key, value);
     }
   }
 
-  private String shown(JsonObject item) {
-    Bytes value = item == null ? null : bytes(item, "value");
-    return value == null ? "-" : RangeOutput.shortened(notation, value);
-  }
-
-  /** The bytes of a field that is text or base64; null if it is missing. */
-  private static Bytes bytes(JsonObject item, String name) {
-    String text = item.getString(name);
-    String base64 = item.getString(name + "Base64");
-    if (text != null) {
-      return Bytes.utf8(text);
-    }
-    return base64 == null ? null : Bytes.wrap(Base64.getDecoder().decode(base64));
+  private String shown(KeyValue item) {
+    return item == null ? "-" : RangeOutput.shortened(notation, item.value());
   }
 }

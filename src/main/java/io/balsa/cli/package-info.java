@@ -7,7 +7,8 @@
  * or a condition does not hold. After any code but 0, the last line of standard error has the
  * reason; after code 2, with the flag, the value and the rule.
  *
- * <p>The caller calls {@link io.balsa.cli.BalsaCommand#run}. Start there, then {@link
- * io.balsa.cli.server.Launch}, which runs members until they end.
+ * <p>The caller calls {@link io.balsa.cli.BalsaCommand#run}. Start there, then {@code Cluster},
+ * through which commands use the Java client; they have no HTTP client of their own. {@link
+ * io.balsa.cli.server} runs members.
  */
 package io.balsa.cli;

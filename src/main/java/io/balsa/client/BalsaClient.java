@@ -252,6 +252,16 @@ public interface BalsaClient {
   Future<Identity> whoAmI();
 
   /**
+   * The cluster's members, status and backups.
+   *
+   * @throws UnsupportedOperationException if this client is not Balsa's own, and predates the
+   *     method
+   */
+  default Admin admin() {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement admin()");
+  }
+
+  /**
    * Ends its watches and sessions, revokes its leases, and with them lets go of its locks and
    * offices; then lets go of its connections. Always succeeds: a lease that the cluster does not
    * revoke when it is asked once more ends with its time to live.

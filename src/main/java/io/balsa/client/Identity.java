@@ -20,10 +20,7 @@ public record Identity(String user, List<String> roles, boolean unrestricted) {
 
   /** Reads what {@link #toJson} wrote. */
   public Identity(JsonObject json) {
-    this(
-        json.getString("user"),
-        json.getJsonArray("roles").stream().map(String.class::cast).toList(),
-        json.getBoolean("unrestricted"));
+    this(json.getString("user"), JsonFields.texts(json, "roles"), json.getBoolean("unrestricted"));
   }
 
   /** The answer over HTTP. */

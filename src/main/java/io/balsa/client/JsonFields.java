@@ -1,9 +1,10 @@
 package io.balsa.client;
 
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Locale;
 
-/** Fields that several options have. */
+/** Fields that several data objects have. */
 final class JsonFields {
   private static final String CONSISTENCY = "consistency";
 
@@ -29,5 +30,10 @@ final class JsonFields {
 
   private static String name(Consistency consistency) {
     return consistency.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** An array of texts. */
+  static List<String> texts(JsonObject json, String name) {
+    return json.getJsonArray(name).stream().map(String.class::cast).toList();
   }
 }

@@ -8,7 +8,6 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
@@ -42,24 +41,6 @@ public record ClientTls(KeyManagerFactory keys, TrustManagerFactory trust) {
   /** Whether any file was given. */
   public boolean isGiven() {
     return keys != null || trust != null;
-  }
-
-  /** For the HTTP client of the JDK. */
-  public SSLContext context() {
-    return LazyTls.of(this::load);
-  }
-
-  private SSLContext load() {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          keys == null ? null : keys.getKeyManagers(),
-          trust == null ? null : trust.getTrustManagers(),
-          null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has TLS", e);
-    }
   }
 
   private static KeyManagerFactory keys(Setting certFile, Setting keyFile)

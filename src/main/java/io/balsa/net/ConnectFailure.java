@@ -2,10 +2,10 @@ package io.balsa.net;
 
 import java.net.ConnectException;
 import java.net.UnknownHostException;
-import java.net.http.HttpTimeoutException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Says in words why a server could not be asked, whichever client has tried. */
@@ -22,23 +22,21 @@ public final class ConnectFailure {
     if (refused.isPresent()) {
       return "does not answer: " + refused.get();
     }
-    if (says(failure, "received no bytes", "Connection was closed")) {
+    if (says(failure, "Connection was closed")) {
       return "closed the connection: "
-          + (tls ? "does it want a client certificate?" : "is it an https URL?");
+          + (tls ? "does it want a certificate that its CA has signed?" : "is it an https URL?");
     }
     if (is(failure, UnknownHostException.class) || is(failure, UnresolvedAddressException.class)) {
       return "does not answer: its host name is unknown";
     }
-    if (is(failure, ConnectException.class) && !is(failure, HttpTimeoutException.class)) {
+    if (is(failure, ConnectException.class)) {
       return "does not answer: cannot connect";
     }
     if (is(failure, ClosedChannelException.class)) {
       return "does not answer: connection lost";
     }
-    // The stream of a body says only "closed", and has the timeout as its cause.
-    Throwable told =
-        causes(failure).filter(HttpTimeoutException.class::isInstance).findFirst().orElse(failure);
-    return "does not answer: " + ForeignText.of(told);
+    return "does not answer: "
+        + (is(failure, TimeoutException.class) ? "request timed out" : ForeignText.of(failure));
   }
 
   private static Stream<Throwable> causes(Throwable failure) {
@@ -49,9 +47,9 @@ public final class ConnectFailure {
     return causes(failure).anyMatch(type::isInstance);
   }
 
-  private static boolean says(Throwable failure, String... texts) {
+  private static boolean says(Throwable failure, String text) {
     return causes(failure)
         .map(cause -> String.valueOf(cause.getMessage()))
-        .anyMatch(message -> Stream.of(texts).anyMatch(message::contains));
+        .anyMatch(message -> message.contains(text));
   }
 }

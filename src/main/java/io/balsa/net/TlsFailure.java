@@ -94,9 +94,6 @@ public final class TlsFailure {
               ? "; does it require a certificate signed by its CA?"
               : "");
     }
-    if (text.contains("nrecognized SSL message")) { // The JDK's own client.
-      return NO_TLS;
-    }
     // The words of the JDK for a server that asked.
     return text.equals("Empty client certificate chain")
         ? "it presents no certificate from a trusted CA"

@@ -10,8 +10,10 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +119,22 @@ class KeyCommandsTest {
         .endsWith(",\"items\":[],\"count\":0}\n");
   }
 
+  @Test
+  void aLongRangeIsReadPageByPage() {
+    List<String> keys = IntStream.range(100, 150).mapToObj(i -> "paged/" + i).toList();
+    long last = keys.stream().mapToLong(key -> member.put(key, "v")).max().orElseThrow();
+
+    assertThat(keys("paged/", "--prefix", "--limit=40")).isEqualTo(keys.subList(0, 40));
+    assertThat(keys("paged/101", "paged/149")).isEqualTo(keys.subList(1, 49));
+    assertThat(keys("paged/", "--prefix", "--revision=" + (last - 1)))
+        .isEqualTo(keys.subList(0, 49));
+  }
+
+  private static List<String> keys(String... range) {
+    String[] get = Stream.concat(Stream.of("get"), Stream.of(range)).toArray(String[]::new);
+    return member.run(get).out().lines().skip(1).map(row -> row.split(" ")[0]).toList();
+  }
+
   private static String row(String key, long created, long changed, int version, String value) {
     return "%-7s %-8d %-8d %-8d -      %s".formatted(key, created, changed, version, value);
   }
@@ -170,6 +188,11 @@ class KeyCommandsTest {
     assertThat(member.run("put", "a", "b", "--lease", "77").err())
         .startsWith("balsa: refused: ")
         .contains("lease");
+    String peers = member.peerUrl;
+    assertEnds(
+        Console.run("put", "a", "b", "--endpoints", peers),
+        1,
+        "refused: " + peers + " answers 415");
     String closed = Ports.freeUrl();
     assertEnds(
         Console.run("put", "a", "b", "--endpoints", closed),
@@ -226,8 +249,7 @@ class KeyCommandsTest {
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
     assertThat(output).startsWith("applied: ");
     assertThat(member.run("get", "ключ").out()).isEqualTo("é?");
-    Set<String> heavy =
-        Set.of("org.apache.logging", "io.netty.channel", "com.hazelcast", "sun.security.ssl");
+    Set<String> heavy = Set.of("org.apache.logging", "com.hazelcast.instance", "sun.security.ssl");
     assertThat(
             Files.readAllLines(loaded).stream()
                 .map(line -> line.split(" ")[1])

@@ -8,10 +8,12 @@ import java.util.stream.Stream;
 /** Runs commands against one member. */
 final class MemberCommands {
   final String url;
+  final String peerUrl;
   final Vertx vertx;
 
   MemberCommands(TestMember member) {
     url = member.url();
+    peerUrl = member.config().listenPeerUrl().toString();
     vertx = member.vertx();
   }
 

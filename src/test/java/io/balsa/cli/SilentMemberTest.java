@@ -1,21 +1,14 @@
 package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.cli.ClusterOptions.Connection;
-import io.balsa.config.ClientTls;
-import io.balsa.data.Endpoint;
+import io.balsa.data.Refusal;
 import io.balsa.kit.TempVertx;
+import io.balsa.protocol.JsonText;
+import io.balsa.protocol.Problem;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.json.JsonObject;
-import java.io.InputStream;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,9 +16,6 @@ import org.junit.jupiter.api.Timeout;
 /** Commands at stand-ins for members that stop answering. */
 @Timeout(60)
 class SilentMemberTest {
-  private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final int LONG_BYTES = 1 << 20;
-
   @TempVertx private Vertx vertx;
 
   private String serve(Handler<HttpServerRequest> handler) {
@@ -36,30 +26,6 @@ class SilentMemberTest {
             .listen(0, "127.0.0.1")
             .await()
             .actualPort();
-  }
-
-  @Test
-  void aBodyThatStopsFailsAndOneThatIsNotReadWaits() throws Exception {
-    String url =
-        serve(
-            request -> {
-              switch (request.path()) {
-                case "/v3/kv/range" -> request.response().setChunked(true).write("{\"kvs\":[");
-                case "/long" -> request.response().end(Buffer.buffer(new byte[LONG_BYTES]));
-                default -> request.response().end();
-              }
-            });
-    ClientTls plain = ClientTls.of(Optional.empty(), Optional.empty(), Optional.empty());
-    ClusterClient client =
-        new ClusterClient(
-            new Connection(List.of(Endpoint.parse(url).orElseThrow()), plain, User.NOBODY));
-
-    try (InputStream unread = client.stream("/long", null, SECOND)) {
-      client.limitAnswers(SECOND.multipliedBy(2));
-      assertThatThrownBy(() -> client.read(new JsonObject(), new RangeReader(), item -> {}))
-          .hasMessage("the answer of " + url + " broke off: nothing received for 2 s");
-      assertThat(unread.readAllBytes()).hasSize(LONG_BYTES);
-    }
   }
 
   /** The second member's refusal ends the command, which it does only if it gets there in time. */
@@ -78,7 +44,11 @@ class SilentMemberTest {
         serve(
             request -> {
               if (request.path().endsWith("/keepalive")) {
-                request.response().setStatusCode(404).end("{\"detail\":\"it was revoked\"}");
+                request
+                    .response()
+                    .setStatusCode(404)
+                    .putHeader("Content-Type", Problem.CONTENT_TYPE)
+                    .end(JsonText.of(Problem.of(Refusal.LEASE_NOT_FOUND, "it was revoked")::write));
               } else {
                 request.response().setStatusCode(isFrozen.get() ? 200 : 503).end();
               }

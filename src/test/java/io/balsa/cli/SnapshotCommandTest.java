@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code snapshot save} when something is wrong. */
 class SnapshotCommandTest {
@@ -92,6 +94,15 @@ class SnapshotCommandTest {
     assertThat(console.err()).contains(url + " does not answer: nothing received for");
     assertThat(console.exitCode()).isEqualTo(1);
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"<html>", "[]", "{\"result\":{\"blob\":", "{\"result\":{\"blob\":\"%\"}}"})
+  void anotherFormatIsRefused(String answer) {
+    String url = serve(LEADER, request -> request.response().end(answer));
+
+    assertThat(save(url).err()).isEqualTo("balsa: " + url + " answers unlike a Balsa member\n");
   }
 
   @Test

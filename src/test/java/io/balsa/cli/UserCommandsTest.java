@@ -1,26 +1,24 @@
 package io.balsa.cli;
 
+import static io.balsa.cli.ClusterOptions.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.client.BalsaClientOptions;
 import io.balsa.config.BadSettingException;
-import io.balsa.config.ClientTls;
-import io.balsa.data.Endpoint;
 import io.balsa.doctor.Commands;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,13 +44,17 @@ class UserCommandsTest {
   }
 
   private static Console run(Map<String, String> environment, String file, String... more) {
-    String[] arguments = new String[4 + more.length];
-    arguments[0] = "snapshot";
-    arguments[1] = "save";
-    arguments[2] = dir.resolve(file).toString();
-    arguments[3] = "--endpoints=" + url;
-    System.arraycopy(more, 0, arguments, 4, more.length);
-    return Console.run(environment, arguments);
+    return Console.run(
+        environment,
+        with(more, "snapshot", "save", dir.resolve(file).toString(), "--endpoints=" + url));
+  }
+
+  private static Console compare(String... users) {
+    return Console.run(with(users, "compare", "--from", url, "--to", url));
+  }
+
+  private static String[] with(String[] more, String... command) {
+    return Stream.concat(Stream.of(command), Stream.of(more)).toArray(String[]::new);
   }
 
   private static void assertFails(Console console, int exitCode, String line) {
@@ -61,45 +63,13 @@ class UserCommandsTest {
 
   @Test
   void aMeasurementLogsIn() {
-    String[] bench = {
-      "bench", "put", "--endpoints", url, "--seconds=1", "--warm-up=0", "--rate=5", "--user"
-    };
-    String[] root = Arrays.copyOf(bench, bench.length + 1);
-    root[bench.length] = "root:rootpw";
-    String[] stranger = Arrays.copyOf(bench, bench.length + 1);
-    stranger[bench.length] = "u:upw";
+    String[] options = {"--endpoints", url, "--seconds=1", "--warm-up=0", "--rate=5"};
 
-    assertThat(Console.run(root).exitCode()).isZero();
-    Console refused = Console.run(stranger);
+    assertThat(Console.run(with(options, "bench", "put", "--user=root:rootpw")).exitCode())
+        .isZero();
+    Console refused = Console.run(with(options, "bench", "put", "--user=u:upw"));
     assertThat(refused.out()).contains("\nfailed 5: etcdserver: permission denied\n");
     assertThat(refused.exitCode()).isEqualTo(1);
-  }
-
-  @Test
-  void aLongCommandLogsInAgainWhenItsTokenEnds() throws Exception {
-    ClientTls plain = ClientTls.of(Optional.empty(), Optional.empty(), Optional.empty());
-    ClusterClient client =
-        new ClusterClient(
-            new ClusterOptions.Connection(
-                List.of(Endpoint.parse(url).orElseThrow()), plain, new User("u", "upw")));
-    String id =
-        client
-            .write(
-                "POST",
-                "/v1/leases",
-                BodyPublishers.ofString("{\"ttlSeconds\":600}"),
-                Outcomes.JSON_BODY)
-            .getString("id");
-    TestUsers users = new TestUsers(url);
-
-    // That ends the tokens of the user.
-    users.post(users.token("root"), "auth/user/changepw", "{'name':'u','password':'upw'}");
-
-    assertThat(
-            client
-                .write("POST", "/v1/leases/" + id + "/keepalive", BodyPublishers.noBody())
-                .getString("id"))
-        .isEqualTo(id);
   }
 
   @Test
@@ -212,42 +182,32 @@ class UserCommandsTest {
 
   @Test
   void storesAreComparedOnBehalfOfTheirUsers() {
-    String[] both = {"compare", "--from", url, "--to", url};
-    assertThat(compare(both, "--from-user=root:rootpw", "--to-user=root:rootpw").out())
+
+    assertThat(compare("--from-user=root:rootpw", "--to-user=root:rootpw").out())
         .contains("equal: ");
     assertFails(
-        compare(both, "--from-user=u:upw", "--to-user=root:rootpw"),
+        compare("--from-user=u:upw", "--to-user=root:rootpw"),
         1,
         "from: " + url + ": etcdserver: permission denied\n");
     assertFails(
-        compare(both, "--from-user=root:rootpw"),
-        1,
-        "to: " + url + ": etcdserver: user name is empty\n");
+        compare("--from-user=root:rootpw"), 1, "to: " + url + ": etcdserver: user name is empty\n");
     assertFails(
-        compare(both, "--from-user=root:rootpw", "--to-user=root:no"),
-        1,
-        "to: " + url + ": " + FAILED);
-  }
-
-  private static Console compare(String[] both, String... more) {
-    String[] arguments = new String[both.length + more.length];
-    System.arraycopy(both, 0, arguments, 0, both.length);
-    System.arraycopy(more, 0, arguments, both.length, more.length);
-    return Console.run(arguments);
+        compare("--from-user=root:rootpw", "--to-user=root:no"), 1, "to: " + url + ": " + FAILED);
   }
 
   @Test
   void aPasswordIsAskedForAndNeverPrinted() throws Exception {
-    User asked = User.of("--user", "u", name -> "of " + name);
-    assertThat(asked.password()).isEqualTo("of u");
-    assertThat(asked).hasToString("u");
-    assertThat(User.of("--user", "u:a:b", name -> null)).isEqualTo(new User("u", "a:b"));
-    assertThat(User.of("--user", "u:", name -> "x").password()).isEmpty();
-    assertThat(User.of("BALSA_USER", "", name -> "x")).isEqualTo(User.NOBODY);
-    assertThatThrownBy(() -> User.of("--user", ":secret", name -> "x"))
+    BalsaClientOptions asked = login("--user", "u", name -> "of " + name);
+
+    assertThat(asked.getPassword()).isEqualTo("of u");
+    assertThat(asked.toString()).doesNotContain("of u");
+    assertThat(login("--user", "u:a:b", name -> null).getPassword()).isEqualTo("a:b");
+    assertThat(login("--user", "u:", name -> "x").getPassword()).isEmpty();
+    assertThat(login("BALSA_USER", "", name -> "x").getUser()).isNull();
+    assertThatThrownBy(() -> login("--user", ":secret", name -> "x"))
         .isInstanceOf(BadSettingException.class)
         .hasMessageNotContaining("secret");
-    assertThatThrownBy(() -> User.of("--user", "u", name -> null))
+    assertThatThrownBy(() -> login("--user", "u", name -> null))
         .isInstanceOf(BadSettingException.class)
         .hasMessageContaining("no terminal");
   }

@@ -1,7 +1,5 @@
 package io.balsa.cli.server;
 
-import io.balsa.cli.BalsaCommand;
-import io.balsa.cli.CommandException;
 import io.balsa.config.MemberConfig;
 import io.balsa.config.ProcessConfig;
 import io.balsa.discovery.HazelcastDiscovery;
@@ -47,6 +45,15 @@ public final class Launch {
     STOP_FAILED
   }
 
+  /** A member cannot start, or had to stop; the message is the reason. */
+  public static final class Failure extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private Failure(String reason) {
+      super(reason);
+    }
+  }
+
   /** Starts one member; completes when it serves. */
   interface Starter {
     Future<Running> start(Vertx vertx, MemberConfig config);
@@ -86,10 +93,10 @@ public final class Launch {
    *
    * @param err for the reason why members ended
    * @param serving called once all members serve
-   * @return the exit code
+   * @throws Failure when one cannot start, or had to stop
    */
-  public static int run(List<MemberConfig> configs, Logger log, PrintWriter err, Runnable serving)
-      throws CommandException {
+  public static void run(List<MemberConfig> configs, Logger log, PrintWriter err, Runnable serving)
+      throws Failure {
     LostThread lostThread = new LostThread(log);
     Thread.setDefaultUncaughtExceptionHandler(lostThread);
     TraceExport traces =
@@ -109,7 +116,7 @@ public final class Launch {
               }
               ServerLog.drain();
               // The JVM would exit with 143, which service managers take for a failure.
-              Runtime.getRuntime().halt(inTime ? BalsaCommand.OK : BalsaCommand.FAILED);
+              Runtime.getRuntime().halt(inTime ? 0 : 1);
             },
             "balsa-stop");
     Runtime.getRuntime().addShutdownHook(hook);
@@ -134,16 +141,15 @@ public final class Launch {
               + config.dataDir()
               + " can be deleted");
     }
-    return BalsaCommand.OK;
   }
 
   /**
    * Starts all members, returns when all were removed from their cluster, and stops everything in
    * any case.
    *
-   * @throws CommandException when one cannot start, or had to stop
+   * @throws Failure when one cannot start, or had to stop
    */
-  void await(List<MemberConfig> configs, Runnable serving) throws CommandException {
+  void await(List<MemberConfig> configs, Runnable serving) throws Failure {
     try {
       get(
           Future.all(
@@ -246,14 +252,14 @@ public final class Launch {
     }
   }
 
-  private static void get(Future<?> future) throws CommandException {
+  private static void get(Future<?> future) throws Failure {
     try {
       future.toCompletionStage().toCompletableFuture().get();
     } catch (ExecutionException e) {
-      throw new CommandException(reason(e));
+      throw new Failure(reason(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CommandException("interrupted");
+      throw new Failure("interrupted");
     }
   }
 

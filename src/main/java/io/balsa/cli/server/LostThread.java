@@ -1,6 +1,5 @@
 package io.balsa.cli.server;
 
-import io.balsa.cli.BalsaCommand;
 import io.balsa.data.Text;
 import io.balsa.logging.ServerLog;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +46,7 @@ final class LostThread implements Thread.UncaughtExceptionHandler {
       ServerLog.drain();
     } finally {
       if (failure instanceof Error) {
-        Runtime.getRuntime().halt(BalsaCommand.FAILED);
+        Runtime.getRuntime().halt(1);
       }
     }
   }

@@ -11,10 +11,11 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.StreamResetException;
+import java.util.concurrent.TimeoutException;
 
 /** One attempt at a request, on the context on which it is started. Its failure is a fault. */
 abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
-  private static final int ANSWER_BYTES_MAX = 256 << 20;
+  static final long ANSWER_BYTES_MAX = 256 << 20;
   private static final long CANCEL = 8; // RFC 9113 §7.
   private static final long REFUSED_STREAM = 7; // It was not looked at (RFC 9113 §8.7).
 
@@ -67,10 +68,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
       return;
     }
     if (connected.failed()) {
-      fail(
-          connected.cause() instanceof FaultException told
-              ? told.fault()
-              : Fault.notSent(endpoint + ": " + reason(connected.cause())));
+      fail(unreachable(endpoint, connected.cause()));
       return;
     }
     request = connected.result();
@@ -87,27 +85,35 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
 
   private void late() {
     String limit = " within " + limitMillis + " ms";
-    fail(
+    Fault fault =
         request == null
             ? Fault.notSent(endpoint + ": no connection" + limit)
-            : Fault.timeout(endpoint + ": no answer" + limit));
+            : Fault.timeout(endpoint + ": no answer" + limit);
+    fail(fault.because(new TimeoutException()));
+  }
+
+  /** The fault of a request that got no connection, or no token. */
+  static Fault unreachable(Endpoint endpoint, Throwable cause) {
+    return cause instanceof FaultException told
+        ? told.fault()
+        : Fault.notSent(endpoint + ": " + reason(cause)).because(cause);
   }
 
   private Fault broken(Throwable cause) {
     String detail = endpoint + ": " + reason(cause);
     return cause instanceof StreamResetException reset && reset.getCode() == REFUSED_STREAM
         ? Fault.notSent(detail)
-        : Fault.lost(detail);
+        : Fault.lost(detail).because(cause);
   }
 
   /** Reads the whole answer, or fails. */
   final void collect(HttpClientResponse response) {
-    Buffer[] body = {null};
+    Buffer body = Buffer.buffer();
     response.handler(
         chunk -> {
-          body[0] = body[0] == null ? chunk : grown(body[0], chunk);
-          if (body[0].length() > ANSWER_BYTES_MAX) {
-            fail(Fault.badAnswer(endpoint + ": an answer of more than " + ANSWER_BYTES_MAX + " B"));
+          Fault tooLong = checkLength(body.appendBuffer(chunk).length());
+          if (tooLong != null) {
+            fail(tooLong);
           }
         });
     response.exceptionHandler(cause -> fail(broken(cause)));
@@ -115,22 +121,21 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
         none -> {
           whole = true;
           if (!settled) {
-            read(
-                new HttpAnswer(
-                    response.statusCode(),
-                    response.headers(),
-                    body[0] == null ? Buffer.buffer() : body[0]));
+            read(new HttpAnswer(response.statusCode(), response.headers(), body));
           }
         });
   }
 
-  private static Buffer grown(Buffer body, Buffer chunk) {
-    return Buffer.buffer(body.length() + chunk.length()).appendBuffer(body).appendBuffer(chunk);
+  /** The fault of an answer that has reached this length; null if it may go on. */
+  Fault checkLength(long bytes) {
+    return bytes > ANSWER_BYTES_MAX
+        ? Fault.badAnswer(endpoint + ": an answer of more than " + ANSWER_BYTES_MAX + " B")
+        : null;
   }
 
   /** Takes a whole answer. What is no result is a fault. */
   void read(HttpAnswer reply) {
-    fail(Fault.of(reply.status(), reply.headers().get(HttpHeaders.CONTENT_TYPE), reply.body()));
+    fail(reply.fault());
   }
 
   final void succeed(T result) {

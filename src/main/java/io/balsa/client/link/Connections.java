@@ -31,12 +31,13 @@ import org.slf4j.LoggerFactory;
 /**
  * The connections to all endpoints, HTTP/2. Watches have their own: what they deliver must not
  * stand in the way of answers. An endpoint that answers in HTTP/1.1, as many proxies do, gets a
- * connection for each request instead. Any thread.
+ * connection for each request instead. So does a backup, which the small window of a stream would
+ * slow down. Any thread.
  */
 final class Connections {
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
   private static final RefusedHandshakes REFUSED = new RefusedHandshakes("cannot connect");
-  private static final int CONNECT_MILLIS_MAX = 2_000;
+
   private static final int CONNECTIONS_PER_ENDPOINT = 1;
   private static final int WATCH_CONNECTIONS_PER_ENDPOINT = 16;
   private static final int HTTP1_CONNECTIONS_PER_ENDPOINT = 2_048; // Each watch takes one.
@@ -46,9 +47,16 @@ final class Connections {
   // More than all streams of a connection together may hold: none that is paused stops another.
   private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
 
+  /** Each kind has its own connections. */
+  enum Traffic {
+    REQUEST,
+    WATCH,
+    BACKUP
+  }
+
   private final HttpClientAgent requests;
   private final HttpClientAgent watches;
-  private final HttpClientAgent http1; // Without TLS, which agrees on the version itself.
+  private final HttpClientAgent http1;
   private final Set<Endpoint> withoutHttp2 = ConcurrentHashMap.newKeySet();
   private final Future<Certificates> certificates; // Null where there are no files.
   private final HostLookup hosts;
@@ -58,24 +66,29 @@ final class Connections {
   /**
    * Connects when it is used.
    *
+   * @param base the version of HTTP, the longest wait for a connection, and certificates that are
+   *     no files
    * @throws IllegalArgumentException naming the option that breaks a rule
    */
-  Connections(Vertx vertx, BalsaClientOptions options) {
+  Connections(Vertx vertx, BalsaClientOptions options, HttpClientOptions base) {
     connectMillis =
-        (int) Math.min(CONNECT_MILLIS_MAX, Math.max(1, options.getRequestTimeoutMillis() / 2));
+        (int)
+            Math.min(base.getConnectTimeout(), Math.max(1, options.getRequestTimeoutMillis() / 2));
     HttpClientOptions http =
-        new HttpClientOptions()
-            .setProtocolVersion(HttpVersion.HTTP_2)
-            .setHttp2ClearTextUpgrade(false)
-            .setUseAlpn(true)
+        new HttpClientOptions(base)
+            .setMaxChunkSize(STREAM_WINDOW_BYTES)
             .setTcpNoDelay(true)
             .setConnectTimeout(connectMillis)
             .setKeepAliveTimeout(IDLE_SECONDS_MAX)
             .setHttp2KeepAliveTimeout(IDLE_SECONDS_MAX)
             .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
             .setInitialSettings(new Http2Settings().setInitialWindowSize(STREAM_WINDOW_BYTES));
-    http1 = client(vertx, new HttpClientOptions(http).setProtocolVersion(HttpVersion.HTTP_1_1), 1);
     trust(http, options);
+    http1 =
+        client(
+            vertx,
+            new HttpClientOptions(http).setProtocolVersion(HttpVersion.HTTP_1_1).setUseAlpn(false),
+            1);
     requests = client(vertx, http, CONNECTIONS_PER_ENDPOINT);
     watches = client(vertx, http, WATCH_CONNECTIONS_PER_ENDPOINT);
     certificates = certificates(vertx, options);
@@ -143,7 +156,10 @@ final class Connections {
 
   private Future<?> renew(TlsMaterial pem) {
     ClientSSLOptions tls = TlsMaterial.client(pem.keyCert(), pem.trust());
-    return Future.join(requests.updateSSLOptions(tls), watches.updateSSLOptions(tls));
+    return Future.join(
+        requests.updateSSLOptions(tls),
+        watches.updateSSLOptions(tls),
+        http1.updateSSLOptions(tls.copy().setUseAlpn(false)));
   }
 
   private static String readable(String name, String file) {
@@ -160,7 +176,7 @@ final class Connections {
    * @param limitMillis how long to wait for a connection at most
    */
   Future<HttpClientRequest> request(
-      boolean watch, Endpoint endpoint, Ask ask, String target, long limitMillis) {
+      Traffic traffic, Endpoint endpoint, Ask ask, String target, long limitMillis) {
     long timeoutMillis = Math.min(limitMillis, connectMillis);
     RequestOptions request =
         new RequestOptions()
@@ -174,7 +190,7 @@ final class Connections {
     try {
       return addresses
           .find(endpoint, timeoutMillis)
-          .compose(address -> connect(watch, endpoint, request.setServer(address)))
+          .compose(address -> connect(traffic, endpoint, request.setServer(address)))
           .map(connected -> connected.exceptionHandler(Connections::broke))
           .recover(failure -> Future.failedFuture(TlsFailure.ofConnecting(endpoint.tls(), failure)))
           .onFailure(failure -> REFUSED.handle(endpoint, failure))
@@ -185,11 +201,11 @@ final class Connections {
   }
 
   private Future<HttpClientRequest> connect(
-      boolean watch, Endpoint endpoint, RequestOptions request) {
-    if (withoutHttp2.contains(endpoint)) {
+      Traffic traffic, Endpoint endpoint, RequestOptions request) {
+    if (traffic == Traffic.BACKUP || withoutHttp2.contains(endpoint)) {
       return http1.request(request);
     }
-    return (watch ? watches : requests)
+    return (traffic == Traffic.WATCH ? watches : requests)
         .request(request)
         .recover(
             failure -> {

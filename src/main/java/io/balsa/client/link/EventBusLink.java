@@ -34,6 +34,9 @@ public final class EventBusLink extends RemoteLink {
   @Override
   public Future<JsonObject> call(
       RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
+    if (kind.busName() == null) {
+      return Future.failedFuture(Fault.notOnEventBus().asRefused());
+    }
     JsonObject body = JsonField.encoded(document);
     return repeat(
         effect,

@@ -13,8 +13,10 @@ import io.vertx.core.json.JsonObject;
  * @param status the HTTP status that it has, or that stands for it
  * @param kind a stable name, for programs
  * @param detail for people
+ * @param cause the failure of the connection; null if there was none
  */
-record Fault(Certainty certainty, int status, String kind, String detail) {
+record Fault(Certainty certainty, int status, String kind, String detail, Throwable cause) {
+  private static final int FORBIDDEN = 403;
   private static final int UNAUTHENTICATED = 401;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int INTERNAL_ERROR = 500;
@@ -34,6 +36,15 @@ record Fault(Certainty certainty, int status, String kind, String detail) {
     UNKNOWN,
     /** Nothing came back that Balsa could have said. */
     LOST
+  }
+
+  Fault(Certainty certainty, int status, String kind, String detail) {
+    this(certainty, status, kind, detail, null);
+  }
+
+  /** The same with a cause. */
+  Fault because(Throwable failure) {
+    return new Fault(certainty, status, kind, detail, failure);
   }
 
   /** There was no connection. */
@@ -70,6 +81,14 @@ record Fault(Certainty certainty, int status, String kind, String detail) {
   static Fault loginRefused(int status, String detail) {
     Fault told = refused(status, LOGIN_REFUSED, detail);
     return told.isTransient() ? told : refused(UNAUTHENTICATED, LOGIN_REFUSED, detail);
+  }
+
+  /** An administrative request of a client over the event bus. */
+  static Fault notOnEventBus() {
+    return refused(
+        FORBIDDEN,
+        "not-on-event-bus",
+        "the event bus does not carry administration: use BalsaClient.create, or the client of an embedded member");
   }
 
   /** This member cannot serve a watch now; another may. */
@@ -126,7 +145,7 @@ record Fault(Certainty certainty, int status, String kind, String detail) {
 
   /** The same of a request that waited for the one which failed so. */
   Fault beforeSending() {
-    return isUncertain() ? new Fault(Certainty.NOT_SENT, status, kind, detail) : this;
+    return isUncertain() ? new Fault(Certainty.NOT_SENT, status, kind, detail, cause) : this;
   }
 
   /** Whether the request may have been done, or may yet be. */

@@ -2,6 +2,25 @@ package io.balsa.client.link;
 
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 
 /** A whole answer. */
-record HttpAnswer(int status, MultiMap headers, Buffer body) {}
+public record HttpAnswer(int status, MultiMap headers, Buffer body) {
+  /** Whether it has status 200. */
+  public boolean isOk() {
+    return status == 200;
+  }
+
+  /** The same, if it is a result of {@code /v1}. */
+  HttpAnswer ok() throws FaultException {
+    if (!isOk()) {
+      throw new FaultException(fault());
+    }
+    return this;
+  }
+
+  /** What it says if it is no result. */
+  Fault fault() {
+    return Fault.of(status, headers.get(HttpHeaders.CONTENT_TYPE), body);
+  }
+}

@@ -1,15 +1,21 @@
 package io.balsa.client.link;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.Membership;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.link.Connections.Traffic;
 import io.balsa.data.Endpoint;
+import io.balsa.data.Refusal;
+import io.balsa.net.Http2Client;
 import io.balsa.protocol.JsonField;
+import io.balsa.protocol.Problem;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -17,18 +23,19 @@ import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * A cluster over the network: its HTTP API at any of several endpoints. It asks one of them as long
  * as that works, then the next.
  */
-public final class HttpLink extends RemoteLink {
+public sealed class HttpLink extends RemoteLink permits CommandLink {
   private static final String ANY = "*";
+  private static final int CONNECT_MILLIS_MAX = 2_000;
+  private static final long BACKUP_IDLE_MILLIS = 30_000;
 
-  private final Endpoints endpoints;
-  private final Connections connections;
-  private final Login login; // Null for nobody in particular.
+  final Endpoints endpoints;
+  final Connections connections;
+  final Login login; // Null for nobody in particular.
 
   /**
    * Connects when it is used.
@@ -40,6 +47,14 @@ public final class HttpLink extends RemoteLink {
   }
 
   HttpLink(Vertx vertx, BalsaClientOptions options, ClientLimits limits) {
+    this(
+        vertx,
+        options,
+        limits,
+        Http2Client.options(null, null).setConnectTimeout(CONNECT_MILLIS_MAX));
+  }
+
+  HttpLink(Vertx vertx, BalsaClientOptions options, ClientLimits limits, HttpClientOptions base) {
     super(vertx, options.getRequestTimeoutMillis(), limits);
     boolean tls = options.getTrustedCaFile() != null || options.getCertFile() != null;
     endpoints = Endpoints.of(options.getEndpoints(), tls);
@@ -47,7 +62,7 @@ public final class HttpLink extends RemoteLink {
       throw new IllegalArgumentException(
           "requestTimeoutMillis: found " + requestTimeoutMillis + ", expected 1 or more");
     }
-    connections = new Connections(vertx, options);
+    connections = new Connections(vertx, options, base);
     login = Login.of(vertx, connections, options);
   }
 
@@ -60,19 +75,71 @@ public final class HttpLink extends RemoteLink {
     } catch (IllegalArgumentException e) {
       return Future.failedFuture(new RefusedException(400, "invalid", e.getMessage()));
     }
-    Function<HttpAnswer, JsonObject> reader =
-        kind == RequestKind.GET
-            ? reply -> item(JsonField.find(document, "key").orElseThrow(), reply)
-            : reply -> new JsonObject(reply.body());
-    Future<JsonObject> answer =
-        repeat(
-            effect,
-            (endpoint, limitMillis) -> {
-              String target = ask.target(memberMillis(limitMillis));
-              return new AnswerAttempt<>(vertx, endpoint, limitMillis, reader)
-                  .start(request(false, endpoint, ask, target, limitMillis), ask.body());
-            });
-    return kind == RequestKind.GET ? answer.recover(HttpLink::notFound) : answer;
+    if (kind == RequestKind.GET) {
+      return send(ask, effect, false, reply -> item(JsonField.get(document, "key"), reply.ok()))
+          .recover(HttpLink::notFound);
+    }
+    return send(ask, effect, kind == RequestKind.RANGE, reply -> new JsonObject(reply.ok().body()));
+  }
+
+  /** Sends a request, with retries and failover. */
+  <T> Future<T> send(Ask ask, Effect effect, boolean isPage, AnswerAttempt.Reader<T> reader) {
+    return repeat(
+        effect,
+        (endpoint, limitMillis) -> {
+          String target = ask.target(memberMillis(limitMillis));
+          return new AnswerAttempt<>(vertx, endpoint, limitMillis, isPage, reader(endpoint, reader))
+              .start(request(Traffic.REQUEST, endpoint, ask, target, limitMillis), ask.body());
+        });
+  }
+
+  /** What reads the answers of this endpoint. */
+  <T> AnswerAttempt.Reader<T> reader(Endpoint endpoint, AnswerAttempt.Reader<T> reader) {
+    return reader;
+  }
+
+  @Override
+  public Future<Membership> updateMember(String member, List<String> peerUrls) {
+    return members()
+        .compose(
+            before ->
+                before
+                    .find(member)
+                    .map(found -> update(before, found.id(), peerUrls))
+                    .orElseGet(() -> Future.failedFuture(noSuchMember(member))));
+  }
+
+  private Future<Membership> update(Membership before, String id, List<String> peerUrls) {
+    return send(
+        EtcdGateway.updateMember(id, peerUrls),
+        Effect.WRITE,
+        false,
+        reply -> EtcdGateway.updated(EtcdGateway.result(reply), before, id));
+  }
+
+  private static RefusedException noSuchMember(String member) {
+    return Fault.of(Problem.of(Refusal.MEMBER_NOT_FOUND, "no member has the name or id " + member))
+        .asRefused();
+  }
+
+  @Override
+  public Future<Backup> backup() {
+    return backup(endpoints.current(), true, BACKUP_IDLE_MILLIS);
+  }
+
+  /**
+   * Begins a backup of any member.
+   *
+   * @param needsLeader whether a member without a leader refuses it as {@code no-leader}
+   * @param idleMillis the longest silence of the member
+   */
+  public Future<Backup> backup(Endpoint member, boolean needsLeader, long idleMillis) {
+    Ask ask =
+        EtcdGateway.ask("maintenance/snapshot", new JsonObject())
+            .header("Grpc-Metadata-hasleader", Boolean.toString(needsLeader));
+    return request(Traffic.BACKUP, member, ask, ask.target(), requestTimeoutMillis)
+        .recover(cause -> Future.failedFuture(Attempt.unreachable(member, cause).asRefused()))
+        .map(request -> new HttpBackup(vertx, member, request, ask, idleMillis));
   }
 
   /** Puts each field of a request where HTTP has it. */
@@ -162,7 +229,7 @@ public final class HttpLink extends RemoteLink {
         (endpoint, limitMillis) ->
             new WatchAttempt(
                     vertx, endpoint, limitMillis, limits, sink, () -> endpoints.leave(endpoint))
-                .start(request(true, endpoint, ask, ask.target(), limitMillis), null));
+                .start(request(Traffic.WATCH, endpoint, ask, ask.target(), limitMillis), null));
   }
 
   @Override
@@ -213,16 +280,16 @@ public final class HttpLink extends RemoteLink {
 
   /** A request that can be sent, with the token of the user if there is one. */
   private Future<HttpClientRequest> request(
-      boolean watch, Endpoint endpoint, Ask ask, String target, long limitMillis) {
+      Traffic traffic, Endpoint endpoint, Ask ask, String target, long limitMillis) {
     if (login == null) {
-      return connections.request(watch, endpoint, ask, target, limitMillis);
+      return connections.request(traffic, endpoint, ask, target, limitMillis);
     }
     return login
         .token(endpoint, Repetition.limitMillis(limitMillis, endpoints.count()))
         .compose(
             token ->
                 connections
-                    .request(watch, endpoint, ask, target, limitMillis)
+                    .request(traffic, endpoint, ask, target, limitMillis)
                     .map(
                         request ->
                             token == null

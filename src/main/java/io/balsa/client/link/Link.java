@@ -6,6 +6,7 @@ import io.balsa.client.GetOptions;
 import io.balsa.client.Identity;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LeaseInfo;
+import io.balsa.client.Membership;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.RangeOptions;
@@ -20,6 +21,7 @@ import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 
 /**
  * One way to reach a cluster. Every request is answered within the link's request timeout; futures
@@ -113,6 +115,23 @@ public interface Link {
     return call(RequestKind.WHO_AM_I, new JsonObject(), Effect.READ, null).map(Identity::new);
   }
 
+  /** The members, as known to the one that answers. */
+  default Future<Membership> members() {
+    return call(RequestKind.MEMBERS, new JsonObject(), Effect.READ, null).map(Membership::new);
+  }
+
+  /** Changes the peer URLs of a member, which is given by name or id. */
+  default Future<Membership> updateMember(String member, List<String> peerUrls) {
+    return Future.failedFuture(Fault.notOnEventBus().asRefused());
+  }
+
+  /**
+   * Begins a backup of the member that serves this link. It must be used on the caller's context.
+   */
+  default Future<Backup> backup() {
+    return Future.failedFuture(Fault.notOnEventBus().asRefused());
+  }
+
   private Future<JsonObject> write(RequestKind kind, JsonObject document, OnceKey once) {
     return call(kind, document, once == null ? Effect.WRITE : Effect.WRITE_ONCE, once);
   }
@@ -169,6 +188,22 @@ public interface Link {
     void credit(long bytes);
 
     /** Ends it; the sink is not called any more. */
+    void close();
+  }
+
+  /** A snapshot file that is read part by part. */
+  interface Backup {
+    /**
+     * Bytes of the file.
+     *
+     * @param remainingBytes an estimate of what follows
+     */
+    record Part(Buffer bytes, long remainingBytes) {}
+
+    /** The next part, which may be empty; null after the last. One call at a time. */
+    Future<Part> next();
+
+    /** Releases it. Not while a part is awaited. */
     void close();
   }
 }

@@ -4,9 +4,11 @@ import io.balsa.bus.Addresses;
 import io.balsa.bus.CollectedWatch;
 import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
+import io.balsa.client.Membership;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
@@ -24,6 +26,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * A member in the same Vert.x: requests go to its replica over the local event bus, all of one turn
@@ -69,19 +73,41 @@ public final class LocalLink implements Link {
   @Override
   public Future<JsonObject> call(
       RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
+    return call(document, fields -> Requests.read(kind, fields, name(once), limits));
+  }
+
+  @Override
+  public Future<Membership> updateMember(String member, List<String> peerUrls) {
+    JsonObject document = new JsonObject().put("member", member).put("peerUrls", peerUrls);
+    return call(document, Requests::memberUpdate).map(Membership::new);
+  }
+
+  @Override
+  public Future<Backup> backup() {
+    return Future.succeededFuture(new LocalBackup(this::ask));
+  }
+
+  private Future<Reply> ask(Request request) {
+    Context caller = Vertx.currentContext();
+    Promise<Reply> promise = Promise.promise();
+    home.runOnContext(none -> send(request, Function.identity(), caller, promise));
+    return promise.future();
+  }
+
+  private Future<JsonObject> call(JsonObject document, Function<Fields, Requests.Asked> reader) {
     Context caller = Vertx.currentContext();
     Promise<JsonObject> promise = Promise.promise();
     home.runOnContext(
         none -> {
           try {
             Fields fields = Fields.local(document);
-            Requests.Asked asked = Requests.read(kind, fields, name(once), limits);
+            Requests.Asked asked = reader.apply(fields);
             fields.end();
-            collector.call(
+            send(
                 asked.request(),
-                requestTimeoutMillis,
-                action -> on(caller, action),
-                reply -> complete(promise, asked, reply));
+                reply -> JsonTree.local(json -> asked.write(reply, json)),
+                caller,
+                promise);
           } catch (ProblemException e) {
             on(caller, () -> promise.fail(Fault.of(e.problem()).asException()));
           } catch (RuntimeException | Error e) {
@@ -96,14 +122,20 @@ public final class LocalLink implements Link {
     return once == null ? null : new Once(HexId.parse(once.session(), "session"), once.sequence());
   }
 
-  private static void complete(Promise<JsonObject> promise, Requests.Asked asked, Reply reply) {
-    if (reply instanceof Reply.Refused refused) {
-      promise.fail(Fault.of(Problem.of(refused)).asException());
-    } else {
-      Future.succeededFuture()
-          .map(none -> JsonTree.local(json -> asked.write(reply, json)))
-          .onComplete(promise);
-    }
+  /** Sends at home, and makes the result on the caller's context. */
+  private <T> void send(
+      Request request, Function<Reply, T> result, Context caller, Promise<T> promise) {
+    collector.call(
+        request,
+        requestTimeoutMillis,
+        action -> on(caller, action),
+        reply -> {
+          if (reply instanceof Reply.Refused refused) {
+            promise.fail(Fault.of(Problem.of(refused)).asException());
+          } else {
+            Future.succeededFuture(reply).map(result).onComplete(promise);
+          }
+        });
   }
 
   private void on(Context context, Runnable action) {

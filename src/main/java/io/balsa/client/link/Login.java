@@ -1,15 +1,13 @@
 package io.balsa.client.link;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.link.Connections.Traffic;
 import io.balsa.data.Endpoint;
+import io.balsa.data.Text;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
@@ -20,17 +18,21 @@ import java.util.Objects;
  * any more: once, however many requests wait for it. Any thread.
  */
 final class Login {
+  private static final int NOT_ENABLED = 9; // The only reason with this code.
+
   private final Vertx vertx;
   private final Context home; // Of its own: that of a caller may end.
   private final Connections connections;
+  private final String user;
   private final Ask ask;
   private Future<String> token; // Null while there is none; has null where none is needed.
   private Endpoint asked; // For that token.
 
-  private Login(Vertx vertx, Connections connections, Ask ask) {
+  private Login(Vertx vertx, Connections connections, String user, Ask ask) {
     this.vertx = vertx;
     this.home = ((VertxInternal) vertx).createEventLoopContext();
     this.connections = connections;
+    this.user = user;
     this.ask = ask;
   }
 
@@ -44,11 +46,7 @@ final class Login {
             .put("name", options.getUser())
             .put("password", Objects.requireNonNullElse(options.getPassword(), ""));
     return new Login(
-        vertx,
-        connections,
-        new Ask(HttpMethod.POST, "/v3/auth/authenticate")
-            .header(HttpHeaders.CONTENT_TYPE, "application/json")
-            .body(body.toBuffer()));
+        vertx, connections, options.getUser(), EtcdGateway.ask("auth/authenticate", body));
   }
 
   /**
@@ -79,9 +77,9 @@ final class Login {
     Promise<String> promise = Promise.promise();
     home.runOnContext(
         none ->
-            new TokenAttempt(vertx, endpoint, limitMillis)
+            new AnswerAttempt<>(vertx, endpoint, limitMillis, false, reply -> read(endpoint, reply))
                 .start(
-                    connections.request(false, endpoint, ask, ask.target(), limitMillis),
+                    connections.request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
                     ask.body())
                 .outcome()
                 .onFailure(
@@ -90,8 +88,14 @@ final class Login {
                       Fault fault = ((FaultException) cause).fault();
                       promise.fail(new FaultException(fault.beforeSending()));
                     })
+                .onSuccess(this::keep)
                 .onSuccess(promise::complete));
     return promise.future();
+  }
+
+  /** The first token counts, although a later login may still wait for a silent endpoint. */
+  private synchronized void keep(String issued) {
+    token = Future.succeededFuture(issued);
   }
 
   private synchronized void forget(Future<String> failed) {
@@ -110,37 +114,15 @@ final class Login {
     }
   }
 
-  /** Asks one endpoint for a token. */
-  private static final class TokenAttempt extends Attempt<String> {
-    private static final int OK = 200;
-    private static final int NOT_ENABLED = 9; // The only reason with this code.
-
-    private final Endpoint endpoint;
-
-    TokenAttempt(Vertx vertx, Endpoint endpoint, long limitMillis) {
-      super(vertx, endpoint, limitMillis);
-      this.endpoint = endpoint;
+  private String read(Endpoint endpoint, HttpAnswer reply) throws FaultException {
+    JsonObject answer = new JsonObject(reply.body());
+    if (reply.isOk()) {
+      return Objects.requireNonNull(answer.getString("token"));
     }
-
-    @Override
-    void answered(HttpClientRequest sent, HttpClientResponse response) {
-      collect(response);
+    if (answer.getInteger("code") == NOT_ENABLED) {
+      return null;
     }
-
-    @Override
-    void read(HttpAnswer reply) {
-      try {
-        JsonObject answer = new JsonObject(reply.body());
-        if (reply.status() == OK) {
-          succeed(Objects.requireNonNull(answer.getString("token")));
-        } else if (answer.getInteger("code") == NOT_ENABLED) {
-          succeed(null);
-        } else {
-          fail(Fault.loginRefused(reply.status(), endpoint + ": " + answer.getString("error")));
-        }
-      } catch (RuntimeException e) { // Not JSON, or fields that are missing or of other types.
-        fail(Fault.badAnswer(endpoint + ": no answer to a login: " + reason(e)));
-      }
-    }
+    String detail = Text.format("%s: user %s: %s", endpoint, user, answer.getString("error"));
+    throw new FaultException(Fault.loginRefused(reply.status(), detail));
   }
 }

@@ -13,7 +13,7 @@ final class ClientErrors {
   private static final String TOO_LARGE_KIND = "too-large";
   private static final String INVALID_KIND = "invalid";
   private static final String FUTURE_REVISION = "future-revision";
-  private static final String RESTORED = "it was restored to an earlier state";
+  private static final String RESTORED = "Was it restored?";
 
   private static final int INVALID = 400;
   private static final int UNAUTHENTICATED = 401;
@@ -51,7 +51,9 @@ final class ClientErrors {
     return new RefusedException(
         GONE,
         COMPACTED,
-        Text.format("watch: revision %d is wanted, compacted up to %d", from, compactRevision));
+        Text.format(
+            "the changes from revision %d on are gone, all up to %d are compacted: read the keys again",
+            from, compactRevision));
   }
 
   /** Same kind as compacted: the changes since then are lost, but the keys can be read. */
@@ -60,7 +62,7 @@ final class ClientErrors {
         GONE,
         COMPACTED,
         Text.format(
-            "watch: revision %d is wanted, the cluster is at %d: %s", from, revision, RESTORED));
+            "revision %d is in the future: the cluster is at %d. %s", from, revision, RESTORED));
   }
 
   static RefusedException streamClosed() {
@@ -130,8 +132,8 @@ final class ClientErrors {
   }
 
   /**
-   * Whether a page may be too large: the event bus says so, and a member whose heap is too small
-   * for the answer calls the request invalid.
+   * Whether a page may be too large: the event bus and the HTTP link say so, and a member whose
+   * heap is too small for the answer calls the request invalid.
    */
   static boolean isTooLarge(Throwable failure) {
     return failure instanceof RefusedException refused

@@ -36,6 +36,7 @@ final class KeptLease implements Lease {
   private final Promise<KeptLease> usable = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
   private final Backoff backoff = Backoff.ofFailures();
+  private Consumer<LeaseInfo> borrower; // Null if the client owns the lease.
   private Future<Void> revoked; // Null until it is requested.
   private long askedNanos; // When the last answered renewal was sent.
   private long renewal = -1; // The timer of the next renewal.
@@ -68,6 +69,20 @@ final class KeptLease implements Lease {
     }
     this.deadline = clientContext.after(remainingMillis(), this::expire);
     schedule(isLate ? 0 : dueMillis(), this::renew);
+  }
+
+  /**
+   * Starts to renew a lease of another owner, who may renew it too: it is not revoked when lost.
+   */
+  static KeptLease borrowed(
+      ClientContext clientContext,
+      Link link,
+      LeaseInfo info,
+      long askedNanos,
+      Consumer<LeaseInfo> onRenewal) {
+    KeptLease lease = new KeptLease(clientContext, link, info, askedNanos, over -> {});
+    lease.borrower = onRenewal;
+    return lease;
   }
 
   /** Completes as soon as the lease is known to have time left; fails if it ends before. */
@@ -121,19 +136,20 @@ final class KeptLease implements Lease {
         .onSuccess(
             renewed -> {
               if (!isOver()) {
-                renewed(asked);
+                renewed(asked, renewed);
               }
             })
         .onFailure(
             failure -> {
-              if (ClientErrors.isLeaseNotFound(failure)) {
+              if (ClientErrors.isLeaseNotFound(failure)
+                  || borrower != null && !ClientErrors.isTemporary(failure)) {
                 lose(failure);
               }
             })
         .mapEmpty();
   }
 
-  private void renewed(long asked) {
+  private void renewed(long asked, LeaseInfo renewed) {
     backoff.reset();
     if (asked - askedNanos > 0) {
       askedNanos = asked;
@@ -141,6 +157,9 @@ final class KeptLease implements Lease {
       deadline = clientContext.after(remainingMillis(), this::expire);
       schedule(dueMillis(), this::renew);
       usable.tryComplete(this);
+      if (borrower != null) {
+        borrower.accept(renewed);
+      }
     }
   }
 
@@ -152,7 +171,9 @@ final class KeptLease implements Lease {
             Text.format(
                 "lease %s: no renewal was answered for %d s: it may have expired",
                 info.id(), info.ttlSeconds())));
-    link.revokeLease(info.id()); // So that others need not wait until it expires.
+    if (borrower == null) {
+      link.revokeLease(info.id()); // So that others need not wait until it expires.
+    }
   }
 
   /** Ends the lease here without asking the cluster. */

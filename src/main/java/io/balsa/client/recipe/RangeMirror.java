@@ -70,7 +70,7 @@ final class RangeMirror extends LazyStream<WatchEvent, WatchEvent, MirrorStream>
     Buffer prefix = options.getPrefix() == null ? Buffer.buffer() : options.getPrefix();
     pages =
         new PageReader(
-            client, new RangeOptions().setPrefix(prefix).setLimit(RangeOptions.LIMIT_MAX));
+            client::range, new RangeOptions().setPrefix(prefix).setLimit(RangeOptions.LIMIT_MAX));
     known.rewind();
     readPage();
   }

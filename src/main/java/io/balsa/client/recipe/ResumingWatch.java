@@ -38,13 +38,14 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   private final ClientContext clientContext;
   private final Link link;
   private final WatchOptions options;
+  private final Consumer<String> onLoss;
   private final Consumer<ResumingWatch> over;
   private final Backoff backoff = Backoff.ofFailures();
   private final Promise<WatchStream> ready = Promise.promise();
   private volatile long resumeFrom;
   private LinkWatch current; // Null between two watches and after the end.
   private long next; // The first revision not received yet.
-  private String whyLost; // The last reason why no member serves it.
+  private String whyLost; // The last reason why no member serves it; null while one does.
   private long outageTimer = NO_TIMER;
   private boolean isOutageLogged;
   private boolean reopensWhenRead;
@@ -60,11 +61,13 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
       ContextInternal context,
       Link link,
       WatchOptions options,
+      Consumer<String> onLoss,
       Consumer<ResumingWatch> over) {
     super(context);
     this.clientContext = clientContext;
     this.link = link;
     this.options = options;
+    this.onLoss = onLoss;
     this.over = over;
   }
 
@@ -137,6 +140,9 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   }
 
   private void reopenWhenRead(String reason) {
+    if (whyLost == null) {
+      onLoss.accept(reason);
+    }
     whyLost = reason;
     current = null;
     reopensWhenRead = true;
@@ -162,6 +168,7 @@ final class ResumingWatch extends BufferedStream<ResumingWatch.Unread, WatchEven
   }
 
   private void endOutage() {
+    whyLost = null;
     clientContext.cancel(outageTimer);
     outageTimer = NO_TIMER;
     if (isOutageLogged) {

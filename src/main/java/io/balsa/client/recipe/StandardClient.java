@@ -1,5 +1,6 @@
 package io.balsa.client.recipe;
 
+import io.balsa.client.Admin;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Counter;
@@ -11,6 +12,7 @@ import io.balsa.client.Identity;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Latch;
 import io.balsa.client.Lease;
+import io.balsa.client.LeaseInfo;
 import io.balsa.client.LockOptions;
 import io.balsa.client.MirrorStream;
 import io.balsa.client.PutOptions;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
 import java.util.function.Supplier;
@@ -107,7 +110,7 @@ public final class StandardClient implements BalsaClient {
 
   @Override
   public Future<KeyValue> get(Buffer key, GetOptions options) {
-    return read(() -> link.get(key, options));
+    return call(() -> link.get(key, options));
   }
 
   @Override
@@ -122,7 +125,7 @@ public final class StandardClient implements BalsaClient {
 
   @Override
   public Future<RangeResult> range(RangeOptions options) {
-    return read(() -> link.range(options));
+    return call(() -> link.range(options));
   }
 
   @Override
@@ -132,15 +135,21 @@ public final class StandardClient implements BalsaClient {
 
   @Override
   public Future<TxnResult> txn(Txn txn) {
-    return txn.isReadOnly() ? read(() -> link.txn(txn, null)) : write(once -> link.txn(txn, once));
+    return txn.isReadOnly() ? call(() -> link.txn(txn, null)) : write(once -> link.txn(txn, once));
   }
 
   @Override
   public Future<Identity> whoAmI() {
-    return read(link::whoAmI);
+    return call(link::whoAmI);
   }
 
-  private <T> Future<T> read(Supplier<Future<T>> request) {
+  @Override
+  public Admin admin() {
+    return new StandardAdmin(this);
+  }
+
+  /** Makes a request outside of any session, unless the client is closed. */
+  <T> Future<T> call(Supplier<Future<T>> request) {
     return CallSite.mark(clientContext.isClosed() ? refusedAsClosed() : request.get());
   }
 
@@ -158,10 +167,16 @@ public final class StandardClient implements BalsaClient {
 
   @Override
   public Future<WatchStream> watch(WatchOptions options) {
+    return watch(options, reason -> {});
+  }
+
+  /** The same; {@code onLoss} gets the reason once for each outage, on the stream's context. */
+  public Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss) {
     ContextInternal context = clientContext.contextOfCaller();
     WatchOptions copy = new WatchOptions(options);
     ResumingWatch watch =
-        new ResumingWatch(clientContext, context, link, copy, over -> forget(over, context));
+        new ResumingWatch(
+            clientContext, context, link, copy, onLoss, over -> forget(over, context));
     Promise<WatchStream> placed = ClientContext.promise();
     Closeable hook =
         done -> {
@@ -206,7 +221,7 @@ public final class StandardClient implements BalsaClient {
     // Resolve "now" to a revision, so that the watch can resume before its first event.
     Future<Long> start =
         from == 0
-            ? read(() -> ResumingWatch.revision(link, options)).map(now -> now + 1)
+            ? call(() -> ResumingWatch.revision(link, options)).map(now -> now + 1)
             : Future.succeededFuture(from);
     start
         .compose(
@@ -223,6 +238,11 @@ public final class StandardClient implements BalsaClient {
   @Override
   public Future<Lease> lease(long ttlSeconds) {
     return keptLease(ttlSeconds).map(lease -> lease);
+  }
+
+  /** Keeps another owner's lease alive while the stream is open. Its items are the renewals. */
+  public ReadStream<LeaseInfo> keepAlive(String leaseId) {
+    return new RenewalStream(this, leaseId);
   }
 
   Future<KeptLease> keptLease(long ttlSeconds) {

@@ -3,7 +3,6 @@ package io.balsa.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.cli.CommandException;
 import io.balsa.cli.server.Launch.Running;
 import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;
@@ -57,7 +56,7 @@ class LaunchTest {
     ends.get("b").fail("wal: force failed: no space left on device");
 
     assertThatThrownBy(() -> launch.await(List.of(config("a"), config("b")), () -> {}))
-        .isInstanceOf(CommandException.class)
+        .isInstanceOf(Launch.Failure.class)
         .hasMessage("wal: force failed: no space left on device");
     assertThat(stopped).containsExactly("a", "b");
   }
@@ -70,7 +69,7 @@ class LaunchTest {
 
     assertThatThrownBy(
             () -> launch.await(List.of(config("a"), config("b")), () -> served.add("all")))
-        .isInstanceOf(CommandException.class)
+        .isInstanceOf(Launch.Failure.class)
         .hasMessage("cannot listen on http://127.0.0.1:2379: address already in use");
     assertThat(served).isEmpty();
     assertThat(stopped).containsExactly("a");

@@ -84,7 +84,8 @@ class HttpLinkUserTest {
     assertRefused(BalsaClient.create(vertx, options(url)).get("k"), 401, "no-credentials");
     assertRefused(client("u", "wrong", url).get("k"), 401, "login-refused");
     assertThat(failure(client("nobody", null, url).get("k")))
-        .hasMessage(url + ": etcdserver: authentication failed, invalid user ID or password");
+        .hasMessage(
+            url + ": user nobody: etcdserver: authentication failed, invalid user ID or password");
   }
 
   @Test

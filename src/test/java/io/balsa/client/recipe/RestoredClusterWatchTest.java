@@ -65,8 +65,7 @@ class RestoredClusterWatchTest {
       assertThat(why.kind()).isEqualTo("compacted");
       assertThat(why)
           .hasMessageMatching(
-              "watch: revision 12 is wanted, the cluster is at [12]: it was restored to an earlier"
-                  + " state");
+              "revision 12 is in the future: the cluster is at [12]. Was it restored\\?");
     }
   }
 }

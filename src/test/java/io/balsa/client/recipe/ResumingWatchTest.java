@@ -265,8 +265,7 @@ class ResumingWatchTest {
     await(ended.future());
     assertThat(reasons)
         .containsExactly(
-            "watch: revision %d is wanted, the cluster is at 1: it was restored to an earlier state"
-                .formatted(next));
+            "revision %d is in the future: the cluster is at 1. Was it restored?".formatted(next));
     assertThat(link.openWatches()).isZero();
     await(client.close());
     restored.stop();

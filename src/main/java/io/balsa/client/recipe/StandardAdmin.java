@@ -1,0 +1,65 @@
+package io.balsa.client.recipe;
+
+import io.balsa.client.Admin;
+import io.balsa.client.MemberStatus;
+import io.balsa.client.Membership;
+import io.balsa.client.link.Effect;
+import io.balsa.protocol.RequestKind;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
+import java.util.List;
+
+/** Passes administrative requests to the link of a client. */
+record StandardAdmin(StandardClient client) implements Admin {
+  @Override
+  public Future<Membership> members() {
+    return client.call(client.link()::members);
+  }
+
+  @Override
+  public Future<Membership> addMember(String name, List<String> peerUrls, boolean learner) {
+    return change(
+        RequestKind.MEMBER_ADD,
+        JsonObject.of("name", name, "peerUrls", List.copyOf(peerUrls), "learner", learner));
+  }
+
+  @Override
+  public Future<Membership> promoteMember(String member) {
+    return change(RequestKind.MEMBER_PROMOTE, JsonObject.of("id", member));
+  }
+
+  @Override
+  public Future<Membership> updateMember(String member, List<String> peerUrls) {
+    return client.call(() -> client.link().updateMember(member, List.copyOf(peerUrls)));
+  }
+
+  @Override
+  public Future<Membership> removeMember(String member, boolean force) {
+    return change(RequestKind.MEMBER_REMOVE, JsonObject.of("id", member, "force", force));
+  }
+
+  @Override
+  public Future<Membership> moveLeader(String member) {
+    return change(RequestKind.MOVE_LEADER, JsonObject.of("member", member));
+  }
+
+  @Override
+  public Future<MemberStatus> status() {
+    return call(RequestKind.STATUS, new JsonObject(), Effect.READ).map(MemberStatus::new);
+  }
+
+  @Override
+  public ReadStream<Buffer> backup() {
+    return new BackupStream(client);
+  }
+
+  private Future<Membership> change(RequestKind kind, JsonObject document) {
+    return call(kind, document, Effect.WRITE).map(Membership::new);
+  }
+
+  private Future<JsonObject> call(RequestKind kind, JsonObject document, Effect effect) {
+    return client.call(() -> client.link().call(kind, document, effect, null));
+  }
+}
