@@ -2,11 +2,9 @@ package io.balsa.raft.conformance;
 
 import io.balsa.data.MalformedException;
 import io.balsa.raft.ConfChangeRefusal;
-import io.balsa.raft.ForwardedStorage;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftObserver;
 import io.balsa.raft.RawNode;
-import io.balsa.raft.log.LogStorage;
 import io.balsa.raft.log.MemoryStorage;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfState;
@@ -26,7 +24,7 @@ import java.util.Random;
 final class Node {
   final long id;
   final boolean async;
-  final MemoryStorage storage = new MemoryStorage();
+  final Storage storage = new Storage();
   final ArrayDeque<Message.StorageAppend> appendWork = new ArrayDeque<>();
   final ArrayDeque<Message.StorageApply> applyWork = new ArrayDeque<>();
   final Observations observations = new Observations();
@@ -51,7 +49,7 @@ final class Node {
 
   private void start() {
     RaftConfig.Builder builder =
-        RaftConfig.builder(id, coreStorage(), random).applied(state().last().index());
+        RaftConfig.builder(id, storage, random).applied(state().last().index());
     raw = new RawNode(options.configure(builder).observer(observations).build());
   }
 
@@ -61,7 +59,7 @@ final class Node {
     applyWork.clear();
     history.removeIf(s -> s.last().index() > applied);
     storage
-        .snapshot()
+        .storedSnapshot()
         .filter(s -> history.isEmpty() || s.last().index() > state().last().index())
         .ifPresent(history::add);
     if (history.isEmpty()) {
@@ -103,18 +101,20 @@ final class Node {
    * The storage as the core sees it: snapshots to send, and the configuration to start from, are
    * those of the application's newest state.
    */
-  private LogStorage coreStorage() {
-    return new ForwardedStorage(storage) {
-      @Override
-      public InitialState initialState() {
-        return new InitialState(super.initialState().hardState(), state().confState());
-      }
+  final class Storage extends MemoryStorage {
+    @Override
+    public InitialState initialState() {
+      return new InitialState(super.initialState().hardState(), state().confState());
+    }
 
-      @Override
-      public Optional<Snapshot> snapshot() {
-        return Optional.of(state());
-      }
-    };
+    @Override
+    public Optional<Snapshot> snapshot() {
+      return Optional.of(state());
+    }
+
+    Optional<Snapshot> storedSnapshot() {
+      return super.snapshot();
+    }
   }
 
   /** What the core told its observer and the messages do not show. */
