@@ -1,5 +1,6 @@
 package io.balsa;
 
+import io.balsa.kit.TempVertx;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -19,10 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@ExtendWith(VertxExtension.class)
 class Ipv6Test {
+  @TempVertx private Vertx vertx;
+
   @Test
-  void membersAndClientsUseLiteralAddresses(Vertx vertx, @TempDir Path directory) throws Exception {
+  void membersAndClientsUseLiteralAddresses(@TempDir Path directory) throws Exception {
     assumeTrue(
         NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null,
         "skipped: this machine has no IPv6 loopback address");

@@ -7,12 +7,12 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
 /** Serves the event bus for one member, on an event loop. */
-final class EventBusApiVerticle extends VerticleBase {
+public final class EventBusApiVerticle extends VerticleBase {
   private final EventBusOptions options;
   private final Addresses addresses;
   private EventBusApi api;
 
-  EventBusApiVerticle(EventBusOptions options, Addresses addresses) {
+  public EventBusApiVerticle(EventBusOptions options, Addresses addresses) {
     this.options = options;
     this.addresses = addresses;
   }

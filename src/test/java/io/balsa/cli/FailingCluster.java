@@ -14,7 +14,7 @@ import io.balsa.kit.Await;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TestMember;
 import io.balsa.protocol.EventBusNames;
-import io.balsa.verticle.FaultyProxy;
+import io.balsa.kit.FaultyProxy;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -3,7 +3,7 @@ package io.balsa.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.TempMember;
-import io.balsa.verticle.FaultyProxy;
+import io.balsa.kit.FaultyProxy;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

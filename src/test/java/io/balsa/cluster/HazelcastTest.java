@@ -8,7 +8,7 @@ import io.balsa.kit.Await;
 import io.balsa.kit.Ports;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
-import io.balsa.verticle.FaultyProxy;
+import io.balsa.kit.FaultyProxy;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -11,7 +11,7 @@ import io.balsa.client.Counter;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
-import io.balsa.verticle.FaultyProxy;
+import io.balsa.kit.FaultyProxy;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;

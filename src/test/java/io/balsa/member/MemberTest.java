@@ -15,7 +15,7 @@ import io.balsa.client.link.LocalLink;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
-import io.balsa.verticle.RawBus;
+import io.balsa.api.eventbus.RawBus;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

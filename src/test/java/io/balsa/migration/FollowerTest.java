@@ -12,7 +12,7 @@ import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestUsers;
 import io.balsa.migration.Reconciliation.Extra;
-import io.balsa.verticle.FaultyProxy;
+import io.balsa.kit.FaultyProxy;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;

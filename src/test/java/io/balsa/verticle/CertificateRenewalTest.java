@@ -1,5 +1,6 @@
 package io.balsa.verticle;
 
+import io.balsa.kit.LogLines;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static io.balsa.kit.Held.held;

@@ -1,5 +1,6 @@
 package io.balsa.verticle;
 
+import io.balsa.kit.TempVertx;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +19,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(VertxExtension.class)
 class SurroundingsVerticleTest {
   private static final Addresses ADDRESSES = Addresses.of(0xa1);
   private static final Reply.Certificate CERTIFICATE = new Reply.Certificate("client", 42);
@@ -27,8 +27,10 @@ class SurroundingsVerticleTest {
           new PeerStats(0xa2, true, "http://n2:2380", "", 0, 0, 0, 0, 0, false),
           new PeerStats(0xa3, false, "http://n3:2380", "connect failed", 0, 0, 0, 0, 0, false));
 
+  @TempVertx private Vertx vertx;
+
   @Test
-  void tellsTheReplicaWhatIsAroundItAndHowFarClocksAreApart(Vertx vertx) {
+  void tellsTheReplicaWhatIsAroundItAndHowFarClocksAreApart() {
     BlockingQueue<Reply.Surroundings> told = new LinkedBlockingQueue<>();
     PassThroughCodec.register(vertx);
     vertx

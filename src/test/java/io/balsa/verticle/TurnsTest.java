@@ -1,5 +1,6 @@
 package io.balsa.verticle;
 
+import io.balsa.kit.TempVertx;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,8 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** By the clock of these tests each step takes a millisecond. */
-@ExtendWith(VertxExtension.class)
 class TurnsTest {
+  @TempVertx private Vertx vertx;
+
   private final List<Integer> taken = new ArrayList<>();
   private final Promise<Void> done = Promise.promise();
   private long nanos;
@@ -27,7 +29,7 @@ class TurnsTest {
   }
 
   @Test
-  void endlessWorkLetsTheLoopReadItsSockets(Vertx vertx) {
+  void endlessWorkLetsTheLoopReadItsSockets() {
     NetClient client = vertx.createNetClient();
     Promise<Long> millisOfWork = Promise.promise();
     Context context = vertx.getOrCreateContext();
@@ -58,7 +60,7 @@ class TurnsTest {
   }
 
   @Test
-  void inputsKeepTheirOrderThroughPausesAndAFlushFollowsTheLast(Vertx vertx) {
+  void inputsKeepTheirOrderThroughPausesAndAFlushFollowsTheLast() {
     Context context = vertx.getOrCreateContext();
     start(
         context,
@@ -75,7 +77,7 @@ class TurnsTest {
   }
 
   @Test
-  void theEndTakesTheInputsOfAPause(Vertx vertx) {
+  void theEndTakesTheInputsOfAPause() {
     Context context = vertx.getOrCreateContext();
     List<Integer> flushedAt = new ArrayList<>();
     start(context, () -> flushedAt.add(taken.size()));

@@ -1,5 +1,6 @@
 package io.balsa.port.netty;
 
+import io.balsa.kit.TempVertx;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,9 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Answers of one turn of the event loop cost a system call together, not two each. */
-@ExtendWith(VertxExtension.class)
 class FlushTogetherTest {
   private static final int REQUESTS = 100;
+
+  @TempVertx private Vertx vertx;
 
   private final AtomicInteger flushes = new AtomicInteger();
   private final List<HttpServerResponse> waiting = new ArrayList<>(); // Its event loop's.
@@ -42,7 +44,7 @@ class FlushTogetherTest {
   }
 
   @Test
-  void answersOfOneTurnLeaveTogether(Vertx vertx) {
+  void answersOfOneTurnLeaveTogether() {
     HttpServer server =
         await(
             ClientServer.create(vertx, null, REQUESTS, 60_000, this::connected)

@@ -11,7 +11,7 @@ import io.balsa.engine.request.Call;
 import io.balsa.mvcc.command.Command;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
-import io.balsa.verticle.LogLines;
+import io.balsa.kit.LogLines;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,13 +1,12 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.FaultyProxy;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.verticle.peer.ClusterDescription;
-import io.balsa.verticle.peer.DescribeException;
 import io.balsa.verticle.peer.DescribeException.Kind;
-import io.balsa.verticle.peer.PeerDirectory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -20,12 +19,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(VertxExtension.class)
 class PeerDirectoryTest {
   private static final long TIMEOUT_MILLIS = 10_000;
 
+  @TempVertx private Vertx vertx;
+
   @Test
-  void describesTheCluster(Vertx vertx) {
+  void describesTheCluster() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, -9);
     one.knows(Set.of(7L, -8L), two);
@@ -40,7 +40,7 @@ class PeerDirectoryTest {
   }
 
   @Test
-  void saysThatAMemberHasNotStartedYet(Vertx vertx) {
+  void saysThatAMemberHasNotStartedYet() {
     TestPeer one = TestPeer.start(vertx, 1);
 
     assertFails(
@@ -50,7 +50,7 @@ class PeerDirectoryTest {
   }
 
   @Test
-  void saysThatNobodyListens(Vertx vertx) {
+  void saysThatNobodyListens() {
     TestPeer one = TestPeer.start(vertx, 1);
     String url = one.url();
     one.stop();
@@ -62,7 +62,7 @@ class PeerDirectoryTest {
   }
 
   @Test
-  void saysThatNobodyAnswersInTime(Vertx vertx) {
+  void saysThatNobodyAnswersInTime() {
     NetServer mute =
         await(vertx.createNetServer().connectHandler(socket -> {}).listen(0, "127.0.0.1"));
     String url = "http://127.0.0.1:" + mute.actualPort();
@@ -74,7 +74,7 @@ class PeerDirectoryTest {
   }
 
   @Test
-  void saysThatSomethingElseListens(Vertx vertx) {
+  void saysThatSomethingElseListens() {
     HttpServer web =
         await(
             vertx
@@ -104,12 +104,12 @@ class PeerDirectoryTest {
   }
 
   @Test
-  void saysThatItIsNoUrl(Vertx vertx) {
+  void saysThatItIsNoUrl() {
     assertFails(describe(vertx, "nonsense", TIMEOUT_MILLIS), Kind.NOT_A_PEER, "peer nonsense: ");
   }
 
   @Test
-  void leavesNoConnectionBehind(Vertx vertx) {
+  void leavesNoConnectionBehind() {
     TestPeer one = TestPeer.start(vertx, 1);
     one.knows();
     FaultyProxy proxy = FaultyProxy.start(vertx, one.port());

@@ -1,5 +1,6 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
+import io.balsa.verticle.PeerVerticle;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 

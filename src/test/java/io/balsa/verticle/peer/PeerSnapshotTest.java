@@ -1,7 +1,9 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.FaultyProxy;
 import static io.balsa.kit.Await.until;
-import static io.balsa.verticle.TestPeer.heartbeat;
+import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RaftInput;
@@ -17,14 +19,15 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(VertxExtension.class)
 class PeerSnapshotTest {
   private static final int CHUNK = 256 * 1024;
   private static final RaftInput DELIVERED = new RaftInput.SnapshotSent(2, true);
   private static final RaftInput FAILED = new RaftInput.SnapshotSent(2, false);
 
+  @TempVertx private Vertx vertx;
+
   @Test
-  void bringsTheContentWholeBeforeRaftHearsOfIt(Vertx vertx) {
+  void bringsTheContentWholeBeforeRaftHearsOfIt() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -40,7 +43,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void bringsASnapshotWithoutAnyContent(Vertx vertx) {
+  void bringsASnapshotWithoutAnyContent() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -53,7 +56,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void messagesPassASnapshotOnItsWay(Vertx vertx) {
+  void messagesPassASnapshotOnItsWay() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -66,7 +69,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void readsNoFurtherAheadThanTheReceiverWrites(Vertx vertx) {
+  void readsNoFurtherAheadThanTheReceiverWrites() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -88,7 +91,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void goesOnWhereACutTransferEnded(Vertx vertx) {
+  void goesOnWhereACutTransferEnded() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     FaultyProxy proxy = FaultyProxy.start(vertx, two.port());
@@ -112,7 +115,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void startsOverForAnotherSnapshot(Vertx vertx) {
+  void startsOverForAnotherSnapshot() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -133,7 +136,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void reportsFailureWhenThereIsNoSuchSnapshot(Vertx vertx) {
+  void reportsFailureWhenThereIsNoSuchSnapshot() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -145,7 +148,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void reportsFailureWhenTheReceiverCannotWriteAndStartsOverNextTime(Vertx vertx) {
+  void reportsFailureWhenTheReceiverCannotWriteAndStartsOverNextTime() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -163,7 +166,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void stopsReadingWhenTheReceiverRefuses(Vertx vertx) {
+  void stopsReadingWhenTheReceiverRefuses() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -179,7 +182,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void givesUpWhenNoPartGetsThrough(Vertx vertx) {
+  void givesUpWhenNoPartGetsThrough() {
     TestPeer one = TestPeer.start(vertx, TestPeer.stallAfter(200, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -193,7 +196,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void reportsFailureForAMemberThatIsNotThere(Vertx vertx) {
+  void reportsFailureForAMemberThatIsNotThere() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -208,7 +211,7 @@ class PeerSnapshotTest {
   }
 
   @Test
-  void feedsTwoMembersAtOnce(Vertx vertx) {
+  void feedsTwoMembersAtOnce() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     TestPeer three = TestPeer.start(vertx, 3);

@@ -1,15 +1,16 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.LogLines;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static io.balsa.kit.Held.held;
-import static io.balsa.verticle.Caller.batch;
-import static io.balsa.verticle.Caller.beat;
-import static io.balsa.verticle.Caller.hello;
-import static io.balsa.verticle.TestPeer.heartbeat;
+import static io.balsa.verticle.peer.Caller.batch;
+import static io.balsa.verticle.peer.Caller.beat;
+import static io.balsa.verticle.peer.Caller.hello;
+import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.wire.proto.Frame;
 import io.balsa.wire.proto.InstallSnapshot;
 import io.balsa.wire.proto.PeerGrpcClient;
@@ -36,8 +37,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(VertxExtension.class)
 class PeerRefusalTest {
+  @TempVertx private Vertx vertx;
+
   private LogLines log;
 
   @BeforeEach
@@ -51,7 +53,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesAMemberOfAnotherCluster(Vertx vertx) {
+  void refusesAMemberOfAnotherCluster() {
     TestPeer one = TestPeer.start(vertx, TestPeer.inCluster(0xaaaa, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, TestPeer.inCluster(0xbbbb, TestPeer.options(2)));
 
@@ -81,7 +83,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesWhoLooksForSomebodyElse(Vertx vertx) {
+  void refusesWhoLooksForSomebodyElse() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
 
@@ -96,7 +98,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesItsOwnDouble(Vertx vertx) {
+  void refusesItsOwnDouble() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -106,7 +108,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void isInNoHurryAfterARefusal(Vertx vertx) {
+  void isInNoHurryAfterARefusal() {
     TestPeer one =
         TestPeer.start(
             vertx, TestPeer.inCluster(0xaaaa, TestPeer.reconnecting(1, 200, TestPeer.options(1))));
@@ -121,7 +123,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void aNameCannotTurnRoundTheLineThatShowsIt(Vertx vertx) {
+  void aNameCannotTurnRoundTheLineThatShowsIt() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -132,7 +134,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesAnotherVersion(Vertx vertx) {
+  void refusesAnotherVersion() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -145,7 +147,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void saysThatThePeerItCallsSpeaksAnotherVersion(Vertx vertx) {
+  void saysThatThePeerItCallsSpeaksAnotherVersion() {
     GrpcServer later =
         GrpcServer.server(vertx)
             .callHandler(
@@ -172,7 +174,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesCompression(Vertx vertx) throws Exception {
+  void refusesCompression() throws Exception {
     TestPeer two = TestPeer.start(vertx, 2);
     RawCall call = RawCall.to(vertx, two, "Messages", "grpc-encoding", "gzip");
 
@@ -184,7 +186,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void endsACallWhoseMessagesSayThatTheyAreCompressed(Vertx vertx) throws Exception {
+  void endsACallWhoseMessagesSayThatTheyAreCompressed() throws Exception {
     List<Throwable> failures = new CopyOnWriteArrayList<>();
     vertx.exceptionHandler(failures::add);
     TestPeer two = TestPeer.start(vertx, 2);
@@ -201,7 +203,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void answersACallWithoutAQuestion(Vertx vertx) {
+  void answersACallWithoutAQuestion() {
     TestPeer two = TestPeer.start(vertx, 2);
     for (String method : List.of("Describe", "Enroll")) {
       RawCall call = RawCall.to(vertx, two, method);
@@ -214,7 +216,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesWhoDoesNotIntroduceItself(Vertx vertx) {
+  void refusesWhoDoesNotIntroduceItself() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -225,7 +227,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesMessagesUnderAnotherName(Vertx vertx) {
+  void refusesMessagesUnderAnotherName() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -239,7 +241,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void takesWhatAMemberHandsOnForAnother(Vertx vertx) {
+  void takesWhatAMemberHandsOnForAnother() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -255,7 +257,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesMessagesForSomebodyElse(Vertx vertx) {
+  void refusesMessagesForSomebodyElse() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -266,7 +268,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesASnapshotWithoutContent(Vertx vertx) {
+  void refusesASnapshotWithoutContent() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -283,7 +285,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesMessagesOfUnknownKind(Vertx vertx) {
+  void refusesMessagesOfUnknownKind() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -294,7 +296,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void endsASnapshotStreamThatIsSuperseded(Vertx vertx) {
+  void endsASnapshotStreamThatIsSuperseded() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller older = new Caller(vertx, two, PeerGrpcClient.Snapshots);
     Caller newer = new Caller(vertx, two, PeerGrpcClient.Snapshots);
@@ -317,7 +319,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesPartsOfASnapshotOutOfOrder(Vertx vertx) {
+  void refusesPartsOfASnapshotOutOfOrder() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two, PeerGrpcClient.Snapshots);
 
@@ -328,7 +330,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesFramesBeyondTheLimit(Vertx vertx) {
+  void refusesFramesBeyondTheLimit() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 
@@ -339,7 +341,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void survivesNoiseAndForeignProtocols(Vertx vertx) {
+  void survivesNoiseAndForeignProtocols() {
     TestPeer two = TestPeer.start(vertx, 2);
     AtomicBoolean closed = new AtomicBoolean();
     NetSocket socket = await(held(vertx.createNetClient()).connect(two.port(), "127.0.0.1"));

@@ -1,12 +1,12 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
+import io.balsa.kit.TempVertx;
 import static io.balsa.kit.Await.until;
-import static io.balsa.verticle.TestPeer.heartbeat;
+import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RaftInput;
 import io.balsa.kit.TestKeys;
-import io.balsa.verticle.peer.PeerOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.PfxOptions;
 import io.vertx.junit5.VertxExtension;
@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@ExtendWith(VertxExtension.class)
 class PeerTlsTest {
+  @TempVertx private Vertx vertx;
+
   @TempDir static Path keys;
 
   @BeforeAll
@@ -29,7 +30,7 @@ class PeerTlsTest {
   }
 
   @Test
-  void deliversWhereBothSidesProveThemselves(Vertx vertx) {
+  void deliversWhereBothSidesProveThemselves() {
     TestPeer one = TestPeer.start(vertx, TestPeer.withTls(tls("members"), TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, TestPeer.withTls(tls("members"), TestPeer.options(2)));
 
@@ -40,7 +41,7 @@ class PeerTlsTest {
   }
 
   @Test
-  void letsNoStrangerIn(Vertx vertx) {
+  void letsNoStrangerIn() {
     TestPeer two = TestPeer.start(vertx, TestPeer.withTls(tls("members"), TestPeer.options(2)));
     PeerOptions.Tls trusting = new PeerOptions.Tls(store("stranger"), store("members"), true);
     TestPeer stranger = TestPeer.start(vertx, TestPeer.withTls(trusting, TestPeer.options(1)));

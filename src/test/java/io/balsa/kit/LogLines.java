@@ -1,4 +1,4 @@
-package io.balsa.verticle;
+package io.balsa.kit;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

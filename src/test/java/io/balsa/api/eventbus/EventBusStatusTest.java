@@ -1,11 +1,11 @@
-package io.balsa.verticle;
+package io.balsa.api.eventbus;
 
-import static io.balsa.verticle.RawBus.failure;
+import static io.balsa.api.eventbus.RawBus.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
-import io.balsa.verticle.RawBus.Failure;
+import io.balsa.api.eventbus.RawBus.Failure;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;

@@ -1,13 +1,14 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.LogLines;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
-import static io.balsa.verticle.Caller.hello;
-import static io.balsa.verticle.TestPeer.heartbeat;
+import static io.balsa.verticle.peer.Caller.hello;
+import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RaftInput;
-import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.wire.proto.Frame;
 import io.balsa.wire.proto.PeerGrpcClient;
 import io.balsa.wire.proto.Refusal;
@@ -29,8 +30,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(VertxExtension.class)
 class PeerRemovalTest {
+  @TempVertx private Vertx vertx;
+
   private LogLines log;
 
   @BeforeEach
@@ -44,7 +46,7 @@ class PeerRemovalTest {
   }
 
   @Test
-  void tellsARemovedMemberThatDials(Vertx vertx) {
+  void tellsARemovedMemberThatDials() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     TestPeer three = TestPeer.start(vertx, 3);
@@ -73,7 +75,7 @@ class PeerRemovalTest {
   }
 
   @Test
-  void tellsAMemberOfAClusterThatItReplaces(Vertx vertx) {
+  void tellsAMemberOfAClusterThatItReplaces() {
     TestPeer two = TestPeer.start(vertx, 2);
     TestPeer three = TestPeer.start(vertx, 3);
     two.knows(Set.of(1L), three);
@@ -89,7 +91,7 @@ class PeerRemovalTest {
   }
 
   @Test
-  void endsTheStreamsOfAMemberThatIsRemoved(Vertx vertx) {
+  void endsTheStreamsOfAMemberThatIsRemoved() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -111,7 +113,7 @@ class PeerRemovalTest {
   }
 
   @Test
-  void isInNoHurryOnceRemoved(Vertx vertx) {
+  void isInNoHurryOnceRemoved() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -131,7 +133,7 @@ class PeerRemovalTest {
   }
 
   @Test
-  void believesOnlyItsOwnCluster(Vertx vertx) {
+  void believesOnlyItsOwnCluster() {
     AtomicInteger refused = new AtomicInteger();
     GrpcServer foreign = GrpcServer.server(vertx);
     foreign.callHandler(

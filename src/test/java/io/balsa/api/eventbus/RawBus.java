@@ -1,4 +1,4 @@
-package io.balsa.verticle;
+package io.balsa.api.eventbus;
 
 import static io.balsa.kit.Await.await;
 

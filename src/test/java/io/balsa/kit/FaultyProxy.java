@@ -1,4 +1,4 @@
-package io.balsa.verticle;
+package io.balsa.kit;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Held.held;

@@ -1,4 +1,4 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,8 +9,6 @@ import io.balsa.storage.DataDir;
 import io.balsa.storage.NoteFile;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
-import io.balsa.verticle.peer.PeerOptions;
-import io.balsa.verticle.peer.PeerPort;
 import io.balsa.wire.proto.EnterRequest;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

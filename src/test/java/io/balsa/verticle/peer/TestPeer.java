@@ -1,5 +1,6 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
+import io.balsa.verticle.PeerVerticle;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 
@@ -19,8 +20,6 @@ import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
-import io.balsa.verticle.peer.PeerOptions;
-import io.balsa.verticle.peer.PeerStats;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -230,11 +229,6 @@ public final class TestPeer {
   /** Discovery sees these, by name. */
   void sees(Map<String, List<String>> urls) {
     Addresses.send(vertx, addresses.peer(), new PeerInput.Hints(urls));
-  }
-
-  /** One that nobody listens on. */
-  public static int freePort() {
-    return Ports.free();
   }
 
   /** As the log would have it. */

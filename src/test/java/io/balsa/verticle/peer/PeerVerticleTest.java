@@ -1,9 +1,12 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.Ports;
+import io.balsa.kit.FaultyProxy;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
-import static io.balsa.verticle.TestPeer.append;
-import static io.balsa.verticle.TestPeer.heartbeat;
+import static io.balsa.verticle.peer.TestPeer.append;
+import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -12,7 +15,6 @@ import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
-import io.balsa.verticle.peer.PeerStats;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.junit5.VertxExtension;
@@ -24,10 +26,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(VertxExtension.class)
 class PeerVerticleTest {
+  @TempVertx private Vertx vertx;
+
   @Test
-  void deliversMessagesInOrder(Vertx vertx) {
+  void deliversMessagesInOrder() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -54,7 +57,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void handsOverTheMessagesOfOneTurnTogether(Vertx vertx) {
+  void handsOverTheMessagesOfOneTurnTogether() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -140,7 +143,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void talksInBothDirectionsAmongThree(Vertx vertx) {
+  void talksInBothDirectionsAmongThree() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     TestPeer three = TestPeer.start(vertx, 3);
@@ -162,7 +165,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void deliversWhatIsSentWhileItConnects(Vertx vertx) {
+  void deliversWhatIsSentWhileItConnects() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
 
@@ -173,7 +176,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void deliversAnEntryFarLargerThanABatch(Vertx vertx) {
+  void deliversAnEntryFarLargerThanABatch() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -186,7 +189,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void deliversTheLargestAppendsThatRaftMakes(Vertx vertx) {
+  void deliversTheLargestAppendsThatRaftMakes() {
     int entryBytes = 20_000;
     int raftBytes = 480_000;
     TestPeer one = TestPeer.start(vertx, TestPeer.options(1, entryBytes + raftBytes));
@@ -209,7 +212,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void dropsAMessageThatNoReceiverWouldTakeAndGoesOn(Vertx vertx) {
+  void dropsAMessageThatNoReceiverWouldTakeAndGoesOn() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -224,7 +227,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void comesBackWhenTheOtherSideRestarts(Vertx vertx) {
+  void comesBackWhenTheOtherSideRestarts() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     int port = two.port();
@@ -243,7 +246,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void triesAtOnceWhenAMissingMemberIsHeardOf(Vertx vertx) {
+  void triesAtOnceWhenAMissingMemberIsHeardOf() {
     // So slow that only the wake-up can explain a connection.
     TestPeer one =
         TestPeer.start(vertx, TestPeer.reconnecting(600_000, 600_000, TestPeer.options(1)));
@@ -265,7 +268,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void reportsAMemberThatCannotBeReachedOncePerHeartbeat(Vertx vertx) {
+  void reportsAMemberThatCannotBeReachedOncePerHeartbeat() {
     long heartbeatMillis = 600_000;
     TestPeer one =
         TestPeer.start(vertx, TestPeer.heartbeatEvery(heartbeatMillis, TestPeer.options(1)));
@@ -290,7 +293,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void dropsWhatTheQueueDoesNotHoldAndRecovers(Vertx vertx) {
+  void dropsWhatTheQueueDoesNotHoldAndRecovers() {
     long queueBytes = 1024 * 1024;
     TestPeer one =
         TestPeer.start(vertx, TestPeer.queue(queueBytes, TestPeer.options(1, 1024 * 1024)));
@@ -325,7 +328,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void noticesAPeerThatVanishedWithoutAWord(Vertx vertx) {
+  void noticesAPeerThatVanishedWithoutAWord() {
     TestPeer one = TestPeer.start(vertx, TestPeer.stallAfter(100, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, 2);
     FaultyProxy proxy = FaultyProxy.start(vertx, two.port());
@@ -341,7 +344,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void noticesAtOnceThatTheProcessOfAPeerHasEnded(Vertx vertx) {
+  void noticesAtOnceThatTheProcessOfAPeerHasEnded() {
     TestPeer one =
         TestPeer.start(
             vertx, TestPeer.reconnecting(1, 1, TestPeer.stallAfter(600_000, TestPeer.options(1))));
@@ -365,7 +368,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void noticesTheEndOfAProcessThatClosesItsPortAfterItsConnections(Vertx vertx) {
+  void noticesTheEndOfAProcessThatClosesItsPortAfterItsConnections() {
     TestPeer one = TestPeer.start(vertx, TestPeer.reconnecting(1, 1, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, 2);
     FaultyProxy proxy = FaultyProxy.start(vertx, two.port());
@@ -380,7 +383,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void aClosedPortAtAnotherAddressOfAPeerIsNotItsEnd(Vertx vertx) {
+  void aClosedPortAtAnotherAddressOfAPeerIsNotItsEnd() {
     TestPeer one = TestPeer.start(vertx, TestPeer.reconnecting(1, 600_000, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, 2);
     FaultyProxy proxy = FaultyProxy.start(vertx, two.port());
@@ -398,7 +401,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void staysConnectedWithoutAnyTraffic(Vertx vertx) {
+  void staysConnectedWithoutAnyTraffic() {
     TestPeer one = TestPeer.start(vertx, TestPeer.stallAfter(500, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, TestPeer.stallAfter(500, TestPeer.options(2)));
     one.knows(two);
@@ -414,7 +417,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void followsAMemberToItsNewAddress(Vertx vertx) {
+  void followsAMemberToItsNewAddress() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer old = TestPeer.start(vertx, 2);
     one.knows(old);
@@ -436,7 +439,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void findsAMovedMemberWhereDiscoverySawIt(Vertx vertx) {
+  void findsAMovedMemberWhereDiscoverySawIt() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer old = TestPeer.start(vertx, 2);
     old.stop();
@@ -449,7 +452,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void findsAMemberThatTheLogKnowsByNameOnly(Vertx vertx) {
+  void findsAMemberThatTheLogKnowsByNameOnly() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(Map.of(2L, List.of()));
@@ -460,7 +463,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void keepsAStreamThatWorksWhateverDiscoverySees(Vertx vertx) {
+  void keepsAStreamThatWorksWhateverDiscoverySees() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     TestPeer other = TestPeer.start(vertx, 2);
@@ -477,13 +480,13 @@ class PeerVerticleTest {
   }
 
   @Test
-  void findsAMovedMemberWhenThatDials(Vertx vertx) {
+  void findsAMovedMemberWhenThatDials() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer old = TestPeer.start(vertx, 2);
     one.knows(old);
     one.awaitConnected(old);
     old.stop();
-    int port = TestPeer.freePort();
+    int port = Ports.free();
     TestPeer moved =
         TestPeer.start(
             vertx,
@@ -496,7 +499,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void triesEachOfSeveralAddresses(Vertx vertx) {
+  void triesEachOfSeveralAddresses() {
     TestPeer one =
         TestPeer.start(vertx, TestPeer.reconnecting(600_000, 600_000, TestPeer.options(1)));
     TestPeer two = TestPeer.start(vertx, 2);
@@ -509,7 +512,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void takesMessagesOfAMemberItDoesNotKnowYet(Vertx vertx) {
+  void takesMessagesOfAMemberItDoesNotKnowYet() {
     TestPeer leader = TestPeer.start(vertx, 1);
     TestPeer learner = TestPeer.start(vertx, 2);
 
@@ -520,8 +523,8 @@ class PeerVerticleTest {
   }
 
   @Test
-  void answersAMemberItDoesNotKnowYet(Vertx vertx) {
-    int port = TestPeer.freePort();
+  void answersAMemberItDoesNotKnowYet() {
+    int port = Ports.free();
     TestPeer leader =
         TestPeer.start(
             vertx,
@@ -541,7 +544,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void doesNotDialItself(Vertx vertx) {
+  void doesNotDialItself() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
 
@@ -552,7 +555,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void endsTheStreamToAMemberThatLeft(Vertx vertx) {
+  void endsTheStreamToAMemberThatLeft() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -568,7 +571,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void stopsWithinSecondsWhileEverythingIsBusy(Vertx vertx) {
+  void stopsWithinSecondsWhileEverythingIsBusy() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     one.knows(two);
@@ -588,7 +591,7 @@ class PeerVerticleTest {
   }
 
   @Test
-  void stopsWithinSecondsWhenNobodyAnswersAnyMore(Vertx vertx) {
+  void stopsWithinSecondsWhenNobodyAnswersAnyMore() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
     FaultyProxy proxy = FaultyProxy.start(vertx, two.port());

@@ -1,10 +1,11 @@
-package io.balsa.verticle;
+package io.balsa.verticle.peer;
 
 import static io.balsa.kit.Await.until;
-import static io.balsa.verticle.Caller.hello;
+import static io.balsa.verticle.peer.Caller.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.fuzz.Fuzzer;
+import io.balsa.kit.TempVertx;
 import io.balsa.wire.proto.Batch;
 import io.balsa.wire.proto.Frame;
 import io.balsa.wire.proto.PeerGrpcClient;
@@ -18,7 +19,6 @@ import io.vertx.grpc.common.GrpcMessageDecoder;
 import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
-import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -26,13 +26,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A stream on the peer port whose frames, the first or the second, are anything. */
-@ExtendWith(VertxExtension.class)
 class PeerFuzzTest {
   private static final ServiceMethod<Buffer, Buffer> MESSAGES = method("Messages");
   private static final ServiceMethod<Buffer, Buffer> SNAPSHOTS = method("Snapshots");
+
+  @TempVertx private Vertx vertx;
 
   /** The stream ended with a status that says why. */
   private static final class RefusedException extends Exception {
@@ -44,7 +44,7 @@ class PeerFuzzTest {
   }
 
   @Test
-  void streams(Vertx vertx) throws Exception {
+  void streams() throws Exception {
     Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     vertx.exceptionHandler(failures::add);
     TestPeer two = TestPeer.start(vertx, 2);
@@ -77,7 +77,7 @@ class PeerFuzzTest {
 
   /** Calls whose bytes need not be messages at all. */
   @Test
-  void calls(Vertx vertx) throws Exception {
+  void calls() throws Exception {
     Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     vertx.exceptionHandler(failures::add);
     TestPeer two = TestPeer.start(vertx, 2);
