@@ -99,12 +99,7 @@ public record MemberConfig(
       long electionMillis,
       long requestMillis,
       long watchProgressMillis,
-      long slowRequestMillis) {
-    /** With the defaults of the others. */
-    public Timing(long heartbeatMillis, long electionMillis, long requestMillis) {
-      this(heartbeatMillis, electionMillis, requestMillis, 600_000, 300);
-    }
-  }
+      long slowRequestMillis) {}
 
   /** Limits on sizes and counts. */
   public record Limits(
@@ -113,17 +108,7 @@ public record MemberConfig(
       int requestBytesMax,
       int txnOpsMax,
       long historyBytes,
-      long streamsMax) {
-    /** Limits with the default number of calls at once on one connection. */
-    public Limits(
-        long snapshotCount,
-        long quotaBytes,
-        int requestBytesMax,
-        int txnOpsMax,
-        long historyBytes) {
-      this(snapshotCount, quotaBytes, requestBytesMax, txnOpsMax, historyBytes, STREAMS_MAX);
-    }
-  }
+      long streamsMax) {}
 
   /**
    * TLS between members.

@@ -2,8 +2,8 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.kit.TempMember;
 import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.TempMember;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

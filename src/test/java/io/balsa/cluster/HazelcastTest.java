@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.kit.Await;
+import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Ports;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
-import io.balsa.kit.FaultyProxy;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

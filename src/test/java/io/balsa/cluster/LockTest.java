@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,11 +48,9 @@ class LockTest {
         cluster.endpoints().stream().map(port -> port.base().toString()).toList();
 
     List<Record> records = new CopyOnWriteArrayList<>();
-    BalsaClient.create(vertx, new BalsaClientOptions().setEndpoints(endpoints))
-        .watch(WatchOptions.ofKey(LockContender.RECORD))
-        .toCompletionStage()
-        .toCompletableFuture()
-        .get(30, TimeUnit.SECONDS)
+    BalsaClient client =
+        BalsaClient.create(vertx, new BalsaClientOptions().setEndpoints(endpoints));
+    await(client.watch(WatchOptions.ofKey(LockContender.RECORD)))
         .handler(event -> records.add(record(event)));
     TreeMap<String, Process> processes = new TreeMap<>();
     servers.closeLater(() -> processes.values().forEach(Process::destroyForcibly));

@@ -67,7 +67,7 @@ class MemberConfigTest {
         .extracting(MemberInfo::name, MemberInfo::peerUrls)
         .containsExactly(tuple("default", List.of("http://127.0.0.1:2380")));
     assertThat(config.isNew()).isTrue();
-    assertThat(config.timing()).isEqualTo(new Timing(100, 1_000, 7_000));
+    assertThat(config.timing()).isEqualTo(new Timing(100, 1_000, 7_000, 600_000, 300));
     assertThat(config.limits())
         .isEqualTo(
             new Limits(100_000, 2_147_483_648L, 1_572_864, 128, 268_435_456L, 4_294_967_295L));

@@ -10,6 +10,11 @@
  *       of their own are in {@code io.balsa.cluster}.
  *   <li>{@link io.balsa.kit.RawHttp}, {@link io.balsa.kit.RawHttp2} and {@link
  *       io.balsa.kit.EventStream} send and read exactly the bytes that a test wants.
+ *   <li>{@link io.balsa.kit.Http} sends an ordinary request, {@link io.balsa.kit.RawGrpc} a gRPC
+ *       call that the test frames, and {@link io.balsa.kit.FaultyProxy} freezes or cuts
+ *       connections.
+ *   <li>{@link io.balsa.kit.Subprocess} runs a program, such as etcdctl; {@link
+ *       io.balsa.kit.LogLines} collects what is logged.
  *   <li>{@link io.balsa.kit.Ports}, {@link io.balsa.kit.Seed}, {@link io.balsa.kit.TestKeys} and
  *       {@link io.balsa.kit.TestUsers} provide ports, random seeds, certificates and users.
  * </ul>

@@ -1,12 +1,12 @@
 package io.balsa.verticle;
 
-import io.balsa.kit.LogLines;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.BalsaOptions;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestAuthority;

@@ -1,6 +1,5 @@
 package io.balsa.verticle;
 
-import io.balsa.kit.TempVertx;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,16 +7,15 @@ import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Reply;
+import io.balsa.kit.TempVertx;
 import io.balsa.verticle.peer.PeerStats;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 class SurroundingsVerticleTest {
   private static final Addresses ADDRESSES = Addresses.of(0xa1);

@@ -35,7 +35,7 @@ public final class EtcdEndpoint {
   public final int port;
   private final TestMember member;
   private final GrpcClient grpc;
-  public final HttpClient http;
+  private final HttpClient http;
 
   EtcdEndpoint(TestMember member) {
     this.member = member;
@@ -73,12 +73,11 @@ public final class EtcdEndpoint {
     return held(GrpcClient.client(vertx));
   }
 
-  <Q, R> Started<Q, R> start(ServiceMethod<R, Q> method, Q message) throws Exception {
+  <Q, R> Started<Q, R> start(ServiceMethod<R, Q> method, Q message) {
     return start(grpc, method, message);
   }
 
-  <Q, R> Started<Q, R> start(GrpcClient client, ServiceMethod<R, Q> method, Q message)
-      throws Exception {
+  <Q, R> Started<Q, R> start(GrpcClient client, ServiceMethod<R, Q> method, Q message) {
     return start(request(client, method), message);
   }
 
@@ -88,8 +87,7 @@ public final class EtcdEndpoint {
     return new Started<>(request, response.compose(EtcdEndpoint::answer));
   }
 
-  public <Q, R> GrpcClientRequest<Q, R> request(GrpcClient client, ServiceMethod<R, Q> method)
-      throws Exception {
+  public <Q, R> GrpcClientRequest<Q, R> request(GrpcClient client, ServiceMethod<R, Q> method) {
     return await(client.request(SocketAddress.inetSocketAddress(port, HOST), method));
   }
 
@@ -109,23 +107,23 @@ public final class EtcdEndpoint {
    * A call whose answers come one by one; they are added to {@code into}, until it is cancelled.
    */
   public <Q, R> GrpcClientRequest<Q, R> listen(
-      ServiceMethod<R, Q> method, Q message, Collection<R> into) throws Exception {
+      ServiceMethod<R, Q> method, Q message, Collection<R> into) {
     GrpcClientRequest<Q, R> request = request(newClient(), method);
     request.response().onSuccess(response -> response.handler(into::add));
     request.end(message);
     return request;
   }
 
-  public <Q, R> Answer<R> call(ServiceMethod<R, Q> method, Q message) throws Exception {
+  public <Q, R> Answer<R> call(ServiceMethod<R, Q> method, Q message) {
     return await(start(method, message).answer());
   }
 
-  Json json(String path, String text) throws Exception {
+  Json json(String path, String text) {
     return json(http, port, path, text);
   }
 
   /** Asks the gateway at a port of this machine. */
-  static Json json(HttpClient http, int port, String path, String text) throws Exception {
+  static Json json(HttpClient http, int port, String path, String text) {
     return await(
         http.request(HttpMethod.POST, port, HOST, path)
             .compose(
@@ -145,7 +143,7 @@ public final class EtcdEndpoint {
 
   // ---- What many tests need
 
-  void grant(long id, long ttlSeconds) throws Exception {
+  void grant(long id, long ttlSeconds) {
     call(
             LeaseGrpcClient.LeaseGrant,
             LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build())
@@ -156,19 +154,15 @@ public final class EtcdEndpoint {
   List<KeyValue> items(String prefix) {
     byte[] end = prefix.getBytes();
     end[end.length - 1]++;
-    try {
-      RangeResponse found =
-          call(
-                  KVGrpcClient.Range,
-                  RangeRequest.newBuilder()
-                      .setKey(ByteString.copyFromUtf8(prefix))
-                      .setRangeEnd(ByteString.copyFrom(end))
-                      .build())
-              .ok();
-      return found.getKvsList();
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
+    RangeResponse found =
+        call(
+                KVGrpcClient.Range,
+                RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8(prefix))
+                    .setRangeEnd(ByteString.copyFrom(end))
+                    .build())
+            .ok();
+    return found.getKvsList();
   }
 
   List<String> keys(String prefix) {

@@ -15,13 +15,11 @@ import io.balsa.api.etcd.proto.v3lockpb.LockGrpcClient;
 import io.balsa.api.etcd.proto.v3lockpb.LockRequest;
 import io.balsa.api.etcd.proto.v3lockpb.LockResponse;
 import io.balsa.api.etcd.proto.v3lockpb.UnlockRequest;
+import io.balsa.kit.Http;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientRequest;
@@ -256,25 +254,11 @@ class LockCallsTest {
   }
 
   private double metric(String name) {
-    try {
-      // From another thread an answer may be over before somebody asks for its body.
-      Buffer text =
-          await(
-              Future.future(
-                  done ->
-                      etcd.vertx.runOnContext(
-                          none ->
-                              http.request(HttpMethod.GET, etcd.port, "127.0.0.1", "/metrics")
-                                  .compose(HttpClientRequest::send)
-                                  .compose(HttpClientResponse::body)
-                                  .onComplete(done))));
-      return text.toString()
-          .lines()
-          .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
-          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-          .sum();
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
+    return Http.get(etcd.port, "/metrics")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
   }
 }

@@ -1,14 +1,14 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.verticle.EventBusApiVerticle;
-import static io.balsa.kit.Await.await;
 import static io.balsa.api.eventbus.RawBus.failure;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.eventbus.RawBus.Failure;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
-import io.balsa.api.eventbus.RawBus.Failure;
+import io.balsa.verticle.EventBusApiVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

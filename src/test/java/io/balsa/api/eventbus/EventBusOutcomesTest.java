@@ -1,11 +1,11 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.verticle.EventBusApiVerticle;
+import static io.balsa.api.eventbus.RawBus.failure;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
-import static io.balsa.api.eventbus.RawBus.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.eventbus.RawBus.Failure;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.data.Refusal;
@@ -17,7 +17,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.protocol.RefusalCodes;
-import io.balsa.api.eventbus.RawBus.Failure;
+import io.balsa.verticle.EventBusApiVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;

@@ -3,9 +3,9 @@ package io.balsa.api.eventbus;
 import static io.balsa.api.eventbus.RawBus.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.eventbus.RawBus.Failure;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
-import io.balsa.api.eventbus.RawBus.Failure;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;

@@ -1,18 +1,18 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.verticle.EventBusApiVerticle;
-import static io.balsa.kit.Await.await;
 import static io.balsa.api.eventbus.RawBus.failure;
+import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.eventbus.RawBus.Failure;
+import io.balsa.api.eventbus.RawWatch.Event;
 import io.balsa.bus.ReplicaClient;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.mvcc.command.Command;
-import io.balsa.api.eventbus.RawBus.Failure;
-import io.balsa.api.eventbus.RawWatch.Event;
+import io.balsa.verticle.EventBusApiVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

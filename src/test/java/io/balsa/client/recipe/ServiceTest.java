@@ -91,12 +91,7 @@ class ServiceTest {
         "it is registered after revision " + revision,
         LIMIT,
         () ->
-            Optional.ofNullable(
-                    client
-                        .get("balsa/service/lost/a")
-                        .toCompletionStage()
-                        .toCompletableFuture()
-                        .join())
+            Optional.ofNullable(await(client.get("balsa/service/lost/a")))
                 .map(KeyValue::createRevision)
                 .filter(created -> created > revision));
   }
@@ -141,8 +136,7 @@ class ServiceTest {
     until(
         "the update is there",
         () -> {
-          List<ServiceInstance> list =
-              service.instances().toCompletionStage().toCompletableFuture().join();
+          List<ServiceInstance> list = await(service.instances());
           return list.get(0).metadata().equals(draining());
         });
     await(instances.close());

@@ -1,11 +1,11 @@
 package io.balsa.port.netty;
 
-import io.balsa.kit.TempVertx;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Held.held;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.RawGrpc;
+import io.balsa.kit.TempVertx;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
@@ -19,12 +19,10 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
-import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Answers of one turn of the event loop cost a system call together, not two each. */
 class FlushTogetherTest {

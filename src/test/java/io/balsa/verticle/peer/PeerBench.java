@@ -1,6 +1,5 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.verticle.PeerVerticle;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 
@@ -16,6 +15,7 @@ import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
+import io.balsa.verticle.PeerVerticle;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.lang.management.ManagementFactory;

@@ -1,23 +1,21 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.kit.TempVertx;
-import io.balsa.kit.FaultyProxy;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.TempVertx;
 import io.balsa.verticle.peer.DescribeException.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.net.NetServer;
 import io.vertx.grpc.server.GrpcServer;
-import io.vertx.junit5.VertxExtension;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 class PeerDirectoryTest {
   private static final long TIMEOUT_MILLIS = 10_000;

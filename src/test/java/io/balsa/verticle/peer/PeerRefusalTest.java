@@ -1,7 +1,5 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.kit.TempVertx;
-import io.balsa.kit.LogLines;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static io.balsa.kit.Held.held;
@@ -11,6 +9,8 @@ import static io.balsa.verticle.peer.Caller.hello;
 import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.LogLines;
+import io.balsa.kit.TempVertx;
 import io.balsa.wire.proto.Frame;
 import io.balsa.wire.proto.InstallSnapshot;
 import io.balsa.wire.proto.PeerGrpcClient;
@@ -26,7 +26,6 @@ import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.server.GrpcServer;
-import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,7 +34,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 class PeerRefusalTest {
   @TempVertx private Vertx vertx;

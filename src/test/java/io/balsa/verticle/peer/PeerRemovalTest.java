@@ -1,7 +1,5 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.kit.TempVertx;
-import io.balsa.kit.LogLines;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.peer.Caller.hello;
@@ -9,6 +7,8 @@ import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RaftInput;
+import io.balsa.kit.LogLines;
+import io.balsa.kit.TempVertx;
 import io.balsa.wire.proto.Frame;
 import io.balsa.wire.proto.PeerGrpcClient;
 import io.balsa.wire.proto.Refusal;
@@ -20,7 +20,6 @@ import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.common.ServiceName;
 import io.vertx.grpc.server.GrpcServer;
-import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +27,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 class PeerRemovalTest {
   @TempVertx private Vertx vertx;

@@ -1,23 +1,21 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.kit.TempVertx;
-import io.balsa.kit.FaultyProxy;
 import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RaftInput;
+import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.TempVertx;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import io.vertx.core.Vertx;
-import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 class PeerSnapshotTest {
   private static final int CHUNK = 256 * 1024;

@@ -1,21 +1,19 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.kit.TempVertx;
 import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.peer.TestPeer.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.RaftInput;
+import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestKeys;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.PfxOptions;
-import io.vertx.junit5.VertxExtension;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 class PeerTlsTest {

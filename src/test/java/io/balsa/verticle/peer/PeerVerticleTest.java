@@ -1,8 +1,5 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.kit.TempVertx;
-import io.balsa.kit.Ports;
-import io.balsa.kit.FaultyProxy;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.peer.TestPeer.append;
@@ -11,20 +8,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.RaftInput;
+import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.junit5.VertxExtension;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 class PeerVerticleTest {
   @TempVertx private Vertx vertx;

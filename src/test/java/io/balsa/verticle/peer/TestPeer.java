@@ -1,6 +1,5 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.verticle.PeerVerticle;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 
@@ -13,13 +12,13 @@ import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
-import io.balsa.kit.Ports;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
+import io.balsa.verticle.PeerVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.MessageConsumer;

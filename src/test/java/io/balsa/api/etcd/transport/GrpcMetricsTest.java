@@ -13,8 +13,8 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
+import io.balsa.kit.Http;
 import io.balsa.kit.TempMember;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Queue;
@@ -45,16 +45,7 @@ class GrpcMetricsTest {
   }
 
   private String metrics() {
-    try {
-      return await(
-          etcd.http
-              .request(HttpMethod.GET, etcd.port, "127.0.0.1", "/metrics")
-              .compose(request -> request.send())
-              .compose(response -> response.body())
-              .map(Object::toString));
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
+    return Http.get(etcd.port, "/metrics").body();
   }
 
   private double value(String metric) {
