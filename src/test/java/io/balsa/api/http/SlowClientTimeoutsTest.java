@@ -26,6 +26,7 @@ import io.vertx.core.http.HttpVersion;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -126,6 +127,7 @@ class SlowClientTimeoutsTest {
     await(http2.close());
   }
 
+  /** Its unknown method begins no call, and keeps the timeout for silent sockets away. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void closesAnHttp2ConnectionWhoseClientAnswersNone(boolean watches) throws IOException {
@@ -133,12 +135,16 @@ class SlowClientTimeoutsTest {
       if (watches) {
         client.call(1, "/etcdserverpb.Watch/Watch", new byte[0]);
       }
+      long end = System.nanoTime() + 10 * LIMIT_MILLIS * 1_000_000L;
       assertThatThrownBy(
               () -> {
-                while (client.next(0).type() != RawHttp2.GOAWAY) {}
-                client.next(0);
+                for (int stream = 3; System.nanoTime() - end < 0; stream += 2) {
+                  client.call(stream, "/etcdserverpb.KV/None", new byte[0]);
+                  client.end(stream);
+                  client.next(stream);
+                }
               })
-          .isInstanceOf(EOFException.class);
+          .isInstanceOfAny(EOFException.class, SocketException.class);
     }
   }
 
