@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "archive",
     description = {
-      "Write a class archive beside the jar, with which members and commands start faster.",
-      "It fits this jar and this JVM: write it again when one of them has changed."
+      "Create a class archive (AppCDS) next to the jar, so that members and commands start faster.",
+      "The archive is specific to this jar and JVM: recreate it when either changes."
     })
 final class ArchiveCommand implements Callable<Integer> {
   private static final String JAVA =

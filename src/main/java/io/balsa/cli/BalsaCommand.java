@@ -165,7 +165,7 @@ public final class BalsaCommand {
     group.put("snapshot", () -> SnapshotCommand.line(environment, streams));
     group.put("wal", () -> new WalCommand(environment));
     group.put("recover", () -> new RecoverCommand(environment, streams));
-    group = group(groups, "Move from etcd");
+    group = group(groups, "Migrate from etcd");
     group.put("import", () -> MigrationCommands.spec(new MigrationCommands.Import(streams)));
     group.put("compare", () -> MigrationCommands.spec(new MigrationCommands.Compare(streams)));
     group = group(groups, "This program");

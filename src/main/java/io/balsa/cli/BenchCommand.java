@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     description = {
-      "Measure a cluster with etcd's v3 API: how many requests a second, and how long they take.",
-      "Writes keys that begin with "
+      "Benchmark the throughput and latency of any cluster that serves the etcd v3 API.",
+      "Writes keys with the prefix "
           + LoadPlan.PREFIX
           + " and deletes them at the end. Fails if a request fails."
     },
@@ -44,21 +44,21 @@ final class BenchCommand implements Callable<Integer> {
       paramLabel = "WORKLOAD",
       description = {
         "put: write a key. get: read a key. mixed: read or write.",
-        "watch: write keys while watches receive them. lock: take a lock and give it back."
+        "watch: write keys while watches receive them. lock: acquire and release a lock."
       })
   private String name;
 
   @Option(
       names = "--in-flight",
       paramLabel = "N",
-      description = "Requests at a time. Default: ${DEFAULT-VALUE}.")
+      description = "Concurrent requests. Default: ${DEFAULT-VALUE}.")
   private int inFlight = 64;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description =
-          "Requests a second, however long the answers take. A request that has to wait for one of the --in-flight places counts from when it was due. Default: as many as are answered.")
+          "Target requests per second (open loop). Latency includes the wait for an --in-flight slot. Default: unlimited (closed loop).")
   private double rate;
 
   @Option(
@@ -70,42 +70,42 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "Different keys or locks, used at random. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Number of distinct keys or locks, chosen at random. Default: ${DEFAULT-VALUE}.")
   private int keys = 10_000;
 
   @Option(
       names = "--value-size",
       paramLabel = "BYTES",
-      description = "Length of each value. Default: ${DEFAULT-VALUE}.")
+      description = "Value size in bytes. Default: ${DEFAULT-VALUE}.")
   private int valueSize = 256;
 
   @Option(
       names = "--reads",
       paramLabel = "PERCENT",
-      description = "Reads among the requests of mixed. Default: ${DEFAULT-VALUE}.")
+      description = "Percentage of reads in the mixed workload. Default: ${DEFAULT-VALUE}.")
   private int reads = 90;
 
-  @Option(
-      names = "--serializable",
-      description = "Let the member that is asked answer reads by itself. They may be stale.")
+  @Option(names = "--serializable", description = "Use serializable reads, which may be stale.")
   private boolean serializable;
 
   @Option(
       names = "--watches",
       paramLabel = "N",
-      description = "Watches of all keys that watch opens. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Number of watchers in the watch workload, each on all keys. Default: ${DEFAULT-VALUE}.")
   private int watches = 10;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      description = "How long to measure. Default: ${DEFAULT-VALUE}.")
+      description = "Duration of the measurement. Default: ${DEFAULT-VALUE}.")
   private int seconds = 10;
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "Load before that, which does not count. Default: ${DEFAULT-VALUE}.")
+      description = "Duration of the warm-up, which is not measured. Default: ${DEFAULT-VALUE}.")
   private int warmUp = 5;
 
   @Option(names = "--json", description = "Print JSON, and no progress.")
@@ -206,7 +206,7 @@ final class BenchCommand implements Callable<Integer> {
   private void say(Load.Progress progress) {
     if (!json) {
       PrintWriter err = spec.commandLine().getErr();
-      err.printf(Locale.ROOT, "%d s: %,d answered%n", progress.seconds(), progress.answered());
+      err.printf(Locale.ROOT, "%d s: %,d completed%n", progress.seconds(), progress.answered());
       err.flush();
     }
   }

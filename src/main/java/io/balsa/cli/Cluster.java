@@ -154,7 +154,7 @@ final class Cluster implements AutoCloseable {
 
   /** The reason for an answer that is not in the format of Balsa. */
   static String notBalsa(Object url) {
-    return url + " answers unlike a Balsa member";
+    return url + " does not respond like a Balsa member";
   }
 
   /**

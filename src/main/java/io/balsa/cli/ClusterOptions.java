@@ -86,14 +86,14 @@ record ClusterOptions(
         spec,
         prefix + "cacert",
         FILE,
-        "CA certificates (PEM) to check https URLs with. Default: those of Java.");
+        "CA certificates (PEM) for verifying https URLs. Default: the Java trust store.");
     add(spec, prefix + "cert", FILE, "Client certificate (PEM), if the cluster requires one.");
     add(spec, prefix + "key", FILE, "Private key of " + prefix + "cert (PEM).");
     add(
         spec,
         prefix + "user",
         "NAME[:PASSWORD]",
-        "User to log in as. Asks for the password if it is not given.");
+        "User to log in as. Prompts for the password if it is omitted.");
   }
 
   private static void add(CommandSpec spec, String option, String label, String help) {

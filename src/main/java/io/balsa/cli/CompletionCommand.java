@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     description = {
-      "Print a script for bash and zsh that completes commands and flags. It also defines the",
-      "command balsa, unless there is one. Write it to a file, and source that in ~/.bashrc:"
+      "Print a shell completion script for bash and zsh. The script also defines the",
+      "command balsa, unless it exists. Save it to a file, and source that in ~/.bashrc:"
     },
     footer = {
       "",

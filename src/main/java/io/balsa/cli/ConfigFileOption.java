@@ -8,6 +8,6 @@ final class ConfigFileOption {
   @Option(
       names = "--config-file",
       paramLabel = "FILE",
-      description = "YAML file of the server, for its data-dir.")
+      description = "Server configuration file to read data-dir from.")
   private Path file;
 }

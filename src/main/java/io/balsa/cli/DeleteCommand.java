@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** {@code balsa del}. */
 @Command(
     name = "del",
-    description = "Delete a key, or all keys with a prefix. A missing key is no error.",
+    description = "Delete a key, or all keys with a prefix. A missing key is not an error.",
     sortOptions = false,
     footer = {"", Outcomes.HELP})
 final class DeleteCommand implements Callable<Integer> {
@@ -25,13 +25,13 @@ final class DeleteCommand implements Callable<Integer> {
   @Parameters(paramLabel = "KEY", description = "Key to delete.")
   private String key;
 
-  @Option(names = "--prefix", description = "Delete all keys that begin with KEY, in one step.")
+  @Option(names = "--prefix", description = "Atomically delete all keys with the prefix KEY.")
   private boolean isPrefix;
 
   @Option(
       names = "--if-revision",
       paramLabel = "N",
-      description = "Delete only if the key was last changed at this revision.")
+      description = "Delete only if the key has this mod revision.")
   private Long ifRevision;
 
   @Option(names = Notation.OPTION, paramLabel = "FORMAT", description = Notation.HELP)

@@ -23,11 +23,11 @@ import picocli.CommandLine.Spec;
 /** Runs three members in one process. Of the server's settings it takes only two. */
 @Command(
     name = "dev",
-    description = "Run a cluster of three members in this process, on loopback.",
+    description = "Run a three-member cluster in this process, on loopback.",
     sortOptions = false,
     footer = {
       "",
-      "BALSA_DATA_DIR and BALSA_LOG_LEVEL are read as by the server. Other settings are not."
+      "BALSA_DATA_DIR and BALSA_LOG_LEVEL apply as for the server. Other settings are ignored."
     })
 final class DevCommand implements Callable<Integer> {
   private static final int MEMBERS = 3;
@@ -46,14 +46,13 @@ final class DevCommand implements Callable<Integer> {
       names = "--ports",
       paramLabel = "PORT,PORT,PORT",
       description =
-          "Ports for clients. Each member serves the others on the next port."
-              + " Default: 2379,22379,32379.")
+          "Client ports. Each member's peer port is its client port plus one. Default: 2379,22379,32379.")
   private String ports = "2379,22379,32379";
 
   @Option(
       names = "--log-level",
       paramLabel = "LEVEL",
-      description = "Least severe messages to log: debug, info, warn or error. Default: warn.")
+      description = "Minimum log level: debug, info, warn or error. Default: warn.")
   private String logLevelOption;
 
   private final Map<String, String> environment;

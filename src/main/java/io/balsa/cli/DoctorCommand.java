@@ -30,15 +30,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "doctor",
     description = {
-      "Say what is wrong with a cluster, how sure that is, and what to do, worst first. With a data",
-      "directory, say why its member does not start."
+      "Diagnose a cluster: list its problems by severity, with the steps to fix them. Given a data",
+      "directory, explain why its member does not start."
     },
     sortOptions = false,
     footer = {
       "",
       "Exit code: 0 healthy; 1 the cluster cannot be examined; 2 bad option; otherwise the worst",
-      "finding: 3 notice, nothing has failed yet; 4 warning, something has failed and the cluster",
-      "serves without it; 5 critical, the cluster does not serve or may lose data."
+      "finding: 3 notice, nothing has failed yet; 4 warning, something has failed but the cluster",
+      "is available; 5 critical, the cluster is unavailable or may lose data."
     })
 final class DoctorCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -46,7 +46,7 @@ final class DoctorCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "DATA-DIR",
       arity = "0..1",
-      description = "Data directory to examine. It is not changed.")
+      description = "Data directory to check. It is not modified.")
   private Path directory;
 
   @Option(names = "--json", description = "Print JSON.")

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 /** Gives a command the settings of a member as options, and reads them from all sources. */
 final class FlagOptions {
   static final String DATA_DIR_DEFAULT =
-      " Default: that of the server's variables (BALSA_DATA_DIR) or file.";
+      " Default: BALSA_DATA_DIR, or data-dir in the configuration file.";
 
   private FlagOptions() {}
 

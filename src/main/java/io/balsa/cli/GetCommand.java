@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "get",
     description = {
-      "Print the value of a key as it is, or a table of many keys.",
+      "Print the raw value of a key, or a table of a key range.",
       "Exit code 4 if the key or the revision does not exist."
     },
     sortOptions = false)
@@ -31,20 +31,22 @@ final class GetCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "KEY", description = "Key, or begin of the range.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "Key, or start of the range.")
   private String keyText;
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "END",
-      description = "Read all keys from KEY up to, but without, this one.")
+      description = "End of the range (exclusive).")
   private String endText;
 
-  @Option(names = "--prefix", description = "Read all keys that begin with KEY; all keys for \"\".")
+  @Option(
+      names = "--prefix",
+      description = "Read all keys with the prefix KEY; every key for \"\".")
   private boolean isPrefix;
 
-  @Option(names = "--keys-only", description = "Leave out the values.")
+  @Option(names = "--keys-only", description = "Omit the values.")
   private boolean keysOnly;
 
   @Option(names = "--count", description = "Print only the number of keys.")
@@ -61,7 +63,7 @@ final class GetCommand implements Callable<Integer> {
 
   @Option(
       names = "--serializable",
-      description = "Read what one member has, even without a majority. It may be old.")
+      description = "Serializable read: works without quorum, but may be stale.")
   private boolean serializable;
 
   @Option(names = Notation.OPTION, paramLabel = "FORMAT", description = Notation.HELP)

@@ -21,14 +21,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "lease",
     description = {
-      "Grant, renew, list and revoke leases. The keys of a lease are deleted when it ends.",
+      "Grant, renew, list and revoke leases. A lease's keys are deleted when it expires.",
       "See also: balsa put --lease"
     })
 final class LeaseCommand {
 
   private static final String ID = "ID";
   private static final String SECONDS = "SECONDS";
-  private static final String ID_HELP = "Id of the lease.";
+  private static final String ID_HELP = "Lease ID.";
   private static final String JSON = "--json";
   private static final String JSON_HELP = "Print JSON.";
 
@@ -40,7 +40,7 @@ final class LeaseCommand {
     this.options = options;
   }
 
-  @Command(description = "Show all leases.")
+  @Command(description = "List all leases.")
   int list(@Option(names = JSON, description = JSON_HELP) boolean json) throws Exception {
     JsonObject leases = call(RequestKind.LEASES, new JsonObject(), Effect.READ);
     PrintWriter out = spec.commandLine().getOut();
@@ -61,13 +61,12 @@ final class LeaseCommand {
   }
 
   @Command(
-      description = "Make a lease.",
+      description = "Grant a lease.",
       footer = {"", Outcomes.HELP})
   int grant(
       @Parameters(
               paramLabel = SECONDS,
-              description =
-                  "How long it lasts without being renewed, such as 60, 60s or 5m. The cluster may raise it.")
+              description = "Time to live, such as 60, 60s or 5m. The cluster may raise it.")
           String ttl,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
@@ -77,7 +76,7 @@ final class LeaseCommand {
     return BalsaCommand.OK;
   }
 
-  @Command(description = "Show how long a lease lasts, and its keys.")
+  @Command(description = "Show a lease's remaining TTL and its keys.")
   int ttl(
       @Parameters(paramLabel = ID, description = ID_HELP) String id,
       @Option(names = JSON, description = JSON_HELP) boolean json)
@@ -98,12 +97,12 @@ final class LeaseCommand {
 
   @Command(
       name = "keep-alive",
-      description = "Renew a lease until this command is interrupted or the lease ends.",
+      description = "Renew a lease until this command is interrupted or the lease is lost.",
       footer = {"", Outcomes.HELP})
   int keepAlive(
       @Parameters(paramLabel = ID, description = ID_HELP) String id,
       @Option(names = "--once", description = "Renew it once.") boolean once,
-      @Option(names = JSON, description = "Print JSON, a line for each renewal.") boolean json)
+      @Option(names = JSON, description = "Print JSON, one line per renewal.") boolean json)
       throws Exception {
     PrintWriter out = spec.commandLine().getOut();
     try (Cluster cluster = options.open(spec)) {
@@ -120,7 +119,7 @@ final class LeaseCommand {
   }
 
   @Command(
-      description = "End a lease and delete its keys.",
+      description = "Revoke a lease and delete its keys.",
       footer = {"", Outcomes.HELP})
   int revoke(
       @Parameters(paramLabel = ID, description = ID_HELP) String id,

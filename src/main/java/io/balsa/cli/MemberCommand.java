@@ -20,10 +20,9 @@ import picocli.CommandLine.Spec;
 final class MemberCommand {
 
   private static final String MEMBER = "MEMBER";
-  private static final String MEMBER_HELP = "Name or id of the member.";
+  private static final String MEMBER_HELP = "Member name or ID.";
   private static final String URLS = "URLS";
-  private static final String URLS_HELP =
-      "URLs by which the other members reach it, separated by commas.";
+  private static final String URLS_HELP = "Peer URLs, separated by commas.";
   private static final String JSON = "--json";
   private static final String JSON_HELP = "Print JSON.";
   private static final long ASK_AGAIN_MILLIS = 500;
@@ -38,7 +37,7 @@ final class MemberCommand {
     this.streams = streams;
   }
 
-  @Command(description = "Show the members. See also: balsa status")
+  @Command(description = "List the members. See also: balsa status")
   int list(@Option(names = JSON, description = JSON_HELP) boolean json) throws Exception {
     try (Cluster cluster = options.open(spec)) {
       Membership members = cluster.read(cluster.client().admin()::members);
@@ -50,14 +49,15 @@ final class MemberCommand {
 
   @Command(
       description = {
-        "Add a member, which then has to be started. It receives everything,",
-        "and does not vote before it is promoted."
+        "Add a member as a learner; start it afterwards. A learner replicates all data,",
+        "but does not vote until it is promoted."
       },
       footer = {"", Outcomes.HELP})
   int add(
       @Parameters(paramLabel = "NAME", description = "Name of the new member.") String name,
       @Parameters(paramLabel = URLS, description = URLS_HELP) String urls,
-      @Option(names = "--voter", description = "Let it vote at once.") boolean voter,
+      @Option(names = "--voter", description = "Add it as a voter instead of a learner.")
+          boolean voter,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
     Membership members = change(admin -> admin.addMember(name, list(urls), !voter));
@@ -73,7 +73,7 @@ final class MemberCommand {
   }
 
   @Command(
-      description = "Let a member vote that has received all data.",
+      description = "Promote a learner that has caught up to a voter.",
       footer = {"", Outcomes.HELP})
   int promote(
       @Parameters(paramLabel = MEMBER, description = MEMBER_HELP) String member,
@@ -105,7 +105,7 @@ final class MemberCommand {
   }
 
   @Command(
-      description = "Change the URLs by which the other members reach a member.",
+      description = "Change a member's peer URLs.",
       footer = {"", Outcomes.HELP})
   int update(
       @Parameters(paramLabel = MEMBER, description = MEMBER_HELP) String member,
@@ -122,13 +122,11 @@ final class MemberCommand {
   }
 
   @Command(
-      description = "Remove a member. Its process ends with exit code 0.",
+      description = "Remove a member. Its process exits with code 0.",
       footer = {"", Outcomes.HELP})
   int remove(
       @Parameters(paramLabel = MEMBER, description = MEMBER_HELP) String member,
-      @Option(
-              names = "--force",
-              description = "Remove it even if the others then have no majority.")
+      @Option(names = "--force", description = "Remove it even if the cluster would lose quorum.")
           boolean force,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {

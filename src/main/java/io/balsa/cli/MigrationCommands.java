@@ -29,7 +29,7 @@ final class MigrationCommands {
   private static final ClusterOptions FROM =
       new ClusterOptions("--from", "Client URLs of the source store", true, "--from-", Map.of());
   private static final ClusterOptions TO =
-      new ClusterOptions("--to", "Client URLs of the other store", false, "--to-", Map.of());
+      new ClusterOptions("--to", "Client URLs of the destination store", false, "--to-", Map.of());
 
   private MigrationCommands() {}
 
@@ -172,13 +172,13 @@ final class MigrationCommands {
     @Option(
         names = "--from-revision",
         paramLabel = "N",
-        description = "Revision of --from to read. Default: the newest.")
+        description = "Revision of --from to read. Default: the latest.")
     private long fromRevision;
 
     @Option(
         names = "--to-revision",
         paramLabel = "N",
-        description = "Revision of --to to read. Default: the newest.")
+        description = "Revision of --to to read. Default: the latest.")
     private long toRevision;
 
     @Option(names = ProgressLines.OPTION, description = ProgressLines.HELP)

@@ -70,8 +70,7 @@ enum Notation {
   };
 
   static final String OPTION = "--encoding";
-  static final String HELP =
-      "How KEY and VALUE are written and shown: text, hex or base64. Default: text.";
+  static final String HELP = "Encoding of KEY and VALUE: text, hex or base64. Default: text.";
 
   private static final int KEY_BYTES_MAX = 4_096;
 

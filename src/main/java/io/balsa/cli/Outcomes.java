@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** What all commands that change something say at the end; see also {@link CommandException}. */
 final class Outcomes {
   static final String HELP =
-      "Exit codes: 0 applied, 1 refused, 3 unknown whether applied, 4 the condition does not hold.";
+      "Exit codes: 0 applied, 1 refused, 3 outcome unknown, 4 condition failed.";
 
   private Outcomes() {}
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 final class ProgressLines implements Progress {
   static final String OPTION = "--progress";
-  static final String HELP = "Say how far it is, even if standard error is no terminal.";
+  static final String HELP = "Report progress even if standard error is not a terminal.";
 
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 

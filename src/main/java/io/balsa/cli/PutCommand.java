@@ -37,7 +37,7 @@ final class PutCommand implements Callable<Integer> {
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "Take the value from this file as it is, or from standard input: -")
+      description = "Read the raw value from this file, or from standard input with -.")
   private Path file;
 
   @Option(names = "--if-missing", description = "Write only if the key does not exist.")
@@ -46,13 +46,10 @@ final class PutCommand implements Callable<Integer> {
   @Option(
       names = "--if-revision",
       paramLabel = "N",
-      description = "Write only if the key was last changed at this revision.")
+      description = "Write only if the key has this mod revision.")
   private Long ifRevision;
 
-  @Option(
-      names = "--lease",
-      paramLabel = "ID",
-      description = "Delete the key when this lease ends.")
+  @Option(names = "--lease", paramLabel = "ID", description = "Attach the key to this lease.")
   private String lease;
 
   @Option(names = Notation.OPTION, paramLabel = "FORMAT", description = Notation.HELP)

@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "recover",
     description = {
-      "Turn the survivor of a cluster that has lost its majority for good into a cluster of its own.",
-      "The member must be stopped. Shows what may be lost, and asks before anything is changed."
+      "Recover from permanent quorum loss: turn a surviving member into a new cluster.",
+      "The member must be stopped. Shows what may be lost, and asks for confirmation."
     },
     sortOptions = false)
 final class RecoverCommand implements Callable<Integer> {
@@ -47,7 +47,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Mixin private ConfigFileOption configFile;
 
-  @Option(names = "--yes", description = "Do not ask.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   @Option(names = ProgressLines.OPTION, description = ProgressLines.HELP)
@@ -89,7 +89,7 @@ final class RecoverCommand implements Callable<Integer> {
           contents.revision(),
           now);
       out.printf(
-          Locale.ROOT, "start %s with the flags that it had, then add new members%n", now.name());
+          Locale.ROOT, "start %s with its previous flags, then add new members%n", now.name());
     }
     return BalsaCommand.OK;
   }
@@ -111,9 +111,10 @@ final class RecoverCommand implements Callable<Integer> {
     out.println();
     out.printf(
         Locale.ROOT,
-        "%s becomes the only member of a new cluster, with all that it has.%n",
+        "%s becomes the only member of a new cluster, with all of its data.%n",
         old.name());
-    out.println("- Writes that only the lost members have are gone, also acknowledged ones.");
+    out.println(
+        "- Writes that only the lost members have are lost, even if they were acknowledged.");
     if (unsure > 0) {
       out.printf(
           Locale.ROOT,
@@ -121,17 +122,17 @@ final class RecoverCommand implements Callable<Integer> {
               + "  failed or timed out may appear.%n",
           unsure);
     }
-    out.println("- The other members cannot come back with their data. Add them as new members.");
+    out.println("- The other members cannot rejoin with their data. Add them as new members.");
     out.printf(
         Locale.ROOT,
-        "- The old data are kept in %s. Delete them when all is well.%n",
+        "- The old data is kept in %s. Delete it once the cluster is healthy.%n",
         directory.resolve(DataDir.REPLACED));
     out.println("If a majority of the voters can still be started, start them instead.");
   }
 
   /** Without a terminal or a line to read, nobody agrees. */
   private boolean isAgreed(PrintWriter out) throws CommandException {
-    out.printf(Locale.ROOT, "Type %s to go on: ", CONSENT);
+    out.printf(Locale.ROOT, "Type %s to continue: ", CONSENT);
     out.flush();
     try {
       String line =

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
       "",
       "Each setting can be a flag (--data-dir), an environment variable (BALSA_DATA_DIR) or a key of",
       "the YAML file (data-dir). Flags override variables, and variables override the file. The",
-      "variables of etcd (ETCD_DATA_DIR) are read too, after all of these."
+      "etcd variables (ETCD_DATA_DIR) are also read, with the lowest precedence."
     })
 final class ServerCommand implements Callable<Integer> {
   private final Map<String, String> environment;

@@ -21,9 +21,9 @@ import picocli.CommandLine.Spec;
  * Saves the data of a cluster to a file, and creates a new cluster from such a file. It also takes
  * files that etcdctl saved, from Balsa or from etcd.
  */
-@Command(name = "snapshot", description = "Save, check and restore the data of a cluster.")
+@Command(name = "snapshot", description = "Save, verify and restore backups.")
 final class SnapshotCommand {
-  static final String FILE = "Snapshot file of Balsa, or of etcd 3.4 or later.";
+  static final String FILE = "Snapshot file from Balsa, or from etcd 3.4 or later.";
   static final String READING = "reading";
   static final String SKIP_HASH_CHECK = "--skip-hash-check";
   static final String SKIP_HASH_CHECK_HELP =
@@ -46,7 +46,7 @@ final class SnapshotCommand {
         .addSubcommand(SnapshotRestoreCommand.spec(environment, streams));
   }
 
-  @Command(description = "Check a snapshot file of Balsa or etcd and print a summary.")
+  @Command(description = "Verify a Balsa or etcd snapshot file and print a summary.")
   int status(
       @Parameters(paramLabel = "FILE", description = FILE) Path file,
       @Option(names = SKIP_HASH_CHECK, description = SKIP_HASH_CHECK_HELP) boolean skipHashCheck,

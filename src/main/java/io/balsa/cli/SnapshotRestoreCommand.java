@@ -21,13 +21,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Create the data directory of one member of a new cluster from a snapshot file of Balsa or etcd."
+      "Restore a Balsa or etcd snapshot file into the data directory of one member of a new cluster."
     },
     sortOptions = false,
     footer = {
       "",
       "Run this command for each member with the same file, then start the members with the same flags.",
-      "The settings are read as by the server: from flags, variables (BALSA_DATA_DIR) and the file."
+      "Like the server, it reads flags, variables (BALSA_DATA_DIR) and the configuration file."
     })
 final class SnapshotRestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;

@@ -26,12 +26,12 @@ import picocli.CommandLine.Spec;
 /** {@code balsa snapshot save}. */
 @Command(
     name = "save",
-    description = "Save the data of a cluster to a file that only its owner can read.",
+    description = "Back up a cluster to a file that only its owner can read.",
     sortOptions = false,
     footer = {
       "",
-      "The file also restores to an etcd: see etcdutl snapshot restore.",
-      "If no member has a leader, the one that has applied most is saved. A login needs a leader."
+      "The file can also be restored to etcd: see etcdutl snapshot restore.",
+      "Without a leader, the member with the highest applied index is saved. Login needs a leader."
     })
 final class SnapshotSaveCommand implements Callable<Integer> {
 
@@ -52,7 +52,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   @Option(
       names = IDLE_TIMEOUT,
       paramLabel = "DURATION",
-      description = "Fail if the member sends nothing for so long. Default: 30s.")
+      description = "Fail if no data arrives for this long. Default: 30s.")
   private String idleTimeout = "30s";
 
   private final ClusterOptions options;

@@ -21,11 +21,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Reads the data directory of a stopped member, or a copy of one, without changing it. */
-@Command(name = "wal", description = "Print or check a data directory.")
+@Command(name = "wal", description = "Inspect or verify a data directory.")
 final class WalCommand {
   private static final String EXIT_CODES =
-      "Exit code: 0 no damage, or only a torn tail of the log, which is normal after a crash; 1 durable"
-          + " data is damaged; 2 the directory cannot be read.";
+      "Exit code: 0 no corruption, or only a torn tail of the log, which is normal after a crash;"
+          + " 1 durable data is corrupt; 2 the directory cannot be read.";
 
   private static final String DIR = "Data directory." + FlagOptions.DATA_DIR_DEFAULT;
 
@@ -46,7 +46,7 @@ final class WalCommand {
   }
 
   @Command(
-      description = "Check every record and every value of a data directory.",
+      description = "Verify the checksum of every record and value in a data directory.",
       footer = EXIT_CODES)
   int verify(
       @Parameters(paramLabel = "DIR", arity = "0..1", description = DIR) Path directory,

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     name = "watch",
     description = {
       "Print the changes of a key, or of all keys with a prefix, as they happen.",
-      "Continues after a lost connection without gap or repeat. Exit code 4 if changes are compacted."
+      "Resumes after a disconnect without gaps or duplicates. Exit code 4 if changes are compacted."
     },
     sortOptions = false)
 final class WatchCommand implements Callable<Integer> {
@@ -32,28 +32,28 @@ final class WatchCommand implements Callable<Integer> {
 
   @Option(
       names = "--prefix",
-      description = "Watch all keys that begin with KEY; all keys for \"\".")
+      description = "Watch all keys with the prefix KEY; every key for \"\".")
   private boolean isPrefix;
 
   @Option(
       names = "--from",
       paramLabel = "N",
-      description = "Begin with the changes of this revision. Default: those from now on.")
+      description = "Start at this revision. Default: the next change.")
   private long from;
 
-  @Option(names = "--previous", description = "Show the value before each change too.")
+  @Option(names = "--previous", description = "Also show the previous value.")
   private boolean previous;
 
   @Option(
       names = "--events",
       paramLabel = "N",
-      description = "End after N events. All changes of one revision are one event.")
+      description = "Exit after N events. One event holds all changes in a revision.")
   private long eventsMax;
 
   @Option(names = Notation.OPTION, paramLabel = "FORMAT", description = Notation.HELP)
   private String encoding;
 
-  @Option(names = "--json", description = "Print JSON, a line for each event.")
+  @Option(names = "--json", description = "Print JSON, one line per event.")
   private boolean json;
 
   private final ClusterOptions options;

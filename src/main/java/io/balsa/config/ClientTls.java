@@ -30,8 +30,8 @@ public record ClientTls(KeyManagerFactory keys, TrustManagerFactory trust) {
       throws BadSettingException {
     if (certFile.isPresent() != keyFile.isPresent()) {
       throw certFile.isPresent()
-          ? certFile.get().refused("needs its private key as well")
-          : keyFile.get().refused("needs its certificate as well");
+          ? certFile.get().refused("also requires a private key")
+          : keyFile.get().refused("also requires a certificate");
     }
     return new ClientTls(
         certFile.isPresent() ? keys(certFile.get(), keyFile.get()) : null,

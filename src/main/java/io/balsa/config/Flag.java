@@ -166,7 +166,7 @@ public enum Flag {
       "SPEC",
       "Authentication tokens: simple, or jwt,sign-method=RS256,priv-key=FILE,ttl=5m"),
   /** {@link ProcessConfig#logLevel}. */
-  LOG_LEVEL("info", "LEVEL", "Least severe messages to log: debug, info, warn or error"),
+  LOG_LEVEL("info", "LEVEL", "Minimum log level: debug, info, warn or error"),
   /** {@link ProcessConfig#logFormat}. */
   LOG_FORMAT("text", "FORMAT", "Log format: text, or json (one object per line)"),
   /** {@link ProcessConfig.Tracing#endpoint}. */

@@ -45,7 +45,7 @@ record PeerQueries(Vertx vertx, MemberTls tls) {
         .ask(peers, urls.get(0))
         .recover(
             failure -> {
-              LOG.debug("no answer: {}", failure.getMessage()); // Names the URL.
+              LOG.debug("no response: {}", failure.getMessage()); // Names the URL.
               return urls.size() == 1
                   ? Future.failedFuture(failure)
                   : ask(peers, urls.subList(1, urls.size()), query);

@@ -24,7 +24,7 @@ public final class ConnectFailure {
     }
     if (says(failure, "Connection was closed")) {
       return "closed the connection: "
-          + (tls ? "does it want a certificate that its CA has signed?" : "is it an https URL?");
+          + (tls ? "does it require a certificate signed by its CA?" : "is it an https URL?");
     }
     if (is(failure, UnknownHostException.class) || is(failure, UnresolvedAddressException.class)) {
       return "does not answer: its host name is unknown";

@@ -64,7 +64,7 @@ class BalsaCommandTest {
         "import --from|--from: needs a value",
         "snapshot status /no/such|FILE \"/no/such\": there is no such file",
         "status --cacert /no/such|--cacert \"/no/such\": there is no such file",
-        "snapshot save x --cert /no/such|--cert \"/no/such\": needs its private key as well",
+        "snapshot save x --cert /no/such|--cert \"/no/such\": also requires a private key",
       })
   void aWrongCommandLineEndsWithOneLineAndExitCode2(String line, String complaint) {
     Console console = Console.run(line.split(" "));
@@ -81,8 +81,8 @@ class BalsaCommandTest {
     assertThat(console.out())
         .isEqualTo(Console.run("--help").out())
         .contains("\nUse keys:\n  get ")
-        .containsPattern("\n  doctor +Say what is wrong .* worst first.\n")
-        .containsPattern("\n  completion +Print a script .* commands and flags.\n");
+        .containsPattern("\n  doctor +Diagnose a cluster: .* to fix them.\n")
+        .containsPattern("\n  completion +Print a shell .* bash and zsh.\n");
     assertThat(console.exitCode()).isEqualTo(2);
   }
 

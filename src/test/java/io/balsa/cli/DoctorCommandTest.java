@@ -142,7 +142,7 @@ class DoctorCommandTest {
 
       assertThat(Console.run("doctor", "--endpoints", url).out())
           .as(body)
-          .startsWith("critical: " + url + " answers unlike a Balsa member (certain)\n");
+          .startsWith("critical: " + url + " does not respond like a Balsa member (certain)\n");
     }
   }
 

@@ -102,7 +102,8 @@ class SnapshotCommandTest {
   void anotherFormatIsRefused(String answer) {
     String url = serve(LEADER, request -> request.response().end(answer));
 
-    assertThat(save(url).err()).isEqualTo("balsa: " + url + " answers unlike a Balsa member\n");
+    assertThat(save(url).err())
+        .isEqualTo("balsa: " + url + " does not respond like a Balsa member\n");
   }
 
   @Test

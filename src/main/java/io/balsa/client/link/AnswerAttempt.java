@@ -56,7 +56,7 @@ final class AnswerAttempt<T> extends Attempt<T> {
       fail(e.fault());
       return;
     } catch (RuntimeException e) { // Not JSON, or fields that are missing or of other types.
-      fail(Fault.badAnswer(endpoint + ": an answer that cannot be read: " + reason(e)));
+      fail(Fault.badAnswer(endpoint + ": malformed response: " + reason(e)));
       return;
     }
     succeed(result);

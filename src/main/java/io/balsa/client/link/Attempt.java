@@ -88,7 +88,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
     Fault fault =
         request == null
             ? Fault.notSent(endpoint + ": no connection" + limit)
-            : Fault.timeout(endpoint + ": no answer" + limit);
+            : Fault.timeout(endpoint + ": no response" + limit);
     fail(fault.because(new TimeoutException()));
   }
 
@@ -129,7 +129,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   /** The fault of an answer that has reached this length; null if it may go on. */
   Fault checkLength(long bytes) {
     return bytes > ANSWER_BYTES_MAX
-        ? Fault.badAnswer(endpoint + ": an answer of more than " + ANSWER_BYTES_MAX + " B")
+        ? Fault.badAnswer(endpoint + ": response larger than " + ANSWER_BYTES_MAX + " B")
         : null;
   }
 

@@ -40,7 +40,7 @@ final class BusAttempt implements RepeatedCall.Attempted<JsonObject> {
     return switch (reply.failureType()) {
       case NO_HANDLERS -> Fault.noMember("no member serves the event bus here");
       case RECIPIENT_FAILURE -> refused(reply);
-      default -> Fault.timeout("no member answered in time");
+      default -> Fault.timeout("no member responded in time");
     };
   }
 

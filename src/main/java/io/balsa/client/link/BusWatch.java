@@ -108,7 +108,8 @@ final class BusWatch implements Link.OpenWatch, RepeatedCall.Attempted<Link.Open
           failure instanceof FaultException
               ? failure
               : new FaultException(
-                  Fault.notSent("the event bus takes no consumer: " + Attempt.reason(failure))));
+                  Fault.notSent(
+                      "cannot register an event bus consumer: " + Attempt.reason(failure))));
     }
   }
 
@@ -238,7 +239,7 @@ final class BusWatch implements Link.OpenWatch, RepeatedCall.Attempted<Link.Open
     }
     if (millisSince(eventNanos)
         > ClientLimits.DEFAULT.silenceMillis()) { // Its last event got lost.
-      lost("nothing was heard for " + millisSince(eventNanos) + " ms");
+      lost("nothing was received for " + millisSince(eventNanos) + " ms");
     } else if (!isPinging && millisSince(heardNanos) >= aliveMillis) {
       ping();
     }
@@ -258,7 +259,7 @@ final class BusWatch implements Link.OpenWatch, RepeatedCall.Attempted<Link.Open
                   && failure.fault().certainty() != Fault.Certainty.REFUSED
                   && heardNanos == before) {
                 lost(
-                    "the member does not answer: nothing was heard for "
+                    "the member does not answer: nothing was received for "
                         + millisSince(before)
                         + " ms");
               } else {

@@ -120,7 +120,7 @@ record Fault(Certainty certainty, int status, String kind, String detail, Throwa
 
   /** What an answer says that is not the result. */
   static Fault of(int status, String contentType, Buffer body) {
-    String what = "an answer of status " + status + " and type " + contentType;
+    String what = "a response with status " + status + " and type " + contentType;
     if (contentType == null || !contentType.startsWith(Problem.CONTENT_TYPE)) {
       return badAnswer(what);
     }

@@ -47,7 +47,7 @@ final class HttpBackup implements Link.Backup {
             .objectValueMode()
             .handler(message -> take(message.objectValue()))
             .exceptionHandler(
-                cause -> fail(Fault.badAnswer(endpoint + " answers unlike a Balsa member")));
+                cause -> fail(Fault.badAnswer(endpoint + " does not respond like a Balsa member")));
     response.exceptionHandler(this::broke);
     response.handler(
         chunk -> {

@@ -110,7 +110,7 @@ final class HttpWatch implements Link.OpenWatch {
     long silentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heardNanos);
     if (!paused && silentMillis > silenceMillis) {
       onSilence.run();
-      connectionEnded("nothing was heard for " + silentMillis + " ms");
+      connectionEnded("nothing was received for " + silentMillis + " ms");
     }
   }
 

@@ -67,7 +67,7 @@ final class SseParser {
       int lineEnd = lineEnd();
       if (eventBytes + lineEnd - start > eventBytesMax) {
         throw new TooLongException(
-            "an event has more than " + eventBytesMax + " bytes, the most that is taken");
+            "an event has more than " + eventBytesMax + " bytes, which is the limit");
       }
       if (lineEnd == end) {
         if (start == end) { // A large event must not leave its memory behind for ever.

@@ -71,7 +71,7 @@ final class ClientErrors {
 
   static RefusedException sessionEnded(String session) {
     return new RefusedException(
-        NOT_FOUND, LEASE_NOT_FOUND, "the session " + session + " has ended: make another client");
+        NOT_FOUND, LEASE_NOT_FOUND, "the session " + session + " has ended: create a new client");
   }
 
   static RefusedException deregistered(String key) {

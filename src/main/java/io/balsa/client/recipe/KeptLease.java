@@ -169,7 +169,7 @@ final class KeptLease implements Lease {
             504,
             "lease-lost",
             Text.format(
-                "lease %s: no renewal was answered for %d s: it may have expired",
+                "lease %s: no renewal succeeded for %d s: it may have expired",
                 info.id(), info.ttlSeconds())));
     if (borrower == null) {
       link.revokeLease(info.id()); // So that others need not wait until it expires.

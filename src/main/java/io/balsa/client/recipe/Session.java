@@ -83,7 +83,7 @@ final class Session implements WriteSender {
             return Future.failedFuture(
                 ClientErrors.tooMany(
                     Text.format(
-                        "session: %d writes wait, %d are under way",
+                        "session: %d writes are queued, %d are in flight",
                         WAITING_MAX, underWay.size())));
           }
           Write<T> write = new Write<>(request);

@@ -298,7 +298,7 @@ class HttpWatchTest {
     await(watch(link(limits(300), silentAfterProgress().url()), new WatchOptions()));
 
     until(() -> sink.calls.size() == 2);
-    assertThat(sink.calls.get(1)).startsWith("ended nothing was heard for ");
+    assertThat(sink.calls.get(1)).startsWith("ended nothing was received for ");
   }
 
   @Test
@@ -313,7 +313,7 @@ class HttpWatchTest {
     until(() -> sink.calls.size() == 2);
     await(watch(link, new WatchOptions()));
 
-    assertThat(sink.calls.get(1)).matches("ended nothing was heard for \\d{3,4} ms");
+    assertThat(sink.calls.get(1)).matches("ended nothing was received for \\d{3,4} ms");
     assertThat(frozen.requests).hasSize(1);
   }
 

@@ -81,7 +81,7 @@ class SseParserTest {
     parser.feed(Buffer.buffer("data: 6\ndata: 78901234\n\n"));
     assertThatThrownBy(parser::next)
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("an event has more than 20 bytes, the most that is taken");
+        .hasMessage("an event has more than 20 bytes, which is the limit");
   }
 
   @Test
