@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,8 @@ class DiskFillsTest {
   private static final int DISK_MEGABYTES = 640;
   // Neither the log nor snapshots may grow.
   private static final long BELOW_THE_RESERVE = 8L << 20;
+  // The disk counts as full, but the log may still grow.
+  private static final long MOST_OF_THE_RESERVE = 60L << 20;
   // A full member holds, beside the store, what it cannot write: up to 128 MiB of the log.
   private static final long HEAP_BYTES = 384L << 20;
   private static final String VALUE = "x".repeat(512 << 10);
@@ -41,6 +44,10 @@ class DiskFillsTest {
   private static TestCluster cluster;
   private static Map<ServerProcess, Long> pids;
   private static int written;
+
+  private FailoverClient client = cluster.client(0);
+  // Before each write: a member frees space by itself when it takes a snapshot or compacts.
+  private Runnable keepFull = () -> {};
 
   @BeforeAll
   static void start() {
@@ -70,34 +77,24 @@ class DiskFillsTest {
   @ValueSource(longs = {0, BELOW_THE_RESERVE})
   void aFollowerLagsWithAFullDiskAndCatchesUpByItself(long leftBytes) {
     ServerProcess full = cluster.followers().get(0);
-    disks.get(full).fill(leftBytes);
-    int before = written;
+    fill(full, leftBytes);
 
-    writeUntil(() -> refusal(full) != null);
+    writeUntil(() -> isRefusing(full));
     write(SEGMENTS_WORTH);
+    writeUntil(() -> lag(full) > 0);
 
-    System.out.printf("puts while a follower's disk was full: %d%n", written - before);
-    assertThat(lag(full)).as("the full member lags").isPositive();
     assertThat(full.logText()).containsIgnoringCase("disk full");
-    assertThat(full.endpoint().get(ClientPort.kv("key0") + "?consistency=serializable").status())
-        .as("reads go on")
-        .isEqualTo(200);
-    disks.get(full).free();
-    awaitAllIsWell(full);
+    servesAndRecovers(full);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {0, BELOW_THE_RESERVE})
   void leadershipMovesFromAFullDiskAndWritesGoOn(long leftBytes) {
     ServerProcess full = cluster.leader();
-    write(KEYS);
-    disks.get(full).fill(leftBytes);
+    fill(full, leftBytes);
 
-    writeUntil(() -> refusal(full) != null);
+    writeUntil(() -> isRefusing(full));
     long since = System.nanoTime();
-    assertThat(full.endpoint().get(ClientPort.kv("key0")).status())
-        .as("reads go on")
-        .isEqualTo(200);
     until(
         "another leads",
         LIMIT,
@@ -108,13 +105,44 @@ class DiskFillsTest {
     write(SEGMENTS_WORTH);
 
     assertThat(cluster.leader()).isNotSameAs(full);
-    assertThat(refusal(full)).as("names the reason").contains("disk is full");
-    disks.get(full).free();
-    awaitAllIsWell(full);
+    writeUntil(() -> isRefusing(full));
+    servesAndRecovers(full);
   }
 
-  /** No restart, nothing lost, and the member that was full takes writes. */
-  private void awaitAllIsWell(ServerProcess full) {
+  @Test
+  void linearizableReadsGoOnWhileTheReserveLasts() {
+    ServerProcess full = cluster.leader();
+    fill(full, MOST_OF_THE_RESERVE);
+
+    until(
+        full + " refuses puts",
+        LIMIT,
+        () -> {
+          keepFull.run();
+          return isRefusing(full);
+        });
+
+    assertThat(full.endpoint().get(ClientPort.kv("key0")).status()).isEqualTo(200);
+    servesAndRecovers(full);
+  }
+
+  /** Gives all members all keys; then keeps the disk of one full, and writes to the others. */
+  private void fill(ServerProcess member, long leftBytes) {
+    write(KEYS);
+    cluster.awaitAgreement();
+    List<ClientPort> others = new ArrayList<>(cluster.endpoints());
+    others.remove(member.endpoint());
+    client = new FailoverClient(() -> others, 0);
+    keepFull = () -> disks.get(member).fill(leftBytes);
+    keepFull.run();
+  }
+
+  /** With space again: no restart, nothing lost, and the member that was full takes writes. */
+  private void servesAndRecovers(ServerProcess full) {
+    Answer read = full.endpoint().get(ClientPort.kv("key0") + "?consistency=serializable");
+    disks.get(full).free();
+    assertThat(read.status()).as("reads go on").isEqualTo(200);
+
     long since = System.nanoTime();
     until(full + " takes writes again", LIMIT, () -> full.endpoint().put("after", "1").isApplied());
     cluster.awaitAgreement();
@@ -139,27 +167,28 @@ class DiskFillsTest {
     return applied.stream().mapToLong(Long::longValue).max().orElseThrow() - own;
   }
 
-  /** What the member says to a write if it refuses it because of its disk, else null. */
-  private static String refusal(ServerProcess member) {
+  /** Whether the member refuses a write because of its disk; it must name the reason then. */
+  private static boolean isRefusing(ServerProcess member) {
     Answer answer = member.endpoint().put("probe", "1");
     if (answer.status() != 507) {
-      return null;
+      return false;
     }
     assertThat(answer.outcome()).isEqualTo(Outcome.REFUSED);
-    return answer.json().getString("detail");
+    assertThat(answer.json().getString("detail")).contains("disk is full");
+    return true;
   }
 
   private void writeUntil(BooleanSupplier condition) {
-    for (int i = 0; i < 4 * SEGMENTS_WORTH && !condition.getAsBoolean(); i++) {
-      write(8);
+    for (int i = 0; !condition.getAsBoolean(); i += KEYS) {
+      assertThat(i).as("writes until the full disk shows").isLessThan(4 * SEGMENTS_WORTH);
+      write(KEYS);
     }
-    assertThat(condition.getAsBoolean()).as("the disk filled up").isTrue();
   }
 
   /** Some member takes each of them. */
   private void write(int count) {
-    FailoverClient client = cluster.client(0);
     for (int i = 0; i < count; i++) {
+      keepFull.run();
       String key = "key" + written % KEYS;
       String value = written++ + VALUE;
       Answer answer =

@@ -1,5 +1,8 @@
 package io.balsa.cluster;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -45,7 +48,7 @@ final class SmallDisk implements AutoCloseable {
   /** Takes space until less than {@code leftBytes} is left. */
   void fill(long leftBytes) {
     byte[] block = new byte[BLOCK_BYTES];
-    try (OutputStream out = Files.newOutputStream(ballast())) {
+    try (OutputStream out = Files.newOutputStream(ballast(), CREATE, APPEND)) {
       while (directory.toFile().getUsableSpace() >= leftBytes) {
         out.write(block);
       }
