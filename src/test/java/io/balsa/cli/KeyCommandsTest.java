@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempMember;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -203,21 +202,16 @@ class KeyCommandsTest {
   /** A member that dies after it has read a request. */
   @Test
   void anUnknownOutcomeHasItsOwnExitCode() {
-    HttpServer dying =
-        member
-            .vertx
-            .createHttpServer()
-            .requestHandler(
-                request -> {
-                  if (request.path().startsWith("/readyz")) {
-                    request.response().end();
-                  } else {
-                    request.body().onComplete(read -> request.connection().close());
-                  }
-                })
-            .listen(0, "127.0.0.1")
-            .await();
-    String url = "http://127.0.0.1:" + dying.actualPort();
+    String url =
+        StandIn.serve(
+            member.vertx,
+            request -> {
+              if (request.path().startsWith("/readyz")) {
+                request.response().end();
+              } else {
+                request.body().onComplete(read -> request.connection().close());
+              }
+            });
 
     Console console = Console.run("put", "a", "b", "--endpoints", url);
 

@@ -6,9 +6,7 @@ import io.balsa.data.Refusal;
 import io.balsa.kit.TempVertx;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;
-import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,22 +16,13 @@ import org.junit.jupiter.api.Timeout;
 class SilentMemberTest {
   @TempVertx private Vertx vertx;
 
-  private String serve(Handler<HttpServerRequest> handler) {
-    return "http://127.0.0.1:"
-        + vertx
-            .createHttpServer()
-            .requestHandler(handler)
-            .listen(0, "127.0.0.1")
-            .await()
-            .actualPort();
-  }
-
   /** The second member's refusal ends the command, which it does only if it gets there in time. */
   @Test
   void keepAliveMovesOnBeforeTheLeaseExpires() {
     AtomicBoolean isFrozen = new AtomicBoolean();
     String first =
-        serve(
+        StandIn.serve(
+            vertx,
             request -> {
               if (!isFrozen.get()) {
                 isFrozen.set(request.path().endsWith("/keepalive"));
@@ -41,7 +30,8 @@ class SilentMemberTest {
               }
             });
     String second =
-        serve(
+        StandIn.serve(
+            vertx,
             request -> {
               if (request.path().endsWith("/keepalive")) {
                 request

@@ -2,12 +2,11 @@ package io.balsa.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,27 +18,23 @@ class StatusCommandTest {
   @TempVertx private Vertx vertx;
   private final Map<String, String> answers = new HashMap<>();
   private volatile Runnable onRequest = () -> {};
-  private HttpServer server;
+
   private String url;
 
   @BeforeEach
   void serve() {
-    server =
-        vertx
-            .createHttpServer()
-            .requestHandler(
-                request -> {
-                  onRequest.run();
-                  String answer = answers.get(request.path());
-                  if (answer == null) {
-                    request.response().setStatusCode(404).end();
-                  } else {
-                    request.response().end(answer);
-                  }
-                })
-            .listen(0, "127.0.0.1")
-            .await();
-    url = "http://127.0.0.1:" + server.actualPort();
+    url =
+        StandIn.serve(
+            vertx,
+            request -> {
+              onRequest.run();
+              String answer = answers.get(request.path());
+              if (answer == null) {
+                request.response().setStatusCode(404).end();
+              } else {
+                request.response().end(answer);
+              }
+            });
     answers.put("/v1/members", members(member("a1", "n1", url), member("b2", "n2")).encode());
     answers.put("/v1/status", status("a1").encode());
   }
@@ -73,7 +68,7 @@ class StatusCommandTest {
 
   @Test
   void sortsByNameAndSaysSinceWhenAMemberIsDown() throws Exception {
-    String closed = closedUrl();
+    String closed = Ports.freeUrl();
     answers.put(
         "/v1/members",
         members(member("03", "n3", closed), member("a1", "n1", url), member("b2", "n2", closed))
@@ -124,17 +119,12 @@ class StatusCommandTest {
   @Test
   void anEndpointThatHangsDelaysNobody() {
     List<String> events = new CopyOnWriteArrayList<>();
-    HttpServer hanging =
-        vertx
-            .createHttpServer()
-            .requestHandler(
-                request -> request.connection().closeHandler(closed -> events.add("given up")))
-            .listen(0, "127.0.0.1")
-            .await();
+    String hanging =
+        StandIn.serve(
+            vertx, request -> request.connection().closeHandler(closed -> events.add("given up")));
     onRequest = () -> events.add("answered");
 
-    Console console =
-        Console.run("status", "--endpoints=http://127.0.0.1:" + hanging.actualPort() + "," + url);
+    Console console = Console.run("status", "--endpoints=" + hanging + "," + url);
 
     assertThat(console.out()).contains("cluster c1");
     assertThat(events).startsWith("answered");
@@ -153,13 +143,13 @@ class StatusCommandTest {
 
   @Test
   void asksTheNextEndpointWhereOneDoesNotAnswer() throws Exception {
-    assertThat(Console.run("status", "--endpoints", closedUrl() + "," + url).out())
+    assertThat(Console.run("status", "--endpoints", Ports.freeUrl() + "," + url).out())
         .contains("cluster c1");
   }
 
   @Test
   void saysInOneLineWhyNobodyAnswers() throws Exception {
-    String closed = closedUrl();
+    String closed = Ports.freeUrl();
 
     assertThat(Console.run("status", "--endpoints", closed))
         .isEqualTo(new Console(1, "", "balsa: " + closed + " does not answer: cannot connect\n"));
@@ -204,12 +194,5 @@ class StatusCommandTest {
         .put("revision", 12)
         .put("store", new JsonObject().put("keys", 3).put("bytes", 900).put("inUseBytes", 700))
         .put("version", "0.2.0");
-  }
-
-  /** A port where nobody listens. */
-  private static String closedUrl() throws Exception {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return "http://127.0.0.1:" + socket.getLocalPort();
-    }
   }
 }
