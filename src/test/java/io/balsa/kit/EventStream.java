@@ -3,8 +3,6 @@ package io.balsa.kit;
 import io.vertx.core.json.JsonObject;
 import java.io.Closeable;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.Map;
 
 /** The server-sent events of one watch. It reads only when asked, and only whole events count. */
 public final class EventStream implements Closeable {
@@ -14,12 +12,32 @@ public final class EventStream implements Closeable {
   private final RawHttp client;
   private final StringBuilder unread = new StringBuilder(); // One character for each byte.
 
-  /**
-   * One event.
-   *
-   * @param id null if it has none
-   */
-  public record Event(String id, String type, JsonObject data, String raw) {}
+  /** One event. Its data is parsed on demand, so that a reader keeps up with large values. */
+  public record Event(String raw) {
+    /** Null if it has none. */
+    public String id() {
+      return field("id: ");
+    }
+
+    /** The field {@code event}. */
+    public String type() {
+      return field("event: ");
+    }
+
+    /** The field {@code data}. */
+    public JsonObject data() {
+      return new JsonObject(field("data: "));
+    }
+
+    private String field(String name) {
+      for (int at = 0; at < raw.length(); at = raw.indexOf('\n', at) + 1) {
+        if (raw.startsWith(name, at)) {
+          return raw.substring(at + name.length(), raw.indexOf('\n', at));
+        }
+      }
+      return null;
+    }
+  }
 
   /** Opens a watch on this connection, which it then owns. */
   public EventStream(RawHttp client, String target, String... headers) {
@@ -41,14 +59,7 @@ public final class EventStream implements Closeable {
     }
     byte[] bytes = unread.substring(0, end + 2).getBytes(StandardCharsets.ISO_8859_1);
     unread.delete(0, end + 2);
-    String raw = new String(bytes, StandardCharsets.UTF_8);
-    Map<String, String> fields = new HashMap<>();
-    for (String line : raw.split("\n")) {
-      String[] field = line.split(": ", 2);
-      fields.put(field[0], field[1]);
-    }
-    return new Event(
-        fields.get("id"), fields.get("event"), new JsonObject(fields.get("data")), raw);
+    return new Event(new String(bytes, StandardCharsets.UTF_8));
   }
 
   /** The next event that is not a progress report. */

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * HTTP/1.1 over one blocking socket, with nothing normalised: what a test writes is what is sent. A
@@ -80,14 +81,18 @@ public final class RawHttp implements Closeable {
   /** One request on a connection of its own. */
   public static Answer once(
       int port, String method, String target, byte[] body, String... headers) {
-    return once(port, request(method, target, body, headers));
+    return once(port, client -> client.write(method, target, body, headers));
   }
 
   /** Sends these bytes on a connection of their own, and reads one response. */
   public static Answer once(int port, byte[] request) {
+    return once(port, client -> client.write(request));
+  }
+
+  private static Answer once(int port, Consumer<RawHttp> request) {
     try (RawHttp client = new RawHttp(port)) {
       try {
-        client.write(request);
+        request.accept(client);
       } catch (UncheckedIOException cutOff) {
         // The server may have refused the request before all of it was sent.
       }
@@ -108,10 +113,6 @@ public final class RawHttp implements Closeable {
 
   /** Sends a request; with a body that is not null, also its length. Headers are whole lines. */
   public void write(String method, String target, byte[] body, String... headers) {
-    write(request(method, target, body, headers));
-  }
-
-  private static byte[] request(String method, String target, byte[] body, String... headers) {
     StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: test\r\n");
     for (String header : headers) {
       head.append(header).append("\r\n");
@@ -119,10 +120,10 @@ public final class RawHttp implements Closeable {
     if (body != null) {
       head.append("Content-Length: ").append(body.length).append("\r\n");
     }
-    ByteArrayOutputStream request = new ByteArrayOutputStream();
-    request.writeBytes((head + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
-    request.writeBytes(body == null ? new byte[0] : body);
-    return request.toByteArray();
+    write(head + "\r\n");
+    if (body != null) {
+      write(body);
+    }
   }
 
   /** Sends one byte for each character. */
