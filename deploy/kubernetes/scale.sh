@@ -78,7 +78,7 @@ await_voter() {
 remove_member() {
   local answer status
   connect
-  answer=$(ask DELETE "/v1/members/$name-$1") || fail "$name-0 does not answer"
+  answer=$(ask DELETE "/v1/members/$name-$1") || fail "$name-0 does not respond"
   status=${answer##*$'\n'}
   # 404: an earlier run has removed it.
   [[ $status == 200 || $status == 404 ]] || fail "$name-$1 was not removed: $answer"

@@ -81,7 +81,7 @@ final class WatchCommand implements Callable<Integer> {
         isPrefix ? new WatchOptions().setPrefix(key) : new WatchOptions().setKey(key);
     watched.setFrom(from).setPrevious(previous);
     Consumer<String> onLoss =
-        reason -> err.println("balsa: connecting again: " + SafeText.line(reason));
+        reason -> err.println("balsa: reconnecting: " + SafeText.line(reason));
     try (Cluster cluster = options.open(spec)) {
       cluster.follow(
           cluster.read(() -> cluster.client().watch(watched, onLoss)),

@@ -96,7 +96,7 @@ final class SilenceChecks {
           severity(facts),
           LIKELY,
           "member-hangs",
-          Text.format("%s hangs: it accepts connections, but does not answer", name),
+          Text.format("%s hangs: it accepts connections, but does not respond", name),
           List.of(
               Step.todo("Kill " + name + " (kill -9 if it does not exit)"),
               Step.todo("Start " + name)));

@@ -234,7 +234,7 @@ public final class Load implements AutoCloseable {
       if (System.nanoTime() - deadline >= 0) {
         throw new CompletionException(
             new TimeoutException(
-                Text.format("the cluster does not answer within %d s", ANSWER_SECONDS_MAX)));
+                Text.format("the cluster does not respond within %d s", ANSWER_SECONDS_MAX)));
       }
       LockSupport.parkNanos(IDLE_NANOS);
     }

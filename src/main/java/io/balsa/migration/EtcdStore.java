@@ -342,7 +342,7 @@ public final class EtcdStore implements AutoCloseable {
     } catch (TimeoutException e) {
       throw new MigrationException(
           UNAVAILABLE,
-          Text.format("%s: %s does not answer within %d s", name(), url(), call.secondsMax()));
+          Text.format("%s: %s does not respond within %d s", name(), url(), call.secondsMax()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MigrationException(name() + ": interrupted");

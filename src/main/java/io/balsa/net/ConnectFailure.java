@@ -20,22 +20,22 @@ public final class ConnectFailure {
   public static String phrase(Throwable failure, boolean tls) {
     Optional<String> refused = TlsFailure.reason(failure);
     if (refused.isPresent()) {
-      return "does not answer: " + refused.get();
+      return "does not respond: " + refused.get();
     }
     if (says(failure, "Connection was closed")) {
       return "closed the connection: "
           + (tls ? "does it require a certificate signed by its CA?" : "is it an https URL?");
     }
     if (is(failure, UnknownHostException.class) || is(failure, UnresolvedAddressException.class)) {
-      return "does not answer: its host name is unknown";
+      return "does not respond: its host name is unknown";
     }
     if (is(failure, ConnectException.class)) {
-      return "does not answer: cannot connect";
+      return "does not respond: cannot connect";
     }
     if (is(failure, ClosedChannelException.class)) {
-      return "does not answer: connection lost";
+      return "does not respond: connection lost";
     }
-    return "does not answer: "
+    return "does not respond: "
         + (is(failure, TimeoutException.class) ? "request timed out" : ForeignText.of(failure));
   }
 

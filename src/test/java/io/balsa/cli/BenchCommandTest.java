@@ -108,6 +108,6 @@ class BenchCommandTest {
         .isEqualTo("balsa: --in-flight \"0\": must be from 1 to 100000\n");
     String closed = Ports.freeUrl();
     assertThat(Console.run("bench", "put", "--endpoints", closed))
-        .isEqualTo(new Console(1, "", "balsa: " + closed + " does not answer: cannot connect\n"));
+        .isEqualTo(new Console(1, "", "balsa: " + closed + " does not respond: cannot connect\n"));
   }
 }

@@ -60,7 +60,7 @@ class DoctorCommandTest {
             new Console(
                 4,
                 """
-                warning: n2 is down: %s does not answer: cannot connect (certain)
+                warning: n2 is down: %s does not respond: cannot connect (certain)
                   1. Start n2
                   2. If it exits again, check its data directory: balsa doctor DATA-DIR
                 """
@@ -122,7 +122,7 @@ class DoctorCommandTest {
     Console console = Console.run("doctor", "--endpoints", closed);
 
     assertThat(console.out())
-        .startsWith("critical: " + closed + " does not answer: cannot connect (certain)\n");
+        .startsWith("critical: " + closed + " does not respond: cannot connect (certain)\n");
     assertThat(console.exitCode()).isEqualTo(5);
   }
 

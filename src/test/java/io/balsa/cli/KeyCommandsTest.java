@@ -196,7 +196,7 @@ class KeyCommandsTest {
     assertEnds(
         Console.run("put", "a", "b", "--endpoints", closed),
         1,
-        "refused: " + closed + " does not answer: cannot connect");
+        "refused: " + closed + " does not respond: cannot connect");
   }
 
   /** A member that dies after it has read a request. */

@@ -91,7 +91,7 @@ class SnapshotCommandTest {
 
     Console console = save(url, "--idle-timeout=300ms");
 
-    assertThat(console.err()).contains(url + " does not answer: nothing received for");
+    assertThat(console.err()).contains(url + " does not respond: nothing received for");
     assertThat(console.exitCode()).isEqualTo(1);
     assertThat(directory).isEmptyDirectory();
   }

@@ -92,7 +92,7 @@ class StatusCommandTest {
 
     assertThat(Console.run("status", "--endpoints", url).out())
         .containsPattern("\nn1 .* leader .* 4.3 MiB  1.0 KiB .*\nn2 .* unreachable .*\nn3 .* down ")
-        .contains("\nn2: " + closed + " does not answer")
+        .contains("\nn2: " + closed + " does not respond")
         .containsPattern("\nn3: down since [-0-9]{10} [:0-9]{8} \\(5 min\\): " + closed);
   }
 
@@ -152,7 +152,7 @@ class StatusCommandTest {
     String closed = Ports.freeUrl();
 
     assertThat(Console.run("status", "--endpoints", closed))
-        .isEqualTo(new Console(1, "", "balsa: " + closed + " does not answer: cannot connect\n"));
+        .isEqualTo(new Console(1, "", "balsa: " + closed + " does not respond: cannot connect\n"));
   }
 
   @Test

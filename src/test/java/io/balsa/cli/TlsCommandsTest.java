@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands, with a member whose certificate is of a private CA and that asks for one. */
 class TlsCommandsTest {
   private static final String UNTRUSTED =
-      "does not answer: its certificate is not signed by a trusted CA";
+      "does not respond: its certificate is not signed by a trusted CA";
 
   @TempVertx private static Vertx vertx;
   private static final int PORT = Ports.free();

@@ -110,7 +110,7 @@ class WatchCommandTest {
                 .lines()
                 .map(line -> new JsonObject(line).getLong("revision")))
         .containsExactlyElementsOf(LongStream.range(first, first + events).boxed().toList());
-    assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("balsa: connecting again: ");
+    assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("balsa: reconnecting: ");
   }
 
   @Test

@@ -52,7 +52,7 @@ class MembershipTest {
         .isEqualTo(behind.name());
     behind.kill();
     assertThat(leader.get(ofOther).json().getString("detail"))
-        .isEqualTo("member " + behind.name() + " does not answer");
+        .isEqualTo("member " + behind.name() + " does not respond");
     assertThat(leader.get("/v1/status?member=n9").status()).isEqualTo(404);
     Parallel.forEach(
         16,

@@ -14,9 +14,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ClusterDoctorTest {
-  private static final String CLOSED = "does not answer: cannot connect";
+  private static final String CLOSED = "does not respond: cannot connect";
   private static final String EXPIRED =
-      "does not answer: its certificate has expired: NotAfter: Wed Dec 23 12:00:00 UTC 2026";
+      "does not respond: its certificate has expired: NotAfter: Wed Dec 23 12:00:00 UTC 2026";
 
   private final SickCluster cluster = new SickCluster();
 
@@ -36,9 +36,9 @@ class ClusterDoctorTest {
   void tellsAStoppedMemberFromOneThatHangs() {
     assertThat(cluster.silent("n3", CLOSED).worst())
         .isEqualTo(
-            "WARNING member-down: n3 is down: http://n3:2379 does not answer: cannot connect");
-    assertThat(new SickCluster().silent("n3", "does not answer: request timed out").worst())
-        .isEqualTo("WARNING member-hangs: n3 hangs: it accepts connections, but does not answer");
+            "WARNING member-down: n3 is down: http://n3:2379 does not respond: cannot connect");
+    assertThat(new SickCluster().silent("n3", "does not respond: request timed out").worst())
+        .isEqualTo("WARNING member-hangs: n3 hangs: it accepts connections, but does not respond");
   }
 
   @Test

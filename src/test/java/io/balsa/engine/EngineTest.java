@@ -107,7 +107,7 @@ class EngineTest {
             refused -> {
               assertThat(refused.refusal()).isEqualTo(Refusal.CONFLICT);
               assertThat(refused.unknown()).isFalse();
-              assertThat(refused.detail()).contains("does not answer");
+              assertThat(refused.detail()).contains("does not respond");
             });
   }
 

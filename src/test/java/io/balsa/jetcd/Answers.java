@@ -74,7 +74,7 @@ final class Answers {
     } catch (ExecutionException e) {
       return Optional.of(e.getCause());
     } catch (TimeoutException e) {
-      throw new AssertionError("no answer within " + LIMIT, e);
+      throw new AssertionError("no response within " + LIMIT, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError(e);

@@ -12,18 +12,18 @@ class ConnectFailureTest {
   @Test
   void findsTheReasonBelowOtherFailures() {
     assertThat(phrase(new CertificateExpiredException("NotAfter: Fri Dec 18")))
-        .isEqualTo("does not answer: its certificate has expired: NotAfter: Fri Dec 18");
+        .isEqualTo("does not respond: its certificate has expired: NotAfter: Fri Dec 18");
     assertThat(phrase(new UnknownHostException("n1")))
-        .isEqualTo("does not answer: its host name is unknown");
-    assertThat(phrase(new ConnectException())).isEqualTo("does not answer: cannot connect");
+        .isEqualTo("does not respond: its host name is unknown");
+    assertThat(phrase(new ConnectException())).isEqualTo("does not respond: cannot connect");
   }
 
   @Test
   void anUnknownReasonIsOneLine() {
     assertThat(ConnectFailure.phrase(new IOException("a\nb"), false))
-        .isEqualTo("does not answer: a\\u000ab");
+        .isEqualTo("does not respond: a\\u000ab");
     assertThat(ConnectFailure.phrase(new IOException(), false))
-        .isEqualTo("does not answer: IOException");
+        .isEqualTo("does not respond: IOException");
   }
 
   private static String phrase(Exception cause) {

@@ -44,7 +44,7 @@ class SurroundingsVerticleTest {
                 long anHourLater = System.currentTimeMillis() + 3_600_000;
                 asked.reply(new JsonObject().put("clockMillis", anHourLater).toBuffer());
               } else {
-                asked.fail(504, "does not answer");
+                asked.fail(504, "does not respond");
               }
             });
 

@@ -259,7 +259,7 @@ final class BusWatch implements Link.OpenWatch, RepeatedCall.Attempted<Link.Open
                   && failure.fault().certainty() != Fault.Certainty.REFUSED
                   && heardNanos == before) {
                 lost(
-                    "the member does not answer: nothing was received for "
+                    "the member does not respond: nothing was received for "
                         + millisSince(before)
                         + " ms");
               } else {

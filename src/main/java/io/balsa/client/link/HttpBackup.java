@@ -104,7 +104,7 @@ final class HttpBackup implements Link.Backup {
   }
 
   private void silent() {
-    fail(Fault.timeout(endpoint + " does not answer: nothing received for " + idleMillis + " ms"));
+    fail(Fault.timeout(endpoint + " does not respond: nothing received for " + idleMillis + " ms"));
   }
 
   private void broke(Throwable cause) {

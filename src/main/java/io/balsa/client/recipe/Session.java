@@ -177,7 +177,8 @@ final class Session implements WriteSender {
     }
 
     private OutcomeUnknownException unknown() {
-      String why = lease.isOver() ? "the session ended first" : "no answer within its time to live";
+      String why =
+          lease.isOver() ? "the session ended first" : "no response within its time to live";
       return new OutcomeUnknownException(
           doubt.status(),
           doubt.kind(),

@@ -83,7 +83,7 @@ final class ChangeGuard {
     if (progress == null || !active.test(learner)) {
       return new Result.Refused(
           Refusal.CONFLICT,
-          Text.format("learner %s does not answer: start it first", Long.toHexString(learner)));
+          Text.format("learner %s does not respond: start it first", Long.toHexString(learner)));
     }
     long lag = last - progress.match();
     if (lag > LEARNER_LAG_ENTRIES_MAX) {

@@ -88,7 +88,8 @@ final class PeerCall<Q, R, T> {
   private void ask(Dialer dialer, long timeoutMillis, long answerBytesMax) {
     long timer =
         vertx.setTimer(
-            timeoutMillis, id -> fail(Kind.NO_ANSWER, "no answer within " + timeoutMillis + " ms"));
+            timeoutMillis,
+            id -> fail(Kind.NO_ANSWER, "no response within " + timeoutMillis + " ms"));
     answer.future().onComplete(done -> vertx.cancelTimer(timer));
     dialer
         .dial(peerUrl)

@@ -204,7 +204,7 @@ public final class PeerTransport {
                     new ReplyException(
                         ReplyFailure.RECIPIENT_FAILURE,
                         ReplicaClient.NO_ANSWER,
-                        "member " + names.get(id) + " does not answer")));
+                        "member " + names.get(id) + " does not respond")));
   }
 
   /** Asks at one URL after the other, until one answers. */

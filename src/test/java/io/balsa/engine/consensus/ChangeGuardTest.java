@@ -68,7 +68,7 @@ class ChangeGuardTest {
     assertThat(judge(OperationType.REMOVE, 2, false, 1L, 2L, 3L).refusal())
         .as("tried again")
         .isEqualTo(Refusal.NO_LEADER);
-    assertThat(judge(OperationType.REMOVE, 2, false, 1L, 3L)).as("it does not answer").isNull();
+    assertThat(judge(OperationType.REMOVE, 2, false, 1L, 3L)).as("it does not respond").isNull();
   }
 
   @Test
@@ -79,7 +79,7 @@ class ChangeGuardTest {
     assertThat(judge(OperationType.ADD_VOTER, 4, false, 1L, 2L, 3L, 4L).detail())
         .contains("1001 entries behind");
     assertThat(judge(OperationType.ADD_VOTER, 4, false, 1L, 2L, 3L).detail())
-        .contains("does not answer");
+        .contains("does not respond");
   }
 
   @Test

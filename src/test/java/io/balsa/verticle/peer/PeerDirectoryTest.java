@@ -67,7 +67,7 @@ class PeerDirectoryTest {
     long start = System.nanoTime();
 
     assertFails(
-        describe(vertx, url, 200), Kind.NO_ANSWER, "peer " + url + ": no answer within 200 ms");
+        describe(vertx, url, 200), Kind.NO_ANSWER, "peer " + url + ": no response within 200 ms");
     assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(5));
   }
 
