@@ -108,7 +108,7 @@ final class StatusCommand implements Callable<Integer> {
               }
               return type.isInstance(document.getValue(field))
                   ? Future.succeededFuture(document)
-                  : Cluster.failed(url + path + " answers without " + field);
+                  : Cluster.failed(url + path + " does not respond with " + field);
             });
   }
 

@@ -160,7 +160,9 @@ class StatusCommandTest {
     for (String body : List.of("<html>", "{}", "[]", "{\"members\":7}", "null", "")) {
       answers.put("/v1/members", body);
       Console console = Console.run("status", "--endpoints", url);
-      assertThat(console.err()).as(body).startsWith("balsa: " + url + "/v1/members does not respond like ");
+      assertThat(console.err())
+          .as(body)
+          .startsWith("balsa: " + url + "/v1/members does not respond ");
       assertThat(console.err()).hasLineCount(1);
       assertThat(console.exitCode()).isEqualTo(1);
     }
