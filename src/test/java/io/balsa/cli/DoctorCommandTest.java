@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -27,18 +26,14 @@ class DoctorCommandTest {
     try (ServerSocket free = new ServerSocket(0)) {
       closed = "http://127.0.0.1:" + free.getLocalPort();
     }
-    HttpServer server =
-        vertx
-            .createHttpServer()
-            .requestHandler(
-                request ->
-                    request
-                        .response()
-                        .setStatusCode(statusCode)
-                        .end(answers.getOrDefault(request.path(), "{}")))
-            .listen(0, "127.0.0.1")
-            .await();
-    url = "http://127.0.0.1:" + server.actualPort();
+    url =
+        StandIn.serve(
+            vertx,
+            request ->
+                request
+                    .response()
+                    .setStatusCode(statusCode)
+                    .end(answers.getOrDefault(request.path(), "{}")));
     answers.put("/v1/status", status().encode());
     answers.put("/v1/members", members(member("a1", "n1", url)).encode());
     answers.put("/readyz", "{\"ready\":true,\"reasons\":[]}");

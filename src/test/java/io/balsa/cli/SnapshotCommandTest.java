@@ -136,20 +136,15 @@ class SnapshotCommandTest {
   }
 
   private String serve(String status, Handler<HttpServerRequest> snapshots) {
-    return "http://127.0.0.1:"
-        + vertx
-            .createHttpServer()
-            .requestHandler(
-                request -> {
-                  if (request.path().equals("/v1/status")) {
-                    request.response().end(status);
-                  } else {
-                    snapshots.handle(request);
-                  }
-                })
-            .listen(Ports.free(), "127.0.0.1")
-            .await()
-            .actualPort();
+    return StandIn.serve(
+        vertx,
+        request -> {
+          if (request.path().equals("/v1/status")) {
+            request.response().end(status);
+          } else {
+            snapshots.handle(request);
+          }
+        });
   }
 
   private Console save(String endpoints) {
