@@ -41,12 +41,12 @@ public final class ClientConnection {
   }
 
   /** A call has begun. */
-  public void begin() {
+  void begin() {
     calls++;
   }
 
   /** A call has ended. */
-  public void end() {
+  void end() {
     calls--;
     if (calls == 0) {
       idleSinceNanos = System.nanoTime();

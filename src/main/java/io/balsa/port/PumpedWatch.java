@@ -36,8 +36,11 @@ public abstract class PumpedWatch {
     return report.complete() || startRevision > report.revision();
   }
 
-  /** Written and unacknowledged bytes that the replica no longer counts, as it ended the watch. */
-  protected final long uncountedBytes() {
-    return last == null ? 0 : unacknowledgedBytes;
+  /**
+   * The replica has cut off the watch as slow. Whether it is reopened, unnoticed, when the client
+   * reads again. If not, its last event names the first revision that was not written whole.
+   */
+  protected boolean reopensAfterCutOff() {
+    return false;
   }
 }

@@ -119,11 +119,9 @@ public final class ResponsePool {
     streamingBytes += bytes;
   }
 
-  /** Counts more or fewer bytes that a client has yet to read; false if there is no room. */
-  public boolean tryCountUnread(long moreBytes) {
-    boolean hasRoom = moreBytes <= 0 || streamingBytes <= memory.streamingBytesMax() / 2;
-    drain(hasRoom ? -moreBytes : 0);
-    return hasRoom;
+  /** Whether streams buffer more than half of what they may. */
+  public boolean isCrowded() {
+    return streamingBytes > memory.streamingBytesMax() / 2;
   }
 
   void drain(long bytes) {

@@ -20,7 +20,8 @@ import java.util.function.Predicate;
  *   <li><b>End.</b> The replica no longer counts the changes of a watch that it has ended, so those
  *       that cannot be written at once are dropped. When the client reads again, the watch is
  *       reopened at the first dropped revision and comes to the same end, unless that end sends the
- *       client to another member. For a watch that was cut off as slow, see {@link OnSlow}.
+ *       client to another member. For a watch that was cut off as slow, see {@link
+ *       PumpedWatch#reopensAfterCutOff}.
  * </ul>
  */
 public final class WatchPump {
@@ -31,20 +32,11 @@ public final class WatchPump {
      * it has room again.
      *
      * @param bytes the approximate length of the changes; 0 for anything else
-     * @param isLast whether it is a watch's last event, which is short
      */
-    boolean hasRoomFor(long bytes, boolean isLast);
+    boolean hasRoomFor(long bytes);
 
     /** Something was queued: calls {@link #write}, at once or at the end of this turn. */
     void wake();
-  }
-
-  /** What becomes of a watch that the replica has cut off as slow. */
-  public enum OnSlow {
-    /** It is reopened when the client reads again. The client notices nothing. */
-    REOPEN,
-    /** It ends with {@link WatchEvent.Slow}, which names the first revision not written whole. */
-    END
   }
 
   /** An event of a watch, or a reply. With neither, it holds the position of a first event. */
@@ -62,18 +54,18 @@ public final class WatchPump {
   private record Partial(PumpedWatch watch, long revision, long messageBytes, int changes) {}
 
   private final Outlet outlet;
-  private final OnSlow onSlow;
+
   private final Deque<Item> queue = new ArrayDeque<>(2);
   private final Deque<PumpedWatch> credited = new ArrayDeque<>(1); // They have credit to return.
   private Partial partial; // Null between revisions.
   private int watches;
   private int replies;
+  private boolean isWriting;
   private boolean hasEndedWatches; // Whose events may still be queued.
 
   /** A pump without watches. */
-  public WatchPump(Outlet outlet, OnSlow onSlow) {
+  public WatchPump(Outlet outlet) {
     this.outlet = outlet;
-    this.onSlow = onSlow;
   }
 
   /** Opens a watch at the replica. The caller must {@link #close} it, also after its last event. */
@@ -141,7 +133,8 @@ public final class WatchPump {
 
   /**
    * Written changes of so many {@link WatchEvent.Changes#bytes} have left the member, or count
-   * against another limit. Their credit is returned at the end of this or the next {@link #write}.
+   * against another limit. Within {@link #write}, credit is returned once for each watch, at the
+   * end.
    */
   public void acknowledge(PumpedWatch watch, long bytes) {
     if (watch.creditBytes == 0 && bytes > 0) {
@@ -149,6 +142,9 @@ public final class WatchPump {
     }
     watch.creditBytes += bytes;
     watch.unacknowledgedBytes -= bytes;
+    if (!isWriting) {
+      returnCredit();
+    }
   }
 
   /**
@@ -183,7 +179,7 @@ public final class WatchPump {
     watch.progress = event instanceof WatchEvent.Progress ? item : null;
     if (event.isLast()) {
       watch.last = item;
-      watch.reopens = event instanceof WatchEvent.Slow && onSlow == OnSlow.REOPEN;
+      watch.reopens = event instanceof WatchEvent.Slow && watch.reopensAfterCutOff();
       hasEndedWatches = true;
     }
     outlet.wake();
@@ -191,12 +187,18 @@ public final class WatchPump {
 
   /** Writes as much as the stream has room for, and returns credit to the replica. */
   public void write() {
+    isWriting = true;
     writeWhileRoom();
     if (hasEndedWatches) {
       hasEndedWatches = false;
       queue.removeIf(WatchPump::drop);
       writeWhileRoom(); // A last event may be in front now.
     }
+    isWriting = false;
+    returnCredit();
+  }
+
+  private void returnCredit() {
     for (PumpedWatch watch = credited.poll(); watch != null; watch = credited.poll()) {
       long bytes = watch.creditBytes;
       watch.creditBytes = 0;
@@ -257,13 +259,14 @@ public final class WatchPump {
 
   private boolean isWritable(Item item) {
     if (item.reply != null) {
-      return outlet.hasRoomFor(0, false);
+      return outlet.hasRoomFor(0);
     }
     if (item == item.watch.last && item.watch.reopens) { // The old credit must be settled first.
-      return item.watch.unacknowledgedBytes == 0 && outlet.hasRoomFor(0, false);
+      return item.watch.unacknowledgedBytes == 0 && outlet.hasRoomFor(0);
     }
     long bytes = item.event instanceof WatchEvent.Changes changes ? changes.bytes() : 0;
-    return item.event != null && outlet.hasRoomFor(bytes, item.event.isLast());
+    // A last event is short, and frees more than it takes.
+    return item.event != null && (item.event.isLast() || outlet.hasRoomFor(bytes));
   }
 
   private void write(PumpedWatch watch, Item item) {

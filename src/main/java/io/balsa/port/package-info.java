@@ -59,6 +59,8 @@
  *   <tr><td>unread messages: 64 KiB per stream; for all, the watch bytes that are free</td>
  *       <td>{@code ResponseStream}, {@code ResponsePool}</td><td>the heap</td>
  *       <td>the stream pauses; it is reset if it reads nothing for 10 s while others wait</td></tr>
+ *   <tr><td>unread events of ended SSE watches: half of those bytes</td><td>{@code SseWatch}</td>
+ *       <td>the heap</td><td>the stream is reset, without a last event</td></tr>
  *   <tr><td>HTTP/2 streams, also those of ended calls: the request bytes and 8 MiB</td>
  *       <td>{@code OpenStreams}</td><td>the heap</td>
  *       <td>the connection with the most is closed</td></tr>

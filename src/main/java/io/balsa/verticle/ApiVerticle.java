@@ -63,7 +63,6 @@ public final class ApiVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    http.stop();
     loop.stop();
     List<Future<Void>> closing = new ArrayList<>();
     for (HttpServer server : servers) {

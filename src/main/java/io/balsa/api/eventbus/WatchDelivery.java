@@ -50,7 +50,7 @@ final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
   /** Completes when it is over and none of its events is in flight. */
   final Promise<Void> freed = Promise.promise();
 
-  private final WatchPump pump = new WatchPump(this, WatchPump.OnSlow.END);
+  private final WatchPump pump = new WatchPump(this);
   private final Vertx vertx;
   private final EventBusOptions options;
   private final String address;
@@ -90,8 +90,8 @@ final class WatchDelivery extends PumpedWatch implements WatchPump.Outlet {
   }
 
   @Override
-  public boolean hasRoomFor(long bytes, boolean isLast) {
-    return isLast || unanswered.size() < options.windowMessages();
+  public boolean hasRoomFor(long bytes) {
+    return unanswered.size() < options.windowMessages();
   }
 
   /** At once: a collected revision is encoded before the next one is collected. */

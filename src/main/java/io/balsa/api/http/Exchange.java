@@ -54,6 +54,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   private Once once; // Null without an idempotency key.
   private boolean called; // The replica may have done what was asked.
   private Future<Void> answered; // Null until there is a whole answer.
+  private Runnable onStop; // Null unless the answer is a stream.
   private boolean refusedTooMuch; // The rest of a refused body is not read any more.
 
   /**
@@ -243,6 +244,22 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     }
   }
 
+  /**
+   * The answer is a stream without an end. The metrics count it now.
+   *
+   * @param end ends it when the server stops
+   */
+  void stream(Runnable end) {
+    onStop = end;
+    metrics.record(route, method(), OK, System.nanoTime() - startNanos);
+    response.exceptionHandler(failure -> settle(CLIENT_GONE));
+  }
+
+  @Override
+  protected void serverStops() {
+    onStop.run();
+  }
+
   /** Sends JSON in chunks, unless the resource has set the length and type of the whole. */
   @Override
   public Future<Void> sendPart(Buffer part) {
@@ -330,7 +347,9 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     if (!close()) {
       return false;
     }
-    metrics.record(route, method(), status, System.nanoTime() - startNanos);
+    if (onStop == null) {
+      metrics.record(route, method(), status, System.nanoTime() - startNanos);
+    }
     return canAnswer();
   }
 

@@ -16,7 +16,6 @@ import java.util.function.Predicate;
 public final class HttpApi implements Handler<HttpServerRequest> {
   private final HttpRouter router;
   private final DocumentResource documents;
-  private final WatchResource watches;
 
   /**
    * Must be called on the event loop that it will serve.
@@ -26,7 +25,6 @@ public final class HttpApi implements Handler<HttpServerRequest> {
   public HttpApi(EventLoopState loop, Predicate<HttpServerRequest> gateway) {
     this.router = new HttpRouter(loop);
     this.documents = new DocumentResource(loop.options());
-    this.watches = new WatchResource(loop);
     // Keys come first: they are the hot path, and the later routes match a normalised path, in
     // which the key "../txn" would be /v1/txn.
     routeKeys(new KeyResource(loop, documents));
@@ -58,7 +56,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
 
   private void routeData() {
     router.route(POST, Route.TXN, document(RequestKind.TXN));
-    router.route(GET, Route.WATCH, watches::get); // No HEAD: a stream has no length.
+    router.route(GET, Route.WATCH, SseWatch::serve); // No HEAD: a stream has no length.
     router.route(POST, Route.COMPACT, document(RequestKind.COMPACT));
     router.get(Route.LEASES, document(RequestKind.LEASES));
     router.route(POST, Route.LEASES, document(RequestKind.LEASE_GRANT));
@@ -105,10 +103,5 @@ public final class HttpApi implements Handler<HttpServerRequest> {
   @Override
   public void handle(HttpServerRequest request) {
     router.handle(request);
-  }
-
-  /** Ends the watches, which would keep the server from stopping. */
-  public void stop() {
-    watches.stop();
   }
 }

@@ -2,22 +2,28 @@ package io.balsa.api.http;
 
 import io.balsa.bus.WatchHandle;
 import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.PumpedWatch;
+import io.balsa.port.ResponseStream;
 import io.balsa.port.WatchPump;
+import io.balsa.protocol.Fields;
 import io.balsa.protocol.ItemJson;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;
+import io.balsa.protocol.Requests;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpServerResponse;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One watch as a stream of server-sent events, one event per revision. Changes are encoded in
- * chunks as the socket takes them, and acknowledged when it has taken their text.
+ * {@code /v1/watch}: one watch as a stream of server-sent events, one event per revision.
  *
  * <p>The parts of a large revision are written as one event. If the watch ends between them, the
  * stream ends within that event: clients drop it, and resume before it.
@@ -25,71 +31,70 @@ import java.util.function.Consumer;
  * <p>The head of the response goes out with the first event: a client that has it knows that the
  * watch is in place.
  */
-final class SseWatch extends PumpedWatch implements WatchPump.Outlet {
-  private static final CharSequence EVENT_STREAM = HttpHeaders.createOptimized("text/event-stream");
-  private static final CharSequence NO_STORE = HttpHeaders.createOptimized("no-store");
+final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseStream.Producer {
+  private static final List<String> PARAMETERS = List.of("prefix", "key", "from", "previous");
+  private static final String LAST_EVENT_ID = "Last-Event-ID";
+  // A header, because members of earlier releases refuse a parameter that they do not know.
+  private static final String ALIVE = "Balsa-Alive-Ms";
+  private static final long ALIVE_MILLIS_MIN = 250;
+  private static final long ALIVE_MILLIS_MAX = 60_000;
   private static final int OK = 200;
   private static final long NO_TIMER = -1; // Vert.x counts from 0.
-  private static final int CHUNK_BYTES = 32 << 10;
   // No length is announced. With this the pump notices when a reopened watch lacks previous items.
   private static final ChangeBytes PREVIOUS_ITEMS =
       (change, valueLength, previousLength) -> change.previous() == null ? 0 : 1;
 
-  private final WatchPump pump = new WatchPump(this, WatchPump.OnSlow.END);
   private final JsonText text = new JsonText();
   private final EventLoopState loop;
   private final Exchange exchange;
-  private final PacedResponse paced;
   private final KeyRange keys;
   private final boolean previous;
-  private final long aliveMillis;
+  private final long aliveMillis; // The interval of heartbeats; 0 for none.
+  private final ResponseStream out;
+  private final WatchPump pump = new WatchPump(this);
+  private final Promise<Void> over = Promise.promise();
   private long aliveTimer = NO_TIMER;
-  private Runnable onEnd;
-  private WatchEvent.Changes current; // Of which some changes are encoded; null for none.
-  private int currentChanges;
-  private long encodedBytes; // The credit of the changes that are complete in the text.
-  private long unreadBytes; // Counted as sending.
+  private long unwrittenBytes; // The credit of the changes that are sent and not yet written.
   private boolean isPinging;
-  private boolean isScheduled;
-  private boolean isEnded;
-  private boolean isGone; // Nothing waits for the socket any more.
+  private boolean isWatching = true;
 
-  /**
-   * A stream that is not open yet.
-   *
-   * @param aliveMillis the interval of heartbeats; 0 for none
-   */
-  SseWatch(
-      EventLoopState loop,
-      Exchange exchange,
-      KeyRange keys,
-      long from,
-      boolean previous,
-      long aliveMillis) {
+  /** Opens the watch that the request asks for. */
+  static void serve(Exchange exchange) {
+    Query query = exchange.query(PARAMETERS);
+    KeyRange keys = Requests.watched(query);
+    boolean previous = query.flag("previous", false);
+    long from = query.number("from", 1, Long.MAX_VALUE, 0);
+    String last = exchange.request().getHeader(LAST_EVENT_ID);
+    if (last != null) {
+      from = Fields.wholeNumber(LAST_EVENT_ID, last, 0, Long.MAX_VALUE - 1) + 1;
+    }
+    String alive = exchange.request().getHeader(ALIVE);
+    long aliveMillis =
+        alive == null ? 0 : Fields.wholeNumber(ALIVE, alive, ALIVE_MILLIS_MIN, ALIVE_MILLIS_MAX);
+    exchange.enterWatch();
+    new SseWatch(exchange, keys, from, previous, aliveMillis).begin();
+  }
+
+  private SseWatch(
+      Exchange exchange, KeyRange keys, long from, boolean previous, long aliveMillis) {
     super(from);
-    this.loop = loop;
+    this.loop = exchange.loop();
     this.exchange = exchange;
-    this.paced = new PacedResponse(exchange.response(), this::writeOrAbort);
     this.keys = keys;
     this.previous = previous;
     this.aliveMillis = aliveMillis;
+    this.out = new ResponseStream(loop, this);
   }
 
-  /** Opens the watch; {@code ended} runs once, when it is over. */
-  void begin(Runnable ended) {
-    onEnd = ended;
-    HttpServerResponse response = exchange.response();
-    response.setStatusCode(OK).setChunked(true);
-    response.putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM);
-    response.putHeader(HttpHeaders.CACHE_CONTROL, NO_STORE);
-    response.closeHandler(none -> gone());
-    response.exceptionHandler(failure -> gone());
-    exchange.client().begin(); // The stream goes on when the request is counted.
-    exchange.settle(OK);
+  private void begin() {
+    exchange
+        .response()
+        .setChunked(true)
+        .putHeader(HttpHeaders.CONTENT_TYPE, "text/event-stream")
+        .putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
     pump.open(this);
-    if (response.closed()) {
-      gone(); // The client was gone before anybody listened for that.
-    }
+    exchange.stream(this::end);
+    exchange.whenOver(this::close);
   }
 
   @Override
@@ -107,57 +112,18 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet {
             handler);
   }
 
+  /**
+   * A stream with nothing buffered never waits for the response pool, or the replica would cut off
+   * a client that reads. The replica's pool bounds these events until the socket has taken them.
+   */
   @Override
-  public void wake() {
-    if (!isScheduled) {
-      isScheduled = true; // Once for all events of this turn.
-      loop.vertx()
-          .runOnContext(
-              none -> {
-                isScheduled = false;
-                paced.proceed();
-              });
-    }
+  public boolean hasRoomFor(long bytes) {
+    return out.hasRoomFor(0);
   }
 
   @Override
-  public boolean hasRoomFor(long bytes, boolean isLast) {
-    return current == null && (isLast || paced.hasRoom());
-  }
-
-  /** An event that cannot be written must not be skipped: the client resumes before it. */
-  private void writeOrAbort() {
-    try {
-      do {
-        encodeChanges();
-        pump.write();
-      } while (flush());
-    } catch (RuntimeException | Error e) {
-      abort();
-      throw e;
-    }
-    countUnread();
-  }
-
-  /** Hands the text to the socket; whether there was any. */
-  private boolean flush() {
-    if (isEnded || text.size() == 0) {
-      return false;
-    }
-    long bytes = encodedBytes;
-    encodedBytes = 0;
-    paced.write(text.take(), () -> pump.acknowledge(this, bytes));
-    return true;
-  }
-
-  /** Counts what the replica no longer does, or drops the client if there is no room for that. */
-  private void countUnread() {
-    long bytes = isGone ? 0 : uncountedBytes();
-    if (loop.responses().tryCountUnread(bytes - unreadBytes)) {
-      unreadBytes = bytes;
-    } else {
-      abort();
-    }
+  public void wake() {
+    out.wake();
   }
 
   @Override
@@ -167,18 +133,43 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet {
       alive(); // The first tells the client that this member sends them.
     }
     if (event instanceof WatchEvent.Changes changes) {
-      beginChanges(changes);
+      changes(changes);
     } else if (event instanceof WatchEvent.Progress progress) {
       // Before the first revision wanted an id would make a resumed stream begin too early.
       boolean isExact = progress.complete() && progress.revision() >= startRevision - 1;
       text.raw(isExact ? id(progress.revision()) : "");
       event("progress", json -> json.number("revision", progress.revision()));
+    } else if (!out.isDrained() && loop.responses().isCrowded()) {
+      cutOff(); // The replica no longer counts what the client has yet to read.
     } else {
       if (!pump.isWithinRevision(this)) {
         lastEvent(event);
       }
-      end();
+      closeWatch();
+
+      exchange.inTime(over.future()); // A client that reads no more must not stay for ever.
     }
+  }
+
+  private void changes(WatchEvent.Changes changes) {
+    // Some clients take an id at once: that of an event which may be cut short comes last.
+    boolean isPart = changes instanceof WatchEvent.Part;
+    if (!(changes instanceof WatchEvent.Part part) || part.offset() == 0) {
+      text.raw((isPart ? "" : id(changes.revision())) + "event: change\ndata: ");
+      text.object();
+      text.number("revision", changes.revision());
+      text.array("changes");
+    }
+    for (Change change : changes.changes()) {
+      ItemJson.write(text, change);
+    }
+    if (!pump.isWithinRevision(this)) {
+      text.endArray();
+      text.endObject();
+      text.raw("\n" + (isPart ? id(changes.revision()) : "") + "\n");
+    }
+    sendText();
+    unwrittenBytes += changes.bytes();
   }
 
   private void lastEvent(WatchEvent event) {
@@ -200,39 +191,6 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet {
     }
   }
 
-  private void beginChanges(WatchEvent.Changes changes) {
-    if (!(changes instanceof WatchEvent.Part part) || part.offset() == 0) {
-      // Some clients take an id at once: that of an event which may be cut short comes last.
-      text.raw(changes instanceof WatchEvent.Part ? "" : id(changes.revision()));
-      text.raw("event: change\ndata: ");
-      text.object();
-      text.number("revision", changes.revision());
-      text.array("changes");
-    }
-    current = changes;
-    currentChanges = 0;
-    encodeChanges();
-  }
-
-  private void encodeChanges() {
-    while (current != null && paced.hasRoom()) {
-      ItemJson.write(text, current.changes().get(currentChanges++));
-      if (currentChanges == current.changes().size()) {
-        if (!pump.isWithinRevision(this)) {
-          text.endArray();
-          text.endObject();
-          text.raw(
-              "\n" + (current instanceof WatchEvent.Part ? id(current.revision()) : "") + "\n");
-        }
-        encodedBytes += current.bytes();
-        current = null;
-      }
-      if (text.size() >= CHUNK_BYTES) {
-        flush();
-      }
-    }
-  }
-
   private static String id(long revision) {
     return "id: " + revision + "\n";
   }
@@ -243,6 +201,11 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet {
     fields.accept(text);
     text.endObject();
     text.raw("\n\n");
+    sendText();
+  }
+
+  private void sendText() {
+    out.send(buffer -> buffer.appendBuffer(text.take()));
   }
 
   /** Sends a heartbeat only if the replica responds: it may run on another event loop. */
@@ -254,9 +217,8 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet {
           .onSuccess(
               pong -> {
                 isPinging = false;
-                if (!isEnded && hasRoomFor(0, false) && !pump.isWithinRevision(this)) {
+                if (isWatching && out.isDrained() && !pump.isWithinRevision(this)) {
                   alive();
-                  paced.proceed();
                 }
               });
     }
@@ -266,44 +228,46 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet {
     event("alive", json -> json.number("intervalMs", aliveMillis));
   }
 
-  /** Ends the stream where it is; the client goes on elsewhere. */
-  void end() {
-    if (close()) {
-      // A client that does not even take the end must not hold its connection for ever.
-      long timer = loop.vertx().setTimer(loop.options().timeouts().idleMillis(), none -> abort());
-      exchange
-          .response()
-          .end(text.take())
-          .onComplete(
-              done -> {
-                loop.vertx().cancelTimer(timer);
-                gone();
-              });
+  /** The stream of an ended watch counts in the pool until the socket has taken all of it. */
+  @Override
+  public void produce() {
+    pump.write();
+    if (!isWatching && out.isDrained()) {
+      end();
     }
   }
 
-  private void abort() {
-    gone();
-    exchange.abort();
+  @Override
+  public Future<Void> write(Buffer part) {
+    long bytes = unwrittenBytes;
+    unwrittenBytes = 0;
+    return exchange.response().write(part).onSuccess(none -> pump.acknowledge(this, bytes));
   }
 
-  private void gone() {
-    isGone = true;
-    countUnread();
-    close();
+  @Override
+  public void cutOff() {
+    exchange.breakOff();
   }
 
-  /** Closes the watch; whether it was open until now. */
-  private boolean close() {
-    if (isEnded) {
-      return false;
+  /** Ends the stream where it is. Without a last event, the client goes on elsewhere. */
+  private void end() {
+    Buffer rest = out.close();
+    if (exchange.settle(OK)) {
+      exchange.response().end(rest);
     }
-    isEnded = true;
-    current = null;
-    pump.close(this);
-    loop.vertx().cancelTimer(aliveTimer);
-    exchange.client().end();
-    onEnd.run();
-    return true;
+  }
+
+  private void close() {
+    closeWatch();
+    out.close();
+    over.complete();
+  }
+
+  private void closeWatch() {
+    if (isWatching) {
+      isWatching = false;
+      pump.close(this);
+      loop.vertx().cancelTimer(aliveTimer);
+    }
   }
 }

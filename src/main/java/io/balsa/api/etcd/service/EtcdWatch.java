@@ -86,6 +86,11 @@ final class EtcdWatch extends PumpedWatch {
   }
 
   @Override
+  protected boolean reopensAfterCutOff() {
+    return true;
+  }
+
+  @Override
   protected void write(WatchEvent event) {
     if (event instanceof WatchEvent.Changed changed) {
       changed(changed);

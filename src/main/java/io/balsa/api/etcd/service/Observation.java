@@ -25,18 +25,19 @@ import java.util.List;
  * proclaims, then its successor. The memory for a slow client is bounded: it may miss
  * proclamations, but never the last one.
  */
-public final class Observation implements StreamMethod.Session, WatchPump.Outlet {
+public final class Observation implements StreamMethod.Session {
   public static final String METHOD = "/v3electionpb.Election/Observe";
 
   private static final long WINDOW_BYTES = 64 << 10;
 
   private final StreamCall call;
-  private final WatchPump pump = new WatchPump(this, WatchPump.OnSlow.END);
+  private final WatchPump pump;
   private Bytes prefix; // Null until the client has named the election.
   private LeaderWatch watch; // Null while the leader is read.
 
   public Observation(StreamCall call) {
     this.call = call;
+    this.pump = new WatchPump(call);
   }
 
   @Override
@@ -124,16 +125,6 @@ public final class Observation implements StreamMethod.Session, WatchPump.Outlet
 
   private void send(KeyValue leader, long revision) {
     call.send(ElectionService.leaderResponse(call, leader, revision));
-  }
-
-  @Override
-  public boolean hasRoomFor(long bytes, boolean isLast) {
-    return call.hasRoom();
-  }
-
-  @Override
-  public void wake() {
-    call.wake();
   }
 
   @Override

@@ -27,7 +27,7 @@ import java.util.Set;
  * cuts off as slow is reopened, and the client does not notice. As with etcd it misses events only
  * after a compaction, which it is told.
  */
-final class WatchSession implements StreamMethod.Session, WatchPump.Outlet {
+final class WatchSession implements StreamMethod.Session {
   static final int HEAD_BYTES = 96;
   private static final long WINDOW_BYTES_MIN = 16 << 10;
   private static final int REPLIES_MAX = 256;
@@ -44,13 +44,14 @@ final class WatchSession implements StreamMethod.Session, WatchPump.Outlet {
   private boolean clientDone;
 
   final WatchService service;
-  final WatchPump pump = new WatchPump(this, WatchPump.OnSlow.REOPEN);
+  final WatchPump pump;
   final ProgressRequests progress = new ProgressRequests(watches.values(), this::answerProgress);
 
   WatchSession(EventLoopState loop, WatchService service, StreamCall call) {
     this.loop = loop;
     this.service = service;
     this.call = call;
+    this.pump = new WatchPump(call);
   }
 
   // ---- Requests of the client
@@ -183,16 +184,6 @@ final class WatchSession implements StreamMethod.Session, WatchPump.Outlet {
   }
 
   // ---- Events of the replica
-
-  @Override
-  public void wake() {
-    call.wake();
-  }
-
-  @Override
-  public boolean hasRoomFor(long bytes, boolean isLast) {
-    return call.hasRoomFor(Math.max(bytes, HEAD_BYTES));
-  }
 
   @Override
   public void write() {

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.balsa.data.ProtoWriter;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.ResponseStream;
+import io.balsa.port.WatchPump;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -19,7 +20,8 @@ import io.vertx.core.streams.ReadStream;
  * <p>Memory is bounded in both directions. While its {@link ResponseStream} has no room, no message
  * of the client is taken. What the client has sent and was not taken yet counts as held.
  */
-public abstract class StreamCall extends EtcdCall implements ResponseStream.Producer {
+public abstract class StreamCall extends EtcdCall
+    implements WatchPump.Outlet, ResponseStream.Producer {
   private static final long HTTP2_NO_ERROR = 0;
   private static final long NO_TIMER = -1; // Vert.x counts from 0.
 
@@ -107,6 +109,7 @@ public abstract class StreamCall extends EtcdCall implements ResponseStream.Prod
    * Whether a message of about that length may be sent now. If not, {@link
    * StreamMethod.Session#write} is called when it may be.
    */
+  @Override
   public final boolean hasRoomFor(long bytes) {
     return output.hasRoomFor(bytes);
   }
@@ -133,6 +136,7 @@ public abstract class StreamCall extends EtcdCall implements ResponseStream.Prod
   }
 
   /** Lets {@link StreamMethod.Session#write} be called at the end of this turn. */
+  @Override
   public final void wake() {
     output.wake();
   }
