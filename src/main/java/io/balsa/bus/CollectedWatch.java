@@ -2,10 +2,10 @@ package io.balsa.bus;
 
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
-import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.WatchEvent;
 import io.vertx.core.Handler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

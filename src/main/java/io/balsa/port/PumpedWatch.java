@@ -1,7 +1,7 @@
 package io.balsa.port;
 
 import io.balsa.bus.WatchHandle;
-import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.WatchEvent;
 import io.vertx.core.Handler;
 
 /** One watch of a {@link WatchPump}. An API extends it to say what to watch and how to encode. */

@@ -1,6 +1,6 @@
 package io.balsa.port;
 
-import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;

@@ -16,9 +16,10 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResultCodec;
 import io.balsa.mvcc.command.Ops;
 import io.balsa.mvcc.command.Result;
+import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.mvcc.lease.Lease;
-import io.balsa.mvcc.watch.Delivery;
 import io.balsa.mvcc.watch.Watches;
+import io.balsa.mvcc.watch.Watches.Delivery;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -228,13 +229,13 @@ class StoreModelTest {
     /** Whether no value was missing. */
     private boolean poll(List<Delivery> deliveries) {
       for (Delivery delivery : deliveries) {
-        assertThat(delivery.owner()).isEqualTo(owner(delivery.watch()));
-        WatchModel watch = open.get(delivery.watch());
-        if (delivery instanceof Delivery.Changed changed) {
+        assertThat(delivery.owner()).isEqualTo(owner(delivery.event().watch()));
+        WatchModel watch = open.get(delivery.event().watch());
+        if (delivery.event() instanceof WatchEvent.Changed changed) {
           watch.take(changed, model);
         } else {
           assertThat(watch.next).isLessThan(model.compactRevision);
-          open.remove(delivery.watch());
+          open.remove(delivery.event().watch());
         }
       }
       return !watches.isWaiting();
@@ -397,7 +398,7 @@ class StoreModelTest {
       this.credit = credit;
     }
 
-    void take(Delivery.Changed changed, StoreModel model) {
+    void take(WatchEvent.Changed changed, StoreModel model) {
       assertThat(credit).as("credit").isPositive();
       credit -= changed.bytes();
       assertThat(changed.revision()).isGreaterThanOrEqualTo(next);

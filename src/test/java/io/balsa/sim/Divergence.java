@@ -4,7 +4,7 @@ import io.balsa.engine.RaftInput;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Reply;
-import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.List;
 import java.util.Random;
 

@@ -5,7 +5,7 @@ import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.balsa.sim;
 
 import io.balsa.engine.request.Request;
-import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.List;
 
 /**

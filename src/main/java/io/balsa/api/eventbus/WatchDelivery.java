@@ -1,7 +1,7 @@
 package io.balsa.api.eventbus;
 
 import io.balsa.bus.WatchHandle;
-import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.port.PumpedWatch;
 import io.balsa.port.WatchPump;
 import io.balsa.protocol.EventBusNames;

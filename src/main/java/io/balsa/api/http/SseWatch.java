@@ -1,10 +1,10 @@
 package io.balsa.api.http;
 
 import io.balsa.bus.WatchHandle;
-import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.PumpedWatch;
 import io.balsa.port.ResponseStream;
@@ -135,9 +135,7 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     if (event instanceof WatchEvent.Changes changes) {
       changes(changes);
     } else if (event instanceof WatchEvent.Progress progress) {
-      // Before the first revision wanted an id would make a resumed stream begin too early.
-      boolean isExact = progress.complete() && progress.revision() >= startRevision - 1;
-      text.raw(isExact ? id(progress.revision()) : "");
+      text.raw(progress.complete() ? id(progress.revision()) : "");
       event("progress", json -> json.number("revision", progress.revision()));
     } else if (!out.isDrained() && loop.responses().isCrowded()) {
       cutOff(); // The replica no longer counts what the client has yet to read.

@@ -9,9 +9,9 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.HexId;
 import io.balsa.protocol.ItemJson;
@@ -225,8 +225,7 @@ public final class LocalLink implements Link {
             JsonTree.local(json -> ItemJson.write(json, changed.revision(), changed.changes()));
         sink.changed(new io.balsa.client.WatchEvent(document), changed.bytes());
       } else if (event instanceof WatchEvent.Progress progress) {
-        // Whoever resumes behind it must not see what was never asked for.
-        if (progress.complete() && progress.revision() >= from - 1) {
+        if (progress.complete()) {
           sink.progress(progress.revision());
         } else {
           sink.reached(progress.revision());

@@ -1,5 +1,6 @@
 package io.balsa.engine.request;
 
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.List;
 
 /**

@@ -9,6 +9,7 @@ import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Precondition;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.List;
 
 /** A request of a client. Any member accepts any request. */

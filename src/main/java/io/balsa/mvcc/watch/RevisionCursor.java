@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.mvcc.ChangeReader;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.command.Change;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -197,20 +198,16 @@ final class RevisionCursor {
   }
 
   /** What was loaded. */
-  Delivery take() {
-    Delivery delivery =
+  WatchEvent.Changes take() {
+    long bytes = plannedBytes();
+    WatchEvent.Changes taken =
         isInParts()
-            ? new Delivery.Part(
-                watch.owner,
-                watch.id,
-                revision,
-                loaded,
-                plannedBytes(),
-                new Delivery.Place(takenChanges, all.changes(), messageBytes))
-            : new Delivery.Changed(watch.owner, watch.id, revision, loaded, plannedBytes());
+            ? new WatchEvent.Part(
+                watch.id, revision, loaded, bytes, takenChanges, all.changes(), messageBytes)
+            : new WatchEvent.Changed(watch.id, revision, loaded, bytes);
     takenChanges += loaded.size();
     next = null;
     loaded = null;
-    return delivery;
+    return taken;
   }
 }

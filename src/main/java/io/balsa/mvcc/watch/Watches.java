@@ -8,6 +8,7 @@ import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.mvcc.watch.Watch.State;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,6 +37,9 @@ public final class Watches {
   private static final int TURN_STEPS = 4096;
   // The heap of a watch without its keys, with its group and a caller's record of it.
   private static final long WATCH_BYTES = 544;
+
+  /** An event for the client that has opened its watch. */
+  public record Delivery(Object owner, WatchEvent event) {}
 
   /**
    * A watch whose client does not keep up.
@@ -310,7 +314,7 @@ public final class Watches {
     skipToPresent();
     for (Watch watch : all()) {
       if (watch.cursor != null && watch.cursor.isPartlyDelivered()) {
-        end(watch, new Delivery.Interrupted(watch.owner, watch.id, watch.next));
+        end(watch, new WatchEvent.Slow(watch.id, watch.next));
         continue;
       }
       if (watch.state == State.LIVE) {
@@ -364,13 +368,13 @@ public final class Watches {
     count(watch, -1);
   }
 
-  private void end(Watch watch, Delivery last) {
+  private void end(Watch watch, WatchEvent last) {
     remove(watch);
-    deliveries.add(last);
+    deliveries.add(new Delivery(watch.owner, last));
   }
 
-  private void fail(Watch watch, Refusal refusal, String reason) {
-    end(watch, new Delivery.Failed(watch.owner, watch.id, refusal, reason));
+  private void fail(Watch watch, CorruptValueException failure) {
+    end(watch, new WatchEvent.Ended(watch.id, failure.getMessage(), Refusal.VALUE_CORRUPT));
   }
 
   private void settle(Watch watch) {
@@ -417,13 +421,13 @@ public final class Watches {
     return false;
   }
 
-  private void deliver(Watch watch, Delivery delivery, long bytes) {
+  private void deliver(Watch watch, WatchEvent.Changes changes) {
     if (watch.unacknowledgedBytes == 0) {
       watch.waitsSinceNanos = nowNanos;
     }
-    watch.credit -= bytes;
-    pool.delivered(watch, bytes);
-    deliveries.add(delivery);
+    watch.credit -= changes.bytes();
+    pool.delivered(watch, changes.bytes());
+    deliveries.add(new Delivery(watch.owner, changes));
   }
 
   /** Those that are behind and could read on find out by themselves. */
@@ -440,7 +444,7 @@ public final class Watches {
   }
 
   private void endCompacted(Watch watch) {
-    end(watch, new Delivery.Compacted(watch.owner, watch.id, store.compactRevision()));
+    end(watch, new WatchEvent.Compacted(watch.id, store.compactRevision()));
   }
 
   // ---- Watches that are behind
@@ -507,7 +511,7 @@ public final class Watches {
       }
     } catch (CorruptValueException e) {
       corrupt = cursor.corrupt();
-      fail(watch, Refusal.VALUE_CORRUPT, e.getMessage());
+      fail(watch, e);
       return;
     }
     if (cursor == null) {
@@ -526,8 +530,7 @@ public final class Watches {
           || !cursor.load(turn)) {
         return false;
       }
-      long bytes = cursor.plannedBytes();
-      deliver(watch, cursor.take(), bytes);
+      deliver(watch, cursor.take());
     }
     return true;
   }
@@ -591,13 +594,12 @@ public final class Watches {
         failure = e;
       }
       if (failure != null) {
-        fail(watch, Refusal.VALUE_CORRUPT, failure.getMessage());
+        fail(watch, failure);
       } else if (changes == null) {
         return false;
       } else {
         watch.next = revision + 1;
-        deliver(
-            watch, new Delivery.Changed(watch.owner, watch.id, revision, changes, bytes), bytes);
+        deliver(watch, new WatchEvent.Changed(watch.id, revision, changes, bytes));
       }
     }
     return true;

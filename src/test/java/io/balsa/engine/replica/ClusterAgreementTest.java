@@ -12,8 +12,8 @@ import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

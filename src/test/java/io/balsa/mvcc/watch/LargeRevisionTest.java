@@ -12,6 +12,7 @@ import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -67,9 +68,9 @@ class LargeRevisionTest {
       open(i, BLOBS, revision, ChangeBytes.NONE);
     }
 
-    List<Delivery> all = readAll();
+    List<WatchEvent> all = readAll();
 
-    assertThat(all).allMatch(each -> ((Delivery.Part) each).bytes() < 150_000);
+    assertThat(all).allMatch(each -> ((WatchEvent.Part) each).bytes() < 150_000);
     for (int i = 0; i < 8; i++) {
       assertThat(changes(i, all))
           .hasSize(2_000)
@@ -91,7 +92,7 @@ class LargeRevisionTest {
     put("other", 0);
 
     assertThat(poll()).isEmpty();
-    List<Delivery> all = new ArrayList<>();
+    List<WatchEvent> all = new ArrayList<>();
     while (watches.hasWork()) {
       all.addAll(poll());
     } // Nothing is acknowledged.
@@ -124,7 +125,7 @@ class LargeRevisionTest {
     open(3, KeyRange.of(Bytes.utf8("blob/00001")), 0, null);
     long revision = delete();
 
-    List<Delivery> all = readAll();
+    List<WatchEvent> all = readAll();
     assertThat(all).contains(corrupt(1), corrupt(2));
     assertThat(changes(3, all)).hasSize(1);
 
@@ -132,8 +133,8 @@ class LargeRevisionTest {
     assertThat(readAll()).containsExactly(corrupt(4));
   }
 
-  private static Delivery corrupt(long watch) {
-    return new Delivery.Failed(OWNER, watch, Refusal.VALUE_CORRUPT, "value is corrupt");
+  private static WatchEvent corrupt(long watch) {
+    return new WatchEvent.Ended(watch, "value is corrupt", Refusal.VALUE_CORRUPT);
   }
 
   @Test
@@ -144,7 +145,7 @@ class LargeRevisionTest {
     open(100, KeyRange.of(Bytes.utf8("small")), 0, null);
     fill(100, 500_000);
     put("small", 100);
-    List<Delivery> all = new ArrayList<>();
+    List<WatchEvent> all = new ArrayList<>();
     while (watches.hasWork()) {
       all.addAll(poll());
     }
@@ -193,8 +194,8 @@ class LargeRevisionTest {
   }
 
   /** Afterwards only the values that this poll has missed are in memory. */
-  private List<Delivery> poll() {
-    List<Delivery> polled = watches.poll(1 << 20);
+  private List<WatchEvent> poll() {
+    List<WatchEvent> polled = watches.poll(1 << 20).stream().map(Watches.Delivery::event).toList();
     assertThat(watches.usedBytes()).isLessThanOrEqualTo(BYTES);
     assertThat(missed.stream().mapToLong(place -> stored.get((int) (place - 1)).length()).sum())
         .isLessThan(3 << 20);
@@ -203,15 +204,13 @@ class LargeRevisionTest {
     return polled;
   }
 
-  private List<Delivery> readAll() {
-    List<Delivery> all = new ArrayList<>();
+  private List<WatchEvent> readAll() {
+    List<WatchEvent> all = new ArrayList<>();
     for (int polls = 0; watches.hasWork(); polls++) {
       assertThat(polls).isLessThan(100_000);
-      for (Delivery delivery : poll()) {
-        all.add(delivery);
-        if (delivery instanceof Delivery.Part part) {
-          watches.credit(OWNER, part.watch(), part.bytes());
-        } else if (delivery instanceof Delivery.Changed changed) {
+      for (WatchEvent event : poll()) {
+        all.add(event);
+        if (event instanceof WatchEvent.Changes changed) {
           watches.credit(OWNER, changed.watch(), changed.bytes());
         }
       }
@@ -219,12 +218,10 @@ class LargeRevisionTest {
     return all;
   }
 
-  private static List<Change> changes(long watch, List<Delivery> deliveries) {
+  private static List<Change> changes(long watch, List<WatchEvent> events) {
     List<Change> changes = new ArrayList<>();
-    for (Delivery delivery : deliveries) {
-      if (delivery.watch() == watch && delivery instanceof Delivery.Part part) {
-        changes.addAll(part.changes());
-      } else if (delivery.watch() == watch && delivery instanceof Delivery.Changed changed) {
+    for (WatchEvent event : events) {
+      if (event.watch() == watch && event instanceof WatchEvent.Changes changed) {
         changes.addAll(changed.changes());
       }
     }

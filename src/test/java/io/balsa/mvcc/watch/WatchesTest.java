@@ -9,6 +9,7 @@ import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.mvcc.watch.Watches.Stalled;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +30,8 @@ class WatchesTest {
     put("a", "2");
     put("b", "3");
 
-    assertThat(revisions(1, watches.poll(PLENTY))).containsExactly(3L, 4L);
-    assertThat(watches.poll(PLENTY)).isEmpty();
+    assertThat(revisions(1, poll(PLENTY))).containsExactly(3L, 4L);
+    assertThat(poll(PLENTY)).isEmpty();
     assertThat(watches.hasWork()).isFalse();
   }
 
@@ -41,9 +42,9 @@ class WatchesTest {
     put("a", "3");
     open(1, KeyRange.of(key("a")), 2);
 
-    assertThat(revisions(1, watches.poll(PLENTY))).containsExactly(2L, 4L);
+    assertThat(revisions(1, poll(PLENTY))).containsExactly(2L, 4L);
     put("a", "4");
-    assertThat(revisions(1, watches.poll(PLENTY))).containsExactly(5L);
+    assertThat(revisions(1, poll(PLENTY))).containsExactly(5L);
   }
 
   @Test
@@ -53,7 +54,7 @@ class WatchesTest {
     put("a", "2");
     put("a", "3");
 
-    assertThat(revisions(1, watches.poll(PLENTY))).containsExactly(4L);
+    assertThat(revisions(1, poll(PLENTY))).containsExactly(4L);
   }
 
   @Test
@@ -70,10 +71,10 @@ class WatchesTest {
                     new Op.DeleteRange(KeyRange.of(key("x/2")), false)),
                 List.of())));
 
-    List<Delivery> deliveries = watches.poll(PLENTY);
+    List<WatchEvent> events = poll(PLENTY);
 
-    assertThat(deliveries).hasSize(1);
-    assertThat(((Delivery.Changed) deliveries.get(0)).changes())
+    assertThat(events).hasSize(1);
+    assertThat(((WatchEvent.Changed) events.get(0)).changes())
         .containsExactly(
             new Change(false, new KeyValue(key("x/9"), key("1"), 3, 3, 1, 0), null),
             new Change(true, new KeyValue(key("x/2"), Bytes.EMPTY, 0, 3, 0, 0), null));
@@ -88,11 +89,11 @@ class WatchesTest {
     watches.open(OWNER, 1, KeyRange.ALL, 3, true, PLENTY);
     watches.open(OWNER, 2, KeyRange.ALL, 3, false, PLENTY);
 
-    List<Delivery> deliveries = watches.poll(PLENTY);
+    List<WatchEvent> events = poll(PLENTY);
 
-    assertThat(previous(1, deliveries))
+    assertThat(previous(1, events))
         .containsExactly(null, new KeyValue(key("a"), key("2"), 2, 3, 2, 0));
-    assertThat(previous(2, deliveries)).containsExactly(null, null);
+    assertThat(previous(2, events)).containsExactly(null, null);
   }
 
   @Test
@@ -104,10 +105,10 @@ class WatchesTest {
     open(1, KeyRange.ALL, 2);
     open(2, KeyRange.ALL, 3);
 
-    List<Delivery> deliveries = watches.poll(PLENTY);
+    List<WatchEvent> events = poll(PLENTY);
 
-    assertThat(deliveries.get(0)).isEqualTo(new Delivery.Compacted(OWNER, 1, 3));
-    assertThat(revisions(2, deliveries)).containsExactly(3L, 4L);
+    assertThat(events.get(0)).isEqualTo(new WatchEvent.Compacted(1, 3));
+    assertThat(revisions(2, events)).containsExactly(3L, 4L);
     assertThat(watches.size()).isEqualTo(1);
   }
 
@@ -132,14 +133,14 @@ class WatchesTest {
     put("a", "4");
     put("a", "5");
 
-    assertThat(revisions(1, watches.poll(PLENTY))).containsExactly(3L); // Uses up the credit.
+    assertThat(revisions(1, poll(PLENTY))).containsExactly(3L); // Uses up the credit.
     assertThat(watches.stalled()).containsExactly(new Stalled(OWNER, 1, 5));
     assertThat(watches.deliveredRevision(OWNER, 1)).isEqualTo(4);
     assertThat(watches.isSynced(OWNER, 1)).isFalse();
 
     watches.credit(OWNER, 1, 1000);
     assertThat(watches.stalled()).isEmpty();
-    assertThat(revisions(1, watches.poll(PLENTY))).containsExactly(5L, 6L);
+    assertThat(revisions(1, poll(PLENTY))).containsExactly(5L, 6L);
     assertThat(watches.isSynced(OWNER, 1)).isTrue();
   }
 
@@ -147,7 +148,7 @@ class WatchesTest {
   void aWatchWithoutCreditStaysSyncedWhileNothingItWantsChanges() {
     watches.open(OWNER, 1, KeyRange.of(key("a")), 0, false, 0);
     put("b", "1");
-    watches.poll(PLENTY);
+    poll(PLENTY);
 
     assertThat(watches.stalled()).isEmpty();
     assertThat(watches.isSynced(OWNER, 1)).isTrue();
@@ -158,13 +159,13 @@ class WatchesTest {
     watches.open(OWNER, 1, KeyRange.ALL, 0, false, 0);
     put("a", "1");
     put("a", "2");
-    assertThat(watches.poll(PLENTY)).isEmpty();
+    assertThat(poll(PLENTY)).isEmpty();
     store.apply(new Command.Compact(2));
-    assertThat(watches.poll(PLENTY)).isEmpty(); // Revision 2 itself is still there.
+    assertThat(poll(PLENTY)).isEmpty(); // Revision 2 itself is still there.
 
     store.apply(new Command.Compact(3));
     assertThat(watches.hasWork()).isTrue();
-    assertThat(watches.poll(PLENTY)).containsExactly(new Delivery.Compacted(OWNER, 1, 3));
+    assertThat(poll(PLENTY)).containsExactly(new WatchEvent.Compacted(1, 3));
     assertThat(watches.size()).isZero();
   }
 
@@ -176,9 +177,9 @@ class WatchesTest {
     open(1, KeyRange.ALL, 2);
     open(2, KeyRange.prefix(key("none")), 2);
 
-    List<Delivery> first = watches.poll(PLENTY * 100);
+    List<WatchEvent> first = poll(PLENTY * 100);
     assertThat(first).hasSizeBetween(1, 25_000);
-    List<Delivery> all = new ArrayList<>(first);
+    List<WatchEvent> all = new ArrayList<>(first);
     all.addAll(pollAll());
 
     assertThat(revisions(1, all)).hasSize(30_000).isSorted().doesNotHaveDuplicates();
@@ -192,7 +193,7 @@ class WatchesTest {
       put("k", "x".repeat(1000));
     }
 
-    assertThat(watches.poll(5000)).hasSizeBetween(1, 6);
+    assertThat(poll(5000)).hasSizeBetween(1, 6);
     assertThat(watches.hasWork()).isTrue();
   }
 
@@ -207,7 +208,7 @@ class WatchesTest {
     }
     put("new", "1");
 
-    assertThat(revisions(1, watches.poll(100_000))).hasSize(1);
+    assertThat(revisions(1, poll(100_000))).hasSize(1);
   }
 
   @Test
@@ -230,8 +231,8 @@ class WatchesTest {
     assertThat(watches.closeAll("other")).isEqualTo(1);
     watches.credit(OWNER, 1, 5);
 
-    List<Delivery> deliveries = watches.poll(PLENTY);
-    assertThat(deliveries).hasSize(1).allMatch(delivery -> delivery.watch() == 2);
+    List<WatchEvent> events = poll(PLENTY);
+    assertThat(events).hasSize(1).allMatch(event -> event.watch() == 2);
     assertThat(watches.deliveredRevision(OWNER, 1)).isEqualTo(-1);
   }
 
@@ -259,8 +260,8 @@ class WatchesTest {
       Bytes key = key(Integer.toString(random.nextInt(1000)));
       store.apply(new Command.Write(Op.Put.of(key, key, 0)));
       List<Long> told = new ArrayList<>();
-      for (Delivery delivery : pollAll()) {
-        told.add(delivery.watch());
+      for (WatchEvent event : pollAll()) {
+        told.add(event.watch());
       }
       List<Long> expected = new ArrayList<>();
       for (int watch = 0; watch < ranges.size(); watch++) {
@@ -282,29 +283,33 @@ class WatchesTest {
     store.apply(new Command.Write(Op.Put.of(key(key), key(value), 0)));
   }
 
-  private List<Delivery> pollAll() {
-    List<Delivery> all = new ArrayList<>();
+  private List<WatchEvent> poll(long bytesMax) {
+    return watches.poll(bytesMax).stream().map(Watches.Delivery::event).toList();
+  }
+
+  private List<WatchEvent> pollAll() {
+    List<WatchEvent> all = new ArrayList<>();
     while (watches.hasWork()) {
-      all.addAll(watches.poll(PLENTY));
+      all.addAll(poll(PLENTY));
     }
     return all;
   }
 
-  private static List<Long> revisions(long watch, List<Delivery> deliveries) {
+  private static List<Long> revisions(long watch, List<WatchEvent> events) {
     List<Long> revisions = new ArrayList<>();
-    for (Delivery delivery : deliveries) {
-      if (delivery.watch() == watch && delivery instanceof Delivery.Changed changed) {
+    for (WatchEvent event : events) {
+      if (event.watch() == watch && event instanceof WatchEvent.Changed changed) {
         revisions.add(changed.revision());
       }
     }
     return revisions;
   }
 
-  private static List<KeyValue> previous(long watch, List<Delivery> deliveries) {
+  private static List<KeyValue> previous(long watch, List<WatchEvent> events) {
     List<KeyValue> previous = new ArrayList<>();
-    for (Delivery delivery : deliveries) {
-      if (delivery.watch() == watch) {
-        previous.add(((Delivery.Changed) delivery).changes().get(0).previous());
+    for (WatchEvent event : events) {
+      if (event.watch() == watch) {
+        previous.add(((WatchEvent.Changed) event).changes().get(0).previous());
       }
     }
     return previous;

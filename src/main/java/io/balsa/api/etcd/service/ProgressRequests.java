@@ -1,6 +1,6 @@
 package io.balsa.api.etcd.service;
 
-import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;

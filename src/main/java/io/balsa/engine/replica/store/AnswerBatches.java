@@ -6,7 +6,7 @@ import io.balsa.engine.replica.replication.Caller;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.engine.request.WatchEvent;
+import io.balsa.mvcc.command.WatchEvent;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

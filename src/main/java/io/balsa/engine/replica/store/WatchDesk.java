@@ -5,14 +5,14 @@ import io.balsa.data.Text;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.replica.cluster.LeaderContact;
 import io.balsa.engine.request.Request;
-import io.balsa.engine.request.WatchEvent;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.auth.Access;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
-import io.balsa.mvcc.watch.Delivery;
+import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.mvcc.watch.WatchLimits;
 import io.balsa.mvcc.watch.Watches;
+import io.balsa.mvcc.watch.Watches.Delivery;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -207,7 +207,7 @@ public final class WatchDesk {
   public void poll(long revision) {
     for (Delivery delivery : watches.poll(POLL_BYTES)) {
       String address = (String) delivery.owner();
-      WatchEvent event = event(delivery);
+      WatchEvent event = delivery.event();
       answers.event(address, event);
       if (event.isLast()) {
         forget(new Name(address, event.watch()));
@@ -266,31 +266,5 @@ public final class WatchDesk {
     open.remove(watch);
     asked.remove(watch);
     needLeader.remove(watch);
-  }
-
-  /** The event that tells a client of a delivery. */
-  private static WatchEvent event(Delivery delivery) {
-    long watch = delivery.watch();
-    if (delivery instanceof Delivery.Changed changed) {
-      return new WatchEvent.Changed(watch, changed.revision(), changed.changes(), changed.bytes());
-    }
-    if (delivery instanceof Delivery.Part part) {
-      Delivery.Place place = part.place();
-      return new WatchEvent.Part(
-          watch,
-          part.revision(),
-          part.changes(),
-          part.bytes(),
-          place.offset(),
-          place.changes(),
-          place.messageBytes());
-    }
-    if (delivery instanceof Delivery.Failed failed) {
-      return new WatchEvent.Ended(watch, failed.reason(), failed.refusal());
-    }
-    if (delivery instanceof Delivery.Interrupted interrupted) {
-      return new WatchEvent.Slow(watch, interrupted.revision());
-    }
-    return new WatchEvent.Compacted(watch, ((Delivery.Compacted) delivery).compactRevision());
   }
 }

@@ -1,7 +1,6 @@
-package io.balsa.engine.request;
+package io.balsa.mvcc.command;
 
 import io.balsa.data.Refusal;
-import io.balsa.mvcc.command.Change;
 import java.util.List;
 
 /** What an open watch delivers, in order. */
@@ -89,7 +88,7 @@ public sealed interface WatchEvent {
   /** The start revision is compacted; ends the watch. */
   record Compacted(long watch, long compactRevision) implements WatchEvent {}
 
-  /** The client did not keep up; ends the watch. */
+  /** The client did not keep up, or the store was replaced within a revision; ends the watch. */
   record Slow(long watch, long resumeFrom) implements WatchEvent {}
 
   /**
