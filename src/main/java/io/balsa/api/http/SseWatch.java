@@ -126,6 +126,12 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     out.wake();
   }
 
+  /** A client that has read all was not slow: its acknowledgement was, on a busy member. */
+  @Override
+  protected boolean reopensAfterCutOff() {
+    return out.isDrained();
+  }
+
   @Override
   protected void write(WatchEvent event) {
     if (aliveMillis > 0 && aliveTimer == NO_TIMER) {
