@@ -1,25 +1,25 @@
 #!/usr/bin/env python3
-"""Puts per second over HTTP: three Balsa servers beside three etcd servers, on this machine.
+"""Throughput, latency, startup time and memory: three Balsa members beside three of etcd.
 
     mvn -q package -Dmaven.test.skip
-    src/test/bench/compare-etcd.py                      # 64 and 1,000 in flight, five rounds
-    src/test/bench/compare-etcd.py --in-flight 1000 --rounds 3 --seconds 8
-    src/test/bench/compare-etcd.py --only etcd          # one side alone: balsa or etcd
+    src/test/bench/compare-etcd.py                      # puts and gets, 1, 64 and 1,000 in flight
+    src/test/bench/compare-etcd.py --ops put --in-flight 1000 --rounds 3 --seconds 8
+    src/test/bench/compare-etcd.py --only balsa --api v1
 
-Needs etcd-server and nghttp2-client (h2load) of Debian, python3 3.8 or later, and target/balsa.
+Needs etcd and h2load (Debian: etcd-server, nghttp2-client), python3 3.8 or later, and target/balsa.
 
 Both clusters run at the same time, on loopback addresses, with their data in --work (on the same
 disk; fsync is on in both). Only one is under load at a time: in every round each has its turn, and
-the order changes from round to round, so that the machine's drift hits both. h2load sends to the
-leader over cleartext HTTP/2 with the same number of connections and streams: to Balsa PUT /v1/kv/...,
-to etcd the unary gRPC call etcdserverpb.KV/Put, both with the same key and the same random value.
+the order changes from round to round, so that the machine's drift hits both. h2load sends the same
+gRPC calls to each leader over cleartext HTTP/2: a Put, or a linearizable Range, of one key with a
+random value. With --api v1, Balsa gets PUT and GET /v1/kv/... instead.
 
-A run counts only if every answer had status 200 and the store's revision grew by at least the
-number of answered puts: h2load does not look at the status of a gRPC call.
+h2load does not look at the status of a gRPC call. So a run counts only if every response had HTTP
+status 200, and the revision grew by one for each put, or the responses to gets carried the value.
 
 Printed: the median over the rounds of each figure, and of the rounds' ratios Balsa / etcd. "cpu"
-is the CPU time of the three servers per put in microseconds, "oth" the share of the machine that
-neither they nor h2load used but somebody else did: a run with much of it says little.
+is the CPU time of the three members per request, "oth" the share of the machine that other
+processes used: a run with much of it says little.
 """
 import argparse
 import json
@@ -34,9 +34,10 @@ import tempfile
 import time
 import urllib.request
 
-from machine import busy_seconds, cpu_seconds, free_ports
+from machine import busy_seconds, cpu_seconds, free_ports, resident_mib
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", ".."))
+KEY = "compare"
 
 
 def call(url, body=None, timeout=5):
@@ -50,8 +51,9 @@ def call(url, body=None, timeout=5):
 class Cluster:
     """Three server processes of one kind."""
 
-    def __init__(self, work):
+    def __init__(self, work, value):
         self.directory = os.path.join(work, self.name)
+        self.value = value
         ports = free_ports(6)
         self.clients, self.peers = ports[:3], ports[3:]
         self.initial = ",".join(
@@ -59,6 +61,8 @@ class Cluster:
         self.processes = []
 
     def start(self):
+        """Returns the seconds until there is a leader."""
+        begun = time.monotonic()
         for i in range(3):
             directory = os.path.join(self.directory, "n%d" % (i + 1))
             os.makedirs(directory)
@@ -72,6 +76,8 @@ class Cluster:
             with open(os.path.join(directory, "output.log"), "w") as log:
                 self.processes.append(subprocess.Popen(
                     command, cwd=directory, stdin=subprocess.DEVNULL, stdout=log, stderr=log))
+        self.leader()
+        return time.monotonic() - begun
 
     def leader(self):
         """Index of the member that says of itself that it leads."""
@@ -89,8 +95,31 @@ class Cluster:
     def url(self, i):
         return "http://127.0.0.1:%d" % self.clients[i]
 
-    def cpu_seconds(self):
-        return cpu_seconds(self.processes)
+    def status(self, i):
+        return call(self.url(i) + "/v3/maintenance/status", {})
+
+    def leads(self, i):
+        status = self.status(i)
+        return status["leader"] == status["header"]["member_id"]
+
+    def revision(self, i):
+        return int(self.status(i)["header"]["revision"])
+
+    def body(self, content):
+        path = os.path.join(self.directory, "body")
+        with open(path, "wb") as body:
+            body.write(content)
+        return ["-d", path]
+
+    def request(self, op, i):
+        """The arguments of h2load."""
+        message = b"\x0a" + varint(len(KEY)) + KEY.encode()
+        if op == "put":
+            message += b"\x12" + varint(len(self.value)) + self.value
+        frame = b"\x00" + len(message).to_bytes(4, "big") + message  # Not compressed.
+        return self.body(frame) + [
+            "-H", "content-type: application/grpc", "-H", "te: trailers",
+            self.url(i) + "/etcdserverpb.KV/" + ("Put" if op == "put" else "Range")]
 
     def stop(self):
         for process in self.processes:
@@ -102,63 +131,25 @@ class Cluster:
 class Etcd(Cluster):
     name = "etcd"
 
-    def __init__(self, work, value, args):
-        super().__init__(work)
-        self.body = os.path.join(work, "etcd.put")
-        key = b"compare"
-        message = b"\x0a" + bytes([len(key)]) + key + b"\x12" + varint(len(value)) + value
-        with open(self.body, "wb") as body:  # A gRPC frame: not compressed, length, message.
-            body.write(b"\x00" + len(message).to_bytes(4, "big") + message)
-
     def command(self):
         return ["etcd", "--logger", "zap", "--log-level", "warn"]
-
-    def leads(self, i):
-        status = call(self.url(i) + "/v3/maintenance/status", {})
-        return status["leader"] == status["header"]["member_id"]
-
-    def revision(self, i):
-        return int(call(self.url(i) + "/v3/maintenance/status", {})["header"]["revision"])
-
-    def request(self, i):
-        return ["-d", self.body, "-H", "content-type: application/grpc", "-H", "te: trailers",
-                self.url(i) + "/etcdserverpb.KV/Put"]
-
-    def log_counts(self, i):
-        return None
 
 
 class Balsa(Cluster):
     name = "balsa"
 
     def __init__(self, work, value, args):
-        super().__init__(work)
-        self.options = args.java_options
-        self.launcher = args.launcher
-        self.body = os.path.join(work, "balsa.put")
-        with open(self.body, "wb") as body:
-            body.write(value)
+        super().__init__(work, value)
+        self.args = args
 
     def command(self):
-        return ["env", "JAVA_OPTS=" + self.options, self.launcher, "server"]
+        return ["env", "JAVA_OPTS=" + self.args.java_options, self.args.launcher, "server"]
 
-    def status(self, i):
-        return call(self.url(i) + "/v1/status")
-
-    def leads(self, i):
-        status = self.status(i)
-        return status["leader"]["id"] == status["self"]["id"] if status["leader"] else False
-
-    def revision(self, i):
-        return self.status(i)["revision"]
-
-    def request(self, i):
-        return ["-d", self.body, "-H", ":method: PUT", "-H", "content-type: application/octet-stream",
-                self.url(i) + "/v1/kv/compare"]
-
-    def log_counts(self, i):
-        wal = self.status(i)["wal"]
-        return wal["entries"], wal["fsyncs"]
+    def request(self, op, i):
+        if self.args.api == "grpc":
+            return super().request(op, i)
+        put = self.body(self.value) + ["-H", ":method: PUT"] if op == "put" else []
+        return put + [self.url(i) + "/v1/kv/" + KEY]
 
 
 def varint(n):
@@ -169,21 +160,21 @@ def varint(n):
     return bytes(out + bytes([n]))
 
 
-def load(cluster, in_flight, seconds, warm_up, work):
+def load(cluster, op, in_flight, seconds, work):
     """One run of h2load against the leader."""
     connections = max(1, min(50, in_flight // 8))
     streams = max(1, in_flight // connections)
     leader = cluster.leader()
     times = os.path.join(work, "times.tsv")
     command = ["h2load", "-c", str(connections), "-m", str(streams), "-t", "1", "-D", str(seconds),
-               "--warm-up-time", str(warm_up), "--log-file", times] + cluster.request(leader)
-    revision, counts = cluster.revision(leader), cluster.log_counts(leader)
-    cpu, machine, clock = cluster.cpu_seconds(), busy_seconds(), time.monotonic()
+               "--log-file", times] + cluster.request(op, leader)
+    revision = cluster.revision(leader)
+    cpu, machine, clock = cpu_seconds(cluster.processes), busy_seconds(), time.monotonic()
     before = os.times()
-    out = subprocess.run(command, capture_output=True, text=True, timeout=seconds + warm_up + 60)
+    out = subprocess.run(command, capture_output=True, text=True, timeout=seconds + 60)
     after = os.times()
     wall = time.monotonic() - clock
-    machine, cpu = busy_seconds() - machine, cluster.cpu_seconds() - cpu
+    machine, cpu = busy_seconds() - machine, cpu_seconds(cluster.processes) - cpu
     client = (after.children_user - before.children_user
               + after.children_system - before.children_system)
     grew = cluster.revision(leader) - revision
@@ -204,35 +195,34 @@ def load(cluster, in_flight, seconds, warm_up, work):
     if out.returncode or not micros or not summary or any(int(n) for n in summary.groups()[1:]):
         raise SystemExit("h2load: %s%s" % (out.stdout, out.stderr))
     answered = int(summary[1])
-    if grew < answered:
+    data = int(re.search(r"\((\d+)\) data", out.stdout)[1])
+    if op == "get" and data < answered * len(cluster.value):
+        raise SystemExit("%s: %d responses carried only %d bytes" % (cluster.name, answered, data))
+    if op == "put" and grew < answered:
         raise SystemExit("%s: revision grew by %d for %d answers" % (cluster.name, grew, answered))
     micros.sort()
-    result = {
-        # All puts that were applied in the whole run, the warm-up among them, share its CPU time.
+    return {
         "rate": answered / seconds,
         "p50": micros[len(micros) // 2] / 1000,
         "p99": micros[len(micros) * 99 // 100] / 1000,
-        "cpu": cpu * 1e6 / grew,
+        "cpu": cpu * 1e6 / answered,
         "oth": max(0.0, machine - cpu - client) / wall / os.cpu_count() * 100,
     }
-    if counts:
-        entries, fsyncs = cluster.log_counts(leader)
-        result["batch"] = (entries - counts[0]) / max(1, fsyncs - counts[1])
-    return result
 
 
 def main():
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--in-flight", default="64,1000", help="comma-separated")
+    parser.add_argument("--ops", default="put,get", help="comma-separated")
+    parser.add_argument("--in-flight", default="1,64,1000", help="comma-separated")
+    parser.add_argument("--api", choices=["grpc", "v1"], default="grpc", help="of Balsa")
     parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--seconds", type=int, default=5, help="counted, per run")
-    parser.add_argument("--warm-up", type=int, default=1, help="seconds before, not counted")
-    parser.add_argument("--jit", type=int, default=15, help="seconds of load on each at first")
+    parser.add_argument("--seconds", type=int, default=4, help="per run")
+    parser.add_argument("--jit", type=int, default=15, help="seconds of warm-up per operation")
     parser.add_argument("--value-bytes", type=int, default=256)
     parser.add_argument("--only", choices=["balsa", "etcd"])
     parser.add_argument("--launcher", default=os.path.join(ROOT, "target", "balsa"))
-    parser.add_argument("--java-options", default="-Xmx1g")
+    parser.add_argument("--java-options", default="-Xmx512m")
     parser.add_argument("--work", default=os.path.join(ROOT, "target", "bench"))
     args = parser.parse_args()
     needed = {"h2load": "nghttp2-client"}
@@ -248,38 +238,40 @@ def main():
     os.makedirs(args.work, exist_ok=True)
     work = tempfile.mkdtemp(prefix="compare-", dir=args.work)
     value = os.urandom(args.value_bytes)
-    kinds = [kind for kind in (Balsa, Etcd) if args.only in (None, kind.name)]
-    clusters = [kind(work, value, args) for kind in kinds]
+    ops = args.ops.split(",")
+    clusters = [cluster for cluster in (Balsa(work, value, args), Etcd(work, value))
+                if args.only in (None, cluster.name)]
     try:
         for cluster in clusters:
-            cluster.start()
+            print("%-6s elects a leader %.1f s after its start" % (cluster.name, cluster.start()))
         for cluster in clusters:
-            load(cluster, 256, args.jit, 0, work)
-        for in_flight in [int(n) for n in args.in_flight.split(",")]:
-            measure(clusters, in_flight, args, work)
+            for op in sorted({"put", *ops}, reverse=True):  # A get needs the key.
+                load(cluster, op, 256, args.jit, work)
+        for op in ops:
+            for in_flight in args.in_flight.split(","):
+                measure(clusters, op, int(in_flight), args, work)
+        for cluster in clusters:
+            print("%-6s RSS per member %.0f MiB" % (cluster.name, resident_mib(cluster.processes) / 3))
     finally:
         for cluster in clusters:
             cluster.stop()
         shutil.rmtree(work, ignore_errors=True)
 
 
-def measure(clusters, in_flight, args, work):
+def measure(clusters, op, in_flight, args, work):
     runs = {cluster.name: [] for cluster in clusters}
     for i in range(args.rounds):
         for cluster in clusters if i % 2 == 0 else clusters[::-1]:
-            runs[cluster.name].append(load(cluster, in_flight, args.seconds, args.warm_up, work))
+            runs[cluster.name].append(load(cluster, op, in_flight, args.seconds, work))
     median = lambda name, field: statistics.median(run[field] for run in runs[name])
-    print("%d puts of %d bytes in flight, %d rounds" % (in_flight, args.value_bytes, args.rounds))
+    print("%s, %d bytes, %d in flight, %d rounds" % (op, args.value_bytes, in_flight, args.rounds))
     for name in runs:
-        line = "  %-6s %7.0f puts/s  p50 %6.2f ms  p99 %7.2f ms  cpu %6.1f us  oth %2.0f%%" % (
-            name, *(median(name, field) for field in ("rate", "p50", "p99", "cpu", "oth")))
-        if "batch" in runs[name][0]:
-            line += "  %.1f entries per fsync" % median(name, "batch")
-        print(line)
+        print("  %-6s %7.0f ops/s  p50 %6.2f ms  p99 %7.2f ms  cpu %6.1f us  oth %2.0f%%" % (
+            name, *(median(name, field) for field in ("rate", "p50", "p99", "cpu", "oth"))))
     if len(runs) == 2:
         ratios = [a["rate"] / b["rate"] for a, b in zip(runs["balsa"], runs["etcd"])]
         cpu = [a["cpu"] / b["cpu"] for a, b in zip(runs["balsa"], runs["etcd"])]
-        print("  balsa / etcd: puts/s %.2f (%.2f to %.2f), cpu %.2f" % (
+        print("  balsa / etcd: throughput %.2f (%.2f to %.2f), cpu %.2f" % (
             statistics.median(ratios), min(ratios), max(ratios), statistics.median(cpu)))
     sys.stdout.flush()
 

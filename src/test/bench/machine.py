@@ -36,3 +36,12 @@ def busy_seconds():
     with open("/proc/stat") as stat:
         fields = [int(x) for x in stat.readline().split()[1:9]]
     return (sum(fields) - fields[3] - fields[4]) / TICKS
+
+
+def resident_mib(processes):
+    """The sum of their RSS."""
+    pages = 0
+    for process in processes:
+        with open("/proc/%d/statm" % process.pid) as statm:
+            pages += int(statm.read().split()[1])
+    return pages * os.sysconf("SC_PAGE_SIZE") / 2**20
