@@ -27,6 +27,8 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   private boolean whole; // The answer is there, up to its end.
   private java.util.concurrent.Future<?> timer;
   private boolean settled;
+  private boolean isPatient;
+  private boolean hasReceived; // Some of the body, since the timer was set.
 
   Attempt(Vertx vertx, Endpoint endpoint, long limitMillis) {
     this.vertx = vertx;
@@ -36,6 +38,12 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
 
   /** Takes the head of an answer, and may {@link #collect} the rest. */
   abstract void answered(HttpClientRequest sent, HttpClientResponse response);
+
+  /** Extends the time limit for as long as the body keeps arriving. */
+  final Attempt<T> patient() {
+    isPatient = true;
+    return this;
+  }
 
   /** Sends the request when there is a connection for it. */
   final Attempt<T> start(Future<HttpClientRequest> connected, Buffer body) {
@@ -84,6 +92,11 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   }
 
   private void late() {
+    if (isPatient && hasReceived) {
+      hasReceived = false;
+      timer = CallTimer.after(vertx, limitMillis, this::late);
+      return;
+    }
     String limit = " within " + limitMillis + " ms";
     Fault fault =
         request == null
@@ -111,6 +124,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
     Buffer body = Buffer.buffer();
     response.handler(
         chunk -> {
+          hasReceived = true;
           Fault tooLong = checkLength(body.appendBuffer(chunk).length());
           if (tooLong != null) {
             fail(tooLong);

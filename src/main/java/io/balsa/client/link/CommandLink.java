@@ -42,9 +42,16 @@ public final class CommandLink extends HttpLink {
             .setConnectTimeout(CONNECT_MILLIS_MAX));
   }
 
-  /** A client error that is no JSON is not retried: most likely the user has mistyped the port. */
+  /** A command may read large values over a slow link, so only silence counts as a timeout. */
   @Override
-  <T> AnswerAttempt.Reader<T> reader(Endpoint member, AnswerAttempt.Reader<T> reader) {
+  <T> Attempt<T> attempt(
+      Endpoint member, long limitMillis, boolean isPage, AnswerAttempt.Reader<T> reader) {
+    return super.attempt(member, limitMillis, isPage, checked(member, reader)).patient();
+  }
+
+  /** A client error that is no JSON is not retried: most likely the user has mistyped the port. */
+  private static <T> AnswerAttempt.Reader<T> checked(
+      Endpoint member, AnswerAttempt.Reader<T> reader) {
     return reply -> {
       int status = reply.status();
       if (status / 100 == 4

@@ -88,14 +88,15 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
         effect,
         (endpoint, limitMillis) -> {
           String target = ask.target(memberMillis(limitMillis));
-          return new AnswerAttempt<>(vertx, endpoint, limitMillis, isPage, reader(endpoint, reader))
+          return attempt(endpoint, limitMillis, isPage, reader)
               .start(request(Traffic.REQUEST, endpoint, ask, target, limitMillis), ask.body());
         });
   }
 
-  /** What reads the answers of this endpoint. */
-  <T> AnswerAttempt.Reader<T> reader(Endpoint endpoint, AnswerAttempt.Reader<T> reader) {
-    return reader;
+  /** An attempt that is not started yet. */
+  <T> Attempt<T> attempt(
+      Endpoint endpoint, long limitMillis, boolean isPage, AnswerAttempt.Reader<T> reader) {
+    return new AnswerAttempt<>(vertx, endpoint, limitMillis, isPage, reader);
   }
 
   @Override

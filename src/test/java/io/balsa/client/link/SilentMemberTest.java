@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.Lease;
+import io.balsa.client.LeaseInfo;
 import io.balsa.client.recipe.StandardClient;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
@@ -77,5 +78,34 @@ class SilentMemberTest {
             kept(first, afterGrant), kept(late.lease(2), beforeGrant), kept(slow.lease(2), slowly));
 
     assertThat(cases).allSatisfy(Await::await);
+  }
+
+  @Test
+  void aCommandWaitsForASlowResponseButNotForOneThatStops() {
+    AtomicInteger blanks = new AtomicInteger();
+    Handler<HttpServerRequest> slow =
+        request ->
+            vertx.setPeriodic(
+                100,
+                timer -> {
+                  if (blanks.incrementAndGet() < 25) {
+                    request.response().setChunked(true).write(" ");
+                  } else {
+                    vertx.cancelTimer(timer);
+                    LEASE.handle(request);
+                  }
+                });
+    Future<LeaseInfo> stopped = command(request -> request.response().setChunked(true).write(" "));
+
+    assertThat(await(command(slow)).ttlSeconds()).isEqualTo(2);
+    assertThat(Await.failure(stopped)).hasMessageContaining("no response within");
+  }
+
+  private static Future<LeaseInfo> command(Handler<HttpServerRequest> member) {
+    BalsaClientOptions options =
+        new BalsaClientOptions()
+            .setEndpoints(List.of(new TestServer(vertx, member).url()))
+            .setRequestTimeoutMillis(2_000);
+    return new CommandLink(vertx, options, null, null).grantLease(2);
   }
 }
