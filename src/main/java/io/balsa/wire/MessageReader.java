@@ -1,6 +1,8 @@
 package io.balsa.wire;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
@@ -82,35 +84,35 @@ final class MessageReader {
       case 4 -> readPropose();
       case 5 -> readAppendRequest();
       case 6 -> readAppendResponse();
-      case 7 -> voteRequest(VoteRequest.parseFrom(in));
+      case 7 -> voteRequest(parse(VoteRequest.parser(), in));
       case 8 -> {
-        VoteResponse vote = VoteResponse.parseFrom(in);
+        VoteResponse vote = parse(VoteResponse.parser(), in);
         yield (from, to, term) ->
             new Message.VoteResponse(from, to, term, vote.getPreVote(), vote.getRejected());
       }
-      case 9 -> installSnapshot(InstallSnapshot.parseFrom(in));
+      case 9 -> installSnapshot(parse(InstallSnapshot.parser(), in));
       case 10 -> readHeartbeat();
       case 11 -> readHeartbeatResponse();
       case 12 -> {
-        TimeoutNow.parseFrom(in);
+        parse(TimeoutNow.parser(), in);
         yield Message.TimeoutNow::new;
       }
       case 13 -> {
-        TransferLeader.parseFrom(in);
+        parse(TransferLeader.parser(), in);
         yield Message.TransferLeader::new;
       }
       case 14 -> {
-        long context = ReadIndexRequest.parseFrom(in).getContext();
+        long context = parse(ReadIndexRequest.parser(), in).getContext();
         yield (from, to, term) -> new Message.ReadIndexRequest(from, to, term, context);
       }
       case 15 -> {
-        ReadIndexResponse read = ReadIndexResponse.parseFrom(in);
+        ReadIndexResponse read = parse(ReadIndexResponse.parser(), in);
         long index = position("index", read.getIndex());
         yield (from, to, term) ->
             new Message.ReadIndexResponse(from, to, term, index, read.getContext());
       }
       case 16 -> {
-        ProposeRefused refused = ProposeRefused.parseFrom(in);
+        ProposeRefused refused = parse(ProposeRefused.parser(), in);
         yield (from, to, term) ->
             new Message.ProposeRefused(
                 from, to, term, refused.getProposalsList(), refused.getCode(), refused.getDetail());
@@ -273,5 +275,13 @@ final class MessageReader {
 
   private int open() throws IOException {
     return in.pushLimit(in.readRawVarint32());
+  }
+
+  /**
+   * Reads a generated message without its unknown fields, which would take 100 times their bytes.
+   */
+  static <T extends com.google.protobuf.Message> T parse(Parser<T> parser, CodedInputStream in)
+      throws IOException {
+    return DiscardUnknownFieldsParser.wrap(parser).parseFrom(in);
   }
 }

@@ -190,9 +190,9 @@ public final class Wire {
       int limit = in.pushLimit(in.readRawVarint32());
       frame =
           switch (WireFormat.getTagFieldNumber(tag)) {
-            case 1 -> hello(Hello.parseFrom(in));
+            case 1 -> hello(MessageReader.parse(Hello.parser(), in));
             case 2 -> {
-              Refusal refusal = Refusal.parseFrom(in);
+              Refusal refusal = MessageReader.parse(Refusal.parser(), in);
               yield new Frame.Refusal(
                   text("reason", refusal.getReason()),
                   refusal.getRemovedFrom(),
@@ -201,7 +201,7 @@ public final class Wire {
             case 3 -> readBatch(in);
             case 5 -> readPart(in);
             case 6 -> {
-              SnapshotProgress progress = SnapshotProgress.parseFrom(in);
+              SnapshotProgress progress = MessageReader.parse(SnapshotProgress.parser(), in);
               yield new Frame.Progress(progress.getNextOffset(), progress.getDurable());
             }
             default ->
@@ -260,7 +260,7 @@ public final class Wire {
 
   private static Frame.Trace readTrace(CodedInputStream in) throws IOException {
     int limit = in.pushLimit(in.readRawVarint32());
-    ProposalTrace trace = ProposalTrace.parseFrom(in);
+    ProposalTrace trace = MessageReader.parse(ProposalTrace.parser(), in);
     in.popLimit(limit);
     return new Frame.Trace(trace.getOrigin(), trace.getNumber(), trace.getHeadersMap());
   }

@@ -1,8 +1,15 @@
 package io.balsa.wire;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.sun.management.ThreadMXBean;
 import io.balsa.data.MalformedException;
+import io.balsa.data.ProtoWriter;
 import io.balsa.fuzz.Fuzzer;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +25,19 @@ class WireFuzzTest {
         .samples(WireFuzzTest::sample)
         .encodedBy(frame -> bytes(Wire.encode(frame)))
         .run();
+  }
+
+  @Test
+  void unknownFieldsAreSkippedWithoutAllocation() {
+    byte[] unknown = HexFormat.of().parseHex("c80a08c8b380010a".repeat(10_000));
+    ByteBuffer hello = new ProtoWriter(unknown.length).raw(unknown).message(1, 0).toBuffer();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    catchThrowable(() -> Wire.decode(hello.duplicate())); // Loads the classes.
+
+    long before = threads.getCurrentThreadAllocatedBytes();
+    catchThrowable(() -> Wire.decode(hello));
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(unknown.length);
   }
 
   private static byte[] sample(Random random) {
