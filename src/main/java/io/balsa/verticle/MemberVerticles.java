@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Makes and deploys the verticles of one member. Each must be deployed after those that it sends
@@ -102,7 +103,7 @@ public final class MemberVerticles {
             .setThreadingModel(ThreadingModel.WORKER)
             .setWorkerPoolName(thread)
             .setWorkerPoolSize(1);
-    return deploy(new DiskThread(thread)).compose(done -> deploy(verticle, oneWorker));
+    return deploy(new DiskThread(thread)).compose(done -> deploy(() -> verticle, oneWorker));
   }
 
   /**
@@ -157,15 +158,19 @@ public final class MemberVerticles {
     return deploy(new EventBusApiVerticle(options, addresses));
   }
 
-  /** Deploys the client port, with its connections spread over {@code instances} event loops. */
+  /**
+   * Deploys the client port, with its connections spread over {@code instances} event loops. They
+   * are one deployment and stop together: otherwise a client that one of them sends away would
+   * reconnect to the next just as that closes.
+   */
   public Future<Void> deployApis(ApiOptions options, int instances) {
-    Future<Void> deployed = Future.succeededFuture();
-    for (int i = 0; i < instances; i++) {
-      ApiVerticle api = new ApiVerticle(options, addresses);
-      apis.add(api);
-      deployed = deployed.compose(done -> deploy(api));
-    }
-    return deployed;
+    return deploy(
+        () -> {
+          ApiVerticle api = new ApiVerticle(options, addresses);
+          apis.add(api);
+          return api;
+        },
+        new DeploymentOptions().setInstances(instances));
   }
 
   /** Deploys the addresses for metrics and health checks only, if there are any. */
@@ -198,10 +203,10 @@ public final class MemberVerticles {
 
   /** Deploys a verticle on an event loop. */
   public Future<Void> deploy(Deployable verticle) {
-    return deploy(verticle, new DeploymentOptions());
+    return deploy(() -> verticle, new DeploymentOptions());
   }
 
-  private Future<Void> deploy(Deployable verticle, DeploymentOptions options) {
+  private Future<Void> deploy(Supplier<Deployable> verticle, DeploymentOptions options) {
     return vertx
         .deployVerticle(verticle, options)
         .map(
