@@ -114,7 +114,7 @@ class LostMajorityTest {
     for (ServerProcess member : lost) {
       assertThat(member.awaitExit()).as(member.logTail()).isEqualTo(1);
       assertThat(member.lastLine())
-          .contains("was recovered as cluster " + before.getString("clusterId"));
+          .contains("was recovered as cluster " + before.getString("peerClusterId"));
       assertThat(member.logText())
           .doesNotContain("became leader member=")
           .doesNotContain("Exception");
