@@ -3,6 +3,8 @@ package io.balsa.cli;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -16,6 +18,7 @@ final class HelpText {
   private static final int COLUMNS = 100;
   private static final int UNBROKEN_COLUMNS = 10_000;
   private static final String GAP = "  ";
+  private static final Pattern OPTION = Pattern.compile(" {6}--\\S+ +");
 
   private HelpText() {}
 
@@ -84,6 +87,10 @@ final class HelpText {
   private static int indent(String line) {
     if (line.startsWith("Usage: ")) {
       return Math.max(0, line.indexOf('['));
+    }
+    Matcher option = OPTION.matcher(line);
+    if (option.lookingAt()) {
+      return option.end(); // One that fills its column is followed by a single space.
     }
     int gap = line.lastIndexOf(GAP, COLUMNS / 2);
     return gap < 0 ? 0 : gap + GAP.length();

@@ -95,7 +95,9 @@ class BalsaCommandTest {
     assertThat(console).isEqualTo(Console.run((command + " --help").split(" ")));
     assertThat(console.out())
         .startsWith("Usage: balsa " + command)
-        .doesNotContainPattern("http:(?!//\\S+:\\w)");
+        .doesNotContainPattern("http:(?!//\\S+:\\w)")
+        .doesNotContainPattern("(?m)^ {6}[A-Z]?[a-z]"); // A description in the column of options.
+
     assertThat(console.out().lines()).allMatch(line -> line.length() <= 100);
   }
 

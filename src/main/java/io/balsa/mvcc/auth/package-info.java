@@ -8,7 +8,7 @@
  * io.balsa.mvcc.auth.Access}, against the state at the time when it is applied or served: a
  * permission that was taken away holds for nothing that comes behind in the log. What is about no
  * key, such as a compaction, is judged before it becomes a proposal, by {@code
- * io.balsa.engine.replica.store.RequestAccess}.
+ * io.balsa.engine.replica.store.RequestPolicy}.
  *
  * <p>Passwords are hashed and checked outside, and so are tokens made: the state only knows hashes,
  * and from which auth revision on the tokens of a user are good.
