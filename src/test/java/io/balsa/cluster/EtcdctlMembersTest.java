@@ -172,7 +172,11 @@ class EtcdctlMembersTest {
         .filteredOn(line -> line.contains(", true, false, "))
         .singleElement()
         .satisfies(line -> assertThat(line).contains(id(leader) + ", 3.6.14, "));
-    assertThat(ctl(cluster, "endpoint", "health", "--cluster").ok()).isEmpty();
+    Output health = ctl(cluster, "endpoint", "health", "--cluster");
+    // Where etcdctl prints this depends on its version.
+    assertThat((health.ok() + health.err()).lines())
+        .filteredOn(line -> line.contains(" is healthy"))
+        .hasSize(3);
     assertThat(
             ctl(cluster, "endpoint", "hashkv")
                 .ok()
@@ -181,7 +185,7 @@ class EtcdctlMembersTest {
                 .distinct())
         .hasSize(1);
     assertThat(ctl(cluster, "compaction", "4").ok()).isEqualTo("compacted revision 4\n");
-    assertThat(ctl(cluster, "endpoint", "hashkv", "--rev", "4").refusal())
+    assertThat(ctl(cluster, "endpoint", "hashkv", "--rev", "3").refusal())
         .isEqualTo("Error: etcdserver: mvcc: required revision has been compacted");
     assertThat(
             ctl(cluster, "endpoint", "hashkv", "--rev", "5")

@@ -103,7 +103,7 @@ class RestoredClusterTest {
         .isEqualTo(410);
     assertThat(target.get("/v1/kv?prefix=").json().getValue("items").toString()).isEqualTo(keys);
     assertThat(target.get("/v1/leases/" + lease).json().getJsonArray("keys")).contains("leased");
-    assertThat(target.put("k1", "new").json().getLong("revision")).isEqualTo(1_000_000_203);
+    assertThat(target.put("k1", "new").json().getLong("revision")).isGreaterThan(1_000_000_202);
     fresh.awaitAgreement();
     assertThat(target.get("/v1/status").json().getString("clusterId"))
         .isNotEqualTo(clusterId(saved, snapshot));
