@@ -24,6 +24,9 @@ final class Handover {
   // Members already offered leadership because this member is unfit.
   private final Set<Long> offered = new TreeSet<>();
   private long offeredAt;
+  // Members chosen as successors in this term. None has taken over, or there would be a new term.
+  private final Set<Long> chosen = new TreeSet<>();
+  private long chosenTerm;
 
   /**
    * No offers yet.
@@ -62,11 +65,24 @@ final class Handover {
     offered.clear();
   }
 
-  /** The active voter with the longest log, without this member; else {@link Message#NOBODY}. */
-  long furthestVoter(Status leader) {
-    return furthestVoter(leader, member -> false);
+  /**
+   * The voter to hand over to when any will do, or {@link Message#NOBODY}. An unfit one ignores the
+   * offer, so a request that is repeated goes to the next.
+   */
+  long successor(Status leader) {
+    if (leader.transferee() != Message.NOBODY) {
+      return leader.transferee();
+    }
+    if (chosenTerm != leader.term() || furthestVoter(leader, chosen::contains) == Message.NOBODY) {
+      chosen.clear();
+      chosenTerm = leader.term();
+    }
+    long target = furthestVoter(leader, chosen::contains);
+    chosen.add(target);
+    return target;
   }
 
+  /** The active voter with the longest log, without this member and those excepted. */
   private long furthestVoter(Status leader, LongPredicate isExcepted) {
     long furthest = Message.NOBODY;
     long match = -1;

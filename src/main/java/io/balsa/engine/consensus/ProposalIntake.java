@@ -234,7 +234,7 @@ final class ProposalIntake {
     Result.Refused refusal =
         ChangeGuard.judge(node.status(), isActive, change, asked.member().name(), asked.force());
     if (refusal == null && change.operations().stream().anyMatch(this::removesSelf)) {
-      long successor = handover.furthestVoter(node.status());
+      long successor = handover.successor(node.status());
       if (successor != Message.NOBODY) {
         node.transferLeader(successor);
         return new Result.Refused(

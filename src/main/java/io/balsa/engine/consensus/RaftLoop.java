@@ -157,7 +157,7 @@ public final class RaftLoop {
     } else if (input instanceof RaftInput.TransferLeader transfer) {
       long target =
           transfer.member() == Message.NOBODY
-              ? handover.furthestVoter(node.status())
+              ? handover.successor(node.status())
               : transfer.member();
       if (target != Message.NOBODY) {
         node.transferLeader(target);

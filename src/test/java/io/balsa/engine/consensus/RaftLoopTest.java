@@ -617,6 +617,21 @@ class RaftLoopTest {
   }
 
   @Test
+  void aRepeatedHandoverGoesToAnotherVoterThanTheOneThatIgnoredIt() {
+    lead();
+    offeredDuring(3);
+    store(); // The commit index: a stalled disk would make offers of its own.
+    List<Long> offered = new ArrayList<>();
+
+    for (int i = 0; i < 3; i++) {
+      give(new RaftInput.TransferLeader(Message.NOBODY));
+      offered.addAll(offeredDuring(2 * ELECTION_TICKS));
+    }
+
+    assertThat(offered).containsExactly(2L, 3L, 2L);
+  }
+
+  @Test
   void takesNoLeadershipWithAFullDiskAndTakesItAfterwards() {
     fromPeer(new Message.Heartbeat(2, 1, 4, 1, 0));
     store();
