@@ -23,6 +23,10 @@
     <!-- The repository does not have the version of the stack. -->
     <vertx-grpc-plugin.version>5.0.7</vertx-grpc-plugin.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- Generated code runs on newer runtimes only, and grpc-java brings protobuf 3.25. -->
+    <protoc.version>3.25.8</protoc.version>
+    <!-- The oldest of Spring Boot 4, so that io.balsa.spring uses nothing newer. -->
+    <spring-boot.version>4.0.10</spring-boot.version>
     <junit.version>5.14.5</junit.version>
     <kubernetes-model.version>7.4.0</kubernetes-model.version>
     <jmh.version>1.37</jmh.version>
@@ -138,8 +142,16 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-codegen-json</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- Would run as an annotation processor in every dependent project. -->
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-codegen-processor</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
+      <!-- Brings vertx-rx-gen and vertx-rx-java3-gen, which despite their names hold its runtime. -->
       <groupId>io.vertx</groupId>
       <artifactId>vertx-rx-java3</artifactId>
     </dependency>
@@ -147,11 +159,6 @@
       <!-- Declared, because dependent projects would get the older version of vertx-rx-java3. -->
       <groupId>io.reactivex.rxjava3</groupId>
       <artifactId>rxjava</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-rx-java3-gen</artifactId>
-      <version>${vertx.version}</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
@@ -210,9 +217,10 @@
       <version>${protobuf.version}</version>
     </dependency>
     <dependency>
+      <!-- Works with protobuf 3.25 and 4. In 4.36 it has generated code, which needs that runtime. -->
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
-      <version>${protobuf.version}</version>
+      <version>4.33.6</version>
     </dependency>
     <dependency>
       <groupId>at.favre.lib</groupId>
@@ -297,6 +305,38 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- For io.balsa.spring; its users have Spring. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <!-- Only for the HealthIndicator of Spring Boot 3, which is in another package. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <version>3.5.16</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>7.0.7</version>
+      <scope>provided</scope>
+    </dependency>
 
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -354,6 +394,12 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <version>0.8.7</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -500,7 +546,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <version>3.10.3</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protoc.version}</protocVersion>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
           </sourceDirectories>
@@ -869,6 +915,9 @@
               <target>
                 <replaceregexp flags="gm" match="^(public class \w+GrpcService )" replace="@SuppressWarnings(&quot;unchecked&quot;) \1">
                   <fileset dir="${project.build.directory}/generated-sources/protobuf" includes="**/*GrpcService.java"/>
+                </replaceregexp>
+                <replaceregexp flags="gm" match="^(public final class )" replace="@SuppressWarnings(&quot;deprecation&quot;) \1">
+                  <fileset dir="${project.build.directory}/generated-sources/protobuf" includes="**/*.java"/>
                 </replaceregexp>
                 <replaceregexp flags="gm" match="^(public (class|interface) )" replace="@SuppressWarnings({&quot;cast&quot;, &quot;unchecked&quot;, &quot;rawtypes&quot;}) \1">
                   <fileset dir="${project.build.directory}/generated-sources/codegen" includes="**/rxjava3/**/*.java"/>
