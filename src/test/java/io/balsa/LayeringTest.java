@@ -44,10 +44,28 @@ class LayeringTest {
       Map.ofEntries(
           entry("Main", List.of("cli..")),
           entry("StartedMember", List.of("client..", "config", "discovery", "member")),
-          entry("Balsa", List.of("client")),
+          entry("Balsa", List.of("client", "data.Libraries")),
           entry("BalsaOptions", List.of("config")),
           entry("rxjava3..", List.of("client..", "rxjava3..", "Balsa", "BalsaOptions")),
-          entry("junit5", List.of("client", "Balsa", "BalsaOptions")),
+          entry("junit5", List.of("data.Libraries", "client", "Balsa", "BalsaOptions")),
+          entry(
+              "jdk",
+              List.of(
+                  "data.Libraries",
+                  "client..",
+                  "Balsa",
+                  "BalsaOptions",
+                  "config.BadSettingException")),
+          // Its classes enter the shaded jar as they are, so they can use nothing that is
+          // relocated.
+          entry(
+              "spring..",
+              List.of(
+                  "spring..",
+                  "jdk",
+                  "client.BalsaException",
+                  "client.RefusedException",
+                  "client.OutcomeUnknownException")),
           entry("data", List.of()),
           entry("net", List.of("data")),
           entry("logging", List.of()),
@@ -312,6 +330,7 @@ class LayeringTest {
             "io.balsa.client..",
             "io.balsa.rxjava3..",
             "io.balsa.junit5",
+            "io.balsa.jdk",
             "io.balsa")
         .should()
         .dependOnClassesThat()

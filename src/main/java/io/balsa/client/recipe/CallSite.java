@@ -8,7 +8,7 @@ import io.vertx.core.Future;
 import java.util.Arrays;
 
 /** Tells code that may block which of its calls failed. Callers on an event loop pay nothing. */
-final class CallSite {
+public final class CallSite {
   private CallSite() {}
 
   /** The same outcome; a {@link BalsaException} gets the present stack of the calling thread. */
@@ -23,8 +23,8 @@ final class CallSite {
                 failure instanceof BalsaException known ? at(site, known) : failure));
   }
 
-  /** A copy: one exception may fail several calls. */
-  private static BalsaException at(Throwable site, BalsaException failure) {
+  /** A copy with the stack trace of the site: one exception may fail several calls. */
+  public static BalsaException at(Throwable site, BalsaException failure) {
     BalsaException copy =
         failure instanceof RefusedException
             ? new RefusedException(failure.status(), failure.kind(), failure.getMessage())

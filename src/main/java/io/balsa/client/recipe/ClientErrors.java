@@ -90,6 +90,10 @@ final class ClientErrors {
         LOCKED, "lock-timeout", "not acquired within " + waitMillis + " ms");
   }
 
+  static RefusedException lockBusy() {
+    return new RefusedException(LOCKED, "lock-timeout", "not acquired: another holder is ahead");
+  }
+
   static RefusedException lockLost() {
     return new RefusedException(
         CONFLICT, "lock-lost", "lost while waiting: the lease or the key of this waiter is gone");

@@ -15,15 +15,17 @@ import io.vertx.core.streams.ReadStream;
 final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyValue>> {
   private final StandardClient client;
   private final String prefix;
+  private final long outageMillis;
   // Used on the context only.
   private WatchStream watch; // Null while there is none.
   private boolean hasBegun; // The cluster has answered once.
   private long reportedRevision; // The mod revision of the newest item.
 
-  LeaderStream(StandardClient client, String prefix) {
+  LeaderStream(StandardClient client, String prefix, long outageMillis) {
     super(client.context().contextOfCaller());
     this.client = client;
     this.prefix = prefix;
+    this.outageMillis = outageMillis;
   }
 
   @Override
@@ -49,7 +51,7 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   }
 
   private long outageMillis() {
-    return hasBegun && hasExceptionHandler() ? Outage.USUAL : Outage.ENDLESS;
+    return hasBegun && hasExceptionHandler() ? outageMillis : Outage.ENDLESS;
   }
 
   private void found(LockQueue.First first) {

@@ -5,6 +5,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.Leadership;
 import io.balsa.client.LockOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 
@@ -12,10 +13,14 @@ import io.vertx.core.streams.ReadStream;
 record QueueElection(StandardClient client, String prefix) implements Election {
   @Override
   public Future<Leadership> campaign(Buffer value, LockOptions options) {
+    return campaign(value, options, Promise.promise().future());
+  }
+
+  Future<Leadership> campaign(Buffer value, LockOptions options, Future<?> stop) {
     LockOptions copy = new LockOptions(options);
     return client
         .context()
-        .call(() -> QueuedLock.acquire(client, prefix, value, copy).map(lock -> lock));
+        .call(() -> QueuedLock.acquire(client, prefix, value, copy, stop).map(lock -> lock));
   }
 
   @Override
@@ -25,6 +30,6 @@ record QueueElection(StandardClient client, String prefix) implements Election {
 
   @Override
   public ReadStream<KeyValue> observe() {
-    return new LeaderStream(client, prefix);
+    return new LeaderStream(client, prefix, Outage.USUAL);
   }
 }

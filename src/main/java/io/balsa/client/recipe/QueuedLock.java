@@ -29,6 +29,7 @@ final class QueuedLock implements BalsaLock, Leadership {
   private final Promise<QueuedLock> acquired = Promise.promise();
   private long timer = -1;
   private DeletionWatch predecessor; // Null until one is found.
+  private boolean mayWait = true;
   private boolean isGivenUp;
   private Lease lease; // Null until it is granted.
   private String key;
@@ -41,9 +42,13 @@ final class QueuedLock implements BalsaLock, Leadership {
     this.value = value;
   }
 
-  /** Completes when the lock is held. Must be called on the client context. */
+  /**
+   * Completes when the lock is held. Must be called on the client context.
+   *
+   * @param stop once it completes, the request is refused instead of waiting behind another key
+   */
   static Future<QueuedLock> acquire(
-      StandardClient client, String prefix, Buffer value, LockOptions options) {
+      StandardClient client, String prefix, Buffer value, LockOptions options, Future<?> stop) {
     long waitMillis = options.getWaitMillis();
     if (waitMillis < 0) {
       return Future.failedFuture(
@@ -55,6 +60,7 @@ final class QueuedLock implements BalsaLock, Leadership {
           lock.clientContext.after(
               waitMillis, () -> lock.giveUp(ClientErrors.lockTimeout(waitMillis)));
     }
+    stop.onComplete(none -> lock.clientContext.run(lock::stopWaiting));
     client.lease(options.getTtlSeconds()).onSuccess(lock::enqueue).onFailure(lock::giveUp);
     return lock.acquired.future();
   }
@@ -102,6 +108,13 @@ final class QueuedLock implements BalsaLock, Leadership {
 
   private boolean isWaiting() {
     return !isGivenUp && !acquired.future().isComplete();
+  }
+
+  private void stopWaiting() {
+    mayWait = false;
+    if (predecessor != null) {
+      giveUp(ClientErrors.lockBusy());
+    }
   }
 
   private void enqueue(Lease granted) {
@@ -159,6 +172,10 @@ final class QueuedLock implements BalsaLock, Leadership {
     if (before == null) {
       clientContext.cancel(timer);
       acquired.complete(this);
+      return;
+    }
+    if (!mayWait) {
+      giveUp(ClientErrors.lockBusy());
       return;
     }
     predecessor = new DeletionWatch(client, before.key(), queue.revision() + 1);

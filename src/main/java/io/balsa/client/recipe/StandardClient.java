@@ -11,6 +11,7 @@ import io.balsa.client.GetOptions;
 import io.balsa.client.Identity;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Latch;
+import io.balsa.client.Leadership;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
 import io.balsa.client.LockOptions;
@@ -292,6 +293,11 @@ public final class StandardClient implements BalsaClient {
 
   @Override
   public Future<BalsaLock> lock(String name, LockOptions options) {
+    return lock(name, options, Promise.promise().future());
+  }
+
+  /** The same, but refused as {@code lock-timeout} if it would have to wait after {@code stop}. */
+  public Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop) {
     LockOptions copy = new LockOptions(options);
     return clientContext.call(
         () -> {
@@ -301,7 +307,7 @@ public final class StandardClient implements BalsaClient {
                   ? ProcessName.get()
                   : Future.succeededFuture(copy.getHolder());
           return holder
-              .compose(text -> QueuedLock.acquire(this, prefix, Buffer.buffer(text), copy))
+              .compose(text -> QueuedLock.acquire(this, prefix, Buffer.buffer(text), copy, stop))
               .map(lock -> lock);
         });
   }
@@ -309,6 +315,17 @@ public final class StandardClient implements BalsaClient {
   @Override
   public Election election(String name) {
     return new QueueElection(this, RecipeKeys.election(name));
+  }
+
+  /** As {@link Election#campaign}, with the {@code stop} of a lock. */
+  public Future<Leadership> campaign(
+      String name, Buffer value, LockOptions options, Future<?> stop) {
+    return new QueueElection(this, RecipeKeys.election(name)).campaign(value, options, stop);
+  }
+
+  /** As {@link Election#observe}, but outlasts any outage. */
+  public ReadStream<KeyValue> leaders(String name) {
+    return new LeaderStream(this, RecipeKeys.election(name), Outage.ENDLESS);
   }
 
   @Override

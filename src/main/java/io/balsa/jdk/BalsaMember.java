@@ -1,0 +1,114 @@
+package io.balsa.jdk;
+
+import io.balsa.Balsa;
+import io.balsa.BalsaOptions;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A member of a Balsa cluster in this JVM, and a client that uses it without a network. The member
+ * also serves other clients, metrics and the live page on its client URLs. It keeps the JVM alive
+ * until it is closed or has {@link #ended}.
+ *
+ * <p>{@link #close} also transfers leadership, and releases the ports and the data directory. No
+ * acknowledged write is lost if the JVM exits without it.
+ */
+public class BalsaMember extends BalsaStore {
+  private final Loop loop;
+  private final List<Integer> clientPorts;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  private BalsaMember(Loop loop, Balsa balsa) {
+    super(loop, balsa.client(), () -> loop.close(CLOSE_REASON, balsa::stop));
+    this.loop = loop;
+    this.clientPorts = List.copyOf(balsa.clientPorts());
+  }
+
+  /** Starts a single-member cluster in {@code ./balsa-data}, on loopback ports 2379 and 2380. */
+  public static BalsaMember start() {
+    return start(new MemberSettings());
+  }
+
+  /**
+   * Starts a member: recovers it from its data directory, or bootstraps or joins its cluster. It
+   * returns when the member serves clients; calls wait for a leader. With Hazelcast discovery, a
+   * founder without data first waits for all other founders.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   * @throws IllegalStateException if the member cannot start, as when its port is in use
+   */
+  public static BalsaMember start(MemberSettings settings) {
+    EventLoops.refuseToBlock();
+    BalsaOptions options = settings.options();
+    Loop loop = Loop.ofMember();
+    try {
+      return starting(loop, options).get();
+    } catch (RuntimeException e) {
+      Call.join(abort(loop));
+      throw e;
+    }
+  }
+
+  /** The non-blocking twin of {@link #start(MemberSettings)}. */
+  public static CompletionStage<BalsaMember> startAsync(MemberSettings settings) {
+    BalsaOptions options = settings.options();
+    Loop loop = Loop.ofMember();
+    CompletionStage<BalsaMember> started = starting(loop, options).stage();
+    started.whenComplete(
+        (member, failure) -> {
+          if (failure != null) {
+            abort(loop);
+          }
+        });
+    return started;
+  }
+
+  private static Call<BalsaMember> starting(Loop loop, BalsaOptions options) {
+    return loop.read(() -> Balsa.start(loop.vertx(), options).map(balsa -> of(loop, balsa)));
+  }
+
+  /** A member stops with its Vert.x, also during its start. */
+  private static CompletableFuture<Void> abort(Loop loop) {
+    return loop.close(CLOSE_REASON, Future::succeededFuture);
+  }
+
+  private static BalsaMember of(Loop loop, Balsa balsa) {
+    BalsaMember member = new BalsaMember(loop, balsa);
+    balsa.ended().onComplete(how -> member.end(how.cause()));
+    return member;
+  }
+
+  private void end(Throwable failure) {
+    String reason =
+        failure == null
+            ? "the member was removed from its cluster"
+            : "the member had to stop: "
+                + Objects.toString(failure.getMessage(), failure.toString());
+    loop.close(CLOSE_REASON + ": " + reason, Future::succeededFuture)
+        .thenRun(
+            () -> {
+              if (failure == null) {
+                ended.complete(null);
+              } else {
+                ended.completeExceptionally(failure);
+              }
+            });
+  }
+
+  /** The ports on which the member serves clients, in the order of its client URLs. */
+  public List<Integer> clientPorts() {
+    return clientPorts;
+  }
+
+  /**
+   * Completes when the member has stopped on its own: normally if it was removed from its cluster,
+   * and exceptionally after a fatal error such as a disk failure. It is closed then, and calls are
+   * refused with the reason. {@link #close} does not complete this stage.
+   */
+  public CompletionStage<Void> ended() {
+    return loop.threads().stage(ended);
+  }
+}

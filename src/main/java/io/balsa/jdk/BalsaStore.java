@@ -1,0 +1,393 @@
+package io.balsa.jdk;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.DeleteOptions;
+import io.balsa.client.DeleteResult;
+import io.balsa.client.GetOptions;
+import io.balsa.client.PutOptions;
+import io.balsa.client.PutResult;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.recipe.StandardClient;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A client of a Balsa cluster: keys, transactions, watches, leases, locks, elections and counters.
+ * Get one from {@link #connect(String...)}, or embed a {@link BalsaMember}. Share it among threads.
+ *
+ * <p>Reads are linearizable, and a write returns when a quorum has it on disk. The client fails
+ * over between members, and retries whatever is safe to retry; see also {@link #exactlyOnce}.
+ *
+ * <p>Keys have 1 to 4,096 bytes, and the prefix {@code balsa/} is reserved. Names of locks,
+ * elections and counters have 1 to 128 characters without spaces, control characters, commas,
+ * slashes and equals signs. A time to live (TTL) is rounded up to whole seconds.
+ */
+public class BalsaStore implements AutoCloseable {
+  static final String CLOSE_REASON = "the client is closed";
+
+  private final Loop loop;
+  private final StandardClient client;
+  private final Supplier<CompletableFuture<Void>> closer;
+  private final ThreadHolds holds = new ThreadHolds();
+
+  BalsaStore(Loop loop, BalsaClient client, Supplier<CompletableFuture<Void>> closer) {
+    this.loop = loop;
+    this.client = (StandardClient) client;
+    this.closer = closer;
+  }
+
+  /**
+   * Creates a client of the members at these URLs, or at {@code http://127.0.0.1:2379} if there are
+   * none. It connects when it is first used.
+   *
+   * @throws IllegalArgumentException if a URL is malformed
+   */
+  public static BalsaStore connect(String... endpoints) {
+    ClientSettings settings = new ClientSettings();
+    return connect(endpoints.length == 0 ? settings : settings.endpoints(endpoints));
+  }
+
+  /**
+   * Creates a client with TLS, a user or another timeout. It connects when it is first used.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  public static BalsaStore connect(ClientSettings settings) {
+    BalsaClientOptions options = settings.options();
+    Loop loop = Loop.ofClient();
+    try {
+      BalsaClient client = BalsaClient.create(loop.vertx(), options);
+      return new BalsaStore(loop, client, () -> loop.close(CLOSE_REASON, client::close));
+    } catch (RuntimeException | Error e) {
+      loop.close(CLOSE_REASON, Future::succeededFuture);
+      throw e;
+    }
+  }
+
+  // ---- Keys
+
+  /** Reads a key. */
+  public Optional<Item> get(String key) {
+    return read(Buffer.buffer(key)).get();
+  }
+
+  /** The non-blocking twin of {@link #get(String)}. */
+  public CompletionStage<Optional<Item>> getAsync(String key) {
+    return read(Buffer.buffer(key)).stage();
+  }
+
+  /** Reads a binary key. */
+  public Optional<Item> get(byte[] key) {
+    return read(Buffer.buffer(key)).get();
+  }
+
+  /** The non-blocking twin of {@link #get(byte[])}. */
+  public CompletionStage<Optional<Item>> getAsync(byte[] key) {
+    return read(Buffer.buffer(key)).stage();
+  }
+
+  private Call<Optional<Item>> read(Buffer key) {
+    return loop.read(
+        () ->
+            client
+                .get(key, new GetOptions())
+                .map(item -> Optional.ofNullable(item).map(Item::new)));
+  }
+
+  /** Writes text, and returns the revision of the write. */
+  public long put(String key, String value) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), null).get();
+  }
+
+  /** The non-blocking twin of {@link #put(String, String)}. */
+  public CompletionStage<Long> putAsync(String key, String value) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), null).stage();
+  }
+
+  /** Writes bytes, and returns the revision of the write. */
+  public long put(String key, byte[] value) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), null).get();
+  }
+
+  /** The non-blocking twin of {@link #put(String, byte[])}. */
+  public CompletionStage<Long> putAsync(String key, byte[] value) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), null).stage();
+  }
+
+  /** Writes a binary key, and returns the revision of the write. */
+  public long put(byte[] key, byte[] value) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), null).get();
+  }
+
+  /** The non-blocking twin of {@link #put(byte[], byte[])}. */
+  public CompletionStage<Long> putAsync(byte[] key, byte[] value) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), null).stage();
+  }
+
+  /** Writes text that is deleted when the lease ends, and returns the revision of the write. */
+  public long put(String key, String value, Lease lease) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), lease.id()).get();
+  }
+
+  /** The non-blocking twin of {@link #put(String, String, Lease)}. */
+  public CompletionStage<Long> putAsync(String key, String value, Lease lease) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), lease.id()).stage();
+  }
+
+  /** Writes bytes that are deleted when the lease ends, and returns the revision of the write. */
+  public long put(String key, byte[] value, Lease lease) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), lease.id()).get();
+  }
+
+  /** The non-blocking twin of {@link #put(String, byte[], Lease)}. */
+  public CompletionStage<Long> putAsync(String key, byte[] value, Lease lease) {
+    return write(Buffer.buffer(key), Buffer.buffer(value), lease.id()).stage();
+  }
+
+  private Call<Long> write(Buffer key, Buffer value, String leaseId) {
+    PutOptions options = new PutOptions().setLeaseId(leaseId);
+    return loop.write(() -> client.put(key, value, options).map(PutResult::revision));
+  }
+
+  /** Deletes a key, and returns whether it existed. */
+  public boolean delete(String key) {
+    return remove(Buffer.buffer(key)).get();
+  }
+
+  /** The non-blocking twin of {@link #delete(String)}. */
+  public CompletionStage<Boolean> deleteAsync(String key) {
+    return remove(Buffer.buffer(key)).stage();
+  }
+
+  /** Deletes a binary key, and returns whether it existed. */
+  public boolean delete(byte[] key) {
+    return remove(Buffer.buffer(key)).get();
+  }
+
+  /** The non-blocking twin of {@link #delete(byte[])}. */
+  public CompletionStage<Boolean> deleteAsync(byte[] key) {
+    return remove(Buffer.buffer(key)).stage();
+  }
+
+  private Call<Boolean> remove(Buffer key) {
+    return loop.write(
+        () -> client.delete(key, new DeleteOptions()).map(result -> result.deleted() > 0));
+  }
+
+  /** Atomically deletes all keys with a non-empty prefix, and returns their number. */
+  public long deletePrefix(String prefix) {
+    return removeAll(Buffer.buffer(prefix)).get();
+  }
+
+  /** The non-blocking twin of {@link #deletePrefix(String)}. */
+  public CompletionStage<Long> deletePrefixAsync(String prefix) {
+    return removeAll(Buffer.buffer(prefix)).stage();
+  }
+
+  private Call<Long> removeAll(Buffer prefix) {
+    return loop.write(() -> client.deletePrefix(prefix).map(DeleteResult::deleted));
+  }
+
+  /** Reads all keys with a prefix into memory, in key order and at one revision. */
+  public List<Item> list(String prefix) {
+    return Scan.all(loop, client, prefix).get();
+  }
+
+  /** The non-blocking twin of {@link #list(String)}. */
+  public CompletionStage<List<Item>> listAsync(String prefix) {
+    return Scan.all(loop, client, prefix).stage();
+  }
+
+  /**
+   * Reads all keys with a prefix, in key order and at one revision. The stream blocks while it
+   * fetches the next page, so the range may exceed the heap. It need not be closed. It fails as
+   * {@code compacted} if its revision is compacted before it is consumed.
+   */
+  public Stream<Item> scan(String prefix) {
+    return Scan.lazy(loop, client, prefix);
+  }
+
+  /** Executes a transaction atomically. */
+  public TxnResult txn(Txn txn) {
+    return execute(txn.toClient()).get();
+  }
+
+  /** The non-blocking twin of {@link #txn(Txn)}. */
+  public CompletionStage<TxnResult> txnAsync(Txn txn) {
+    return execute(txn.toClient()).stage();
+  }
+
+  private Call<TxnResult> execute(io.balsa.client.Txn txn) {
+    Supplier<Future<TxnResult>> work = () -> client.txn(txn).map(TxnResult::of);
+    return txn.isReadOnly() ? loop.read(work) : loop.write(work);
+  }
+
+  // ---- Watches
+
+  /**
+   * Delivers each revision that changes the watched keys, in order and without gaps or duplicates,
+   * across failovers and outages. No change after this method returns is missed. The subscription
+   * fails as {@code compacted} if changes are compacted before they are delivered.
+   */
+  public Subscription watch(Watch watch, Consumer<Event> listener) {
+    return subscribe(watch, listener).get();
+  }
+
+  /** The non-blocking twin of {@link #watch(Watch, Consumer)}. */
+  public CompletionStage<Subscription> watchAsync(Watch watch, Consumer<Event> listener) {
+    return subscribe(watch, listener).stage();
+  }
+
+  private Call<Subscription> subscribe(Watch watch, Consumer<Event> listener) {
+    WatchOptions options = watch.options();
+    Objects.requireNonNull(listener, "listener");
+    return loop.open(
+        abandoned ->
+            client
+                .watch(options)
+                .map(
+                    stream ->
+                        Delivery.start(loop, stream, event -> listener.accept(Event.of(event))))
+                .map(Subscription::new),
+        Subscription::close);
+  }
+
+  /** Copies all keys with a prefix into memory, and keeps the copy up to date. */
+  public Mirror mirror(String prefix) {
+    return Mirror.open(loop, client, prefix, event -> {}).get();
+  }
+
+  /** The non-blocking twin of {@link #mirror(String)}. */
+  public CompletionStage<Mirror> mirrorAsync(String prefix) {
+    return Mirror.open(loop, client, prefix, event -> {}).stage();
+  }
+
+  /**
+   * As {@link #mirror(String)}, with a listener that gets each event after it is applied to the
+   * copy. It gets the initial items as puts, before this method returns.
+   */
+  public Mirror mirror(String prefix, Consumer<Event> listener) {
+    return Mirror.open(loop, client, prefix, listener).get();
+  }
+
+  /** The non-blocking twin of {@link #mirror(String, Consumer)}. */
+  public CompletionStage<Mirror> mirrorAsync(String prefix, Consumer<Event> listener) {
+    return Mirror.open(loop, client, prefix, listener).stage();
+  }
+
+  // ---- Leases and coordination
+
+  /** Grants a lease, which is renewed until it or this client is closed. */
+  public Lease lease(Duration ttl) {
+    return grant(Ttl.seconds(ttl)).get();
+  }
+
+  /** The non-blocking twin of {@link #lease(Duration)}. */
+  public CompletionStage<Lease> leaseAsync(Duration ttl) {
+    return grant(Ttl.seconds(ttl)).stage();
+  }
+
+  private Call<Lease> grant(long ttlSeconds) {
+    return loop.open(
+        abandoned -> client.lease(ttlSeconds).map(lease -> new Lease(loop, lease)),
+        Lease::closeAsync);
+  }
+
+  /** Returns the lock with this name and a TTL of 10 s, without acquiring it. */
+  public FencedLock lock(String name) {
+    return lock(name, Ttl.DEFAULT);
+  }
+
+  /**
+   * Returns the lock with this name, without acquiring it.
+   *
+   * @param ttl how long the lock outlives a holder that crashes or pauses; should be at least five
+   *     election timeouts
+   */
+  public FencedLock lock(String name, Duration ttl) {
+    return new FencedLock(loop, client, holds, name, Ttl.seconds(ttl));
+  }
+
+  /** Returns the election with this name, in which candidates have a TTL of 10 s. */
+  public Election election(String name) {
+    return election(name, Ttl.DEFAULT);
+  }
+
+  /**
+   * Returns the election with this name.
+   *
+   * @param ttl how long a leadership outlives a leader that crashes or pauses
+   */
+  public Election election(String name, Duration ttl) {
+    return new Election(loop, client, name, Ttl.seconds(ttl));
+  }
+
+  /** Returns the counter with this name, which is 0 until it is changed. */
+  public Counter counter(String name) {
+    return new Counter(loop, client.counter(name));
+  }
+
+  /**
+   * Opens a session: a client whose writes take effect once, however often they are retried. It
+   * retries a write with an unknown outcome for up to the TTL. After the session's lease is lost,
+   * its writes are refused as {@code lease-not-found}. Closing the session leaves this client open.
+   */
+  public BalsaStore exactlyOnce(Duration ttl) {
+    return session(Ttl.seconds(ttl)).get();
+  }
+
+  /** The non-blocking twin of {@link #exactlyOnce(Duration)}. */
+  public CompletionStage<BalsaStore> exactlyOnceAsync(Duration ttl) {
+    return session(Ttl.seconds(ttl)).stage();
+  }
+
+  private Call<BalsaStore> session(long ttlSeconds) {
+    return loop.open(
+        abandoned ->
+            client
+                .exactlyOnce(ttlSeconds)
+                .map(session -> new BalsaStore(loop, session, () -> loop.release(session::close))),
+        BalsaStore::closeAsync);
+  }
+
+  // ---- The cluster
+
+  /** Returns the status of the member that responds. Needs no quorum, so it may be stale. */
+  public Status status() {
+    return readStatus().get();
+  }
+
+  /** The non-blocking twin of {@link #status()}. */
+  public CompletionStage<Status> statusAsync() {
+    return readStatus().stage();
+  }
+
+  private Call<Status> readStatus() {
+    return loop.read(() -> client.admin().status().map(Status::new));
+  }
+
+  /**
+   * Ends subscriptions, releases locks, leaderships and leases, and stops the threads. Later calls
+   * are refused as {@code client-closed}. Idempotent.
+   */
+  @Override
+  public void close() {
+    EventLoops.refuseToBlock();
+    Call.join(closer.get());
+  }
+
+  /** The non-blocking twin of {@link #close}. */
+  public CompletionStage<Void> closeAsync() {
+    return loop.threads().stage(closer.get());
+  }
+}

@@ -1,0 +1,89 @@
+package io.balsa.jdk;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The daemon threads that run the application's code, which may block. */
+final class CallbackThreads {
+  private static final int STAGE_THREADS_MIN = 8;
+  private static final long IDLE_SECONDS = 30;
+  private static final AtomicInteger NUMBERS = new AtomicInteger();
+
+  private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
+  // A few threads for many short tasks; the pool adds one while a callback joins another stage.
+  private final ExecutorService stages =
+      new ForkJoinPool(
+          Math.max(STAGE_THREADS_MIN, Runtime.getRuntime().availableProcessors()),
+          pool -> prepared(new ForkJoinWorkerThread(pool) {}, "balsa-callback-"),
+          null,
+          true);
+
+  // At most one thread for each subscription and hold, so a slow listener delays no loss notice.
+  private final ExecutorService listeners =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          task -> prepared(new Thread(task), "balsa-listener-"));
+
+  private <T extends Thread> T prepared(T thread, String prefix) {
+    thread.setName(prefix + NUMBERS.incrementAndGet());
+    thread.setDaemon(true);
+    thread.setContextClassLoader(loader);
+    return thread;
+  }
+
+  /** Runs the completion of a call's stage. */
+  void complete(Runnable task) {
+    execute(stages, task);
+  }
+
+  /** The same outcome for the application, with the caller's stack trace. */
+  <T> CompletionStage<T> stage(CompletableFuture<T> outcome) {
+    Throwable site = new Throwable();
+    CompletableFuture<T> stage = new CompletableFuture<>();
+    outcome.whenCompleteAsync(
+        (result, failure) -> {
+          if (failure == null) {
+            stage.complete(result);
+          } else {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            stage.completeExceptionally(Call.unchecked(cause, site));
+          }
+        },
+        this::deliver);
+    return stage;
+  }
+
+  /** Runs a listener or a notice at once. */
+  void deliver(Runnable task) {
+    execute(listeners, task);
+  }
+
+  private static void execute(Executor executor, Runnable task) {
+    try {
+      executor.execute(task);
+    } catch (RejectedExecutionException isShutDown) {
+      ForkJoinPool.commonPool().execute(task);
+    }
+  }
+
+  /** Lets the threads end after their current tasks. */
+  void shutdown() {
+    stages.shutdown();
+    listeners.shutdown();
+  }
+}

@@ -1,0 +1,51 @@
+package io.balsa.jdk;
+
+import io.balsa.client.BalsaClientOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/** The settings of a client that connects over the network. */
+public final class ClientSettings {
+  private final BalsaClientOptions options = new BalsaClientOptions();
+
+  /** The defaults: an anonymous client of {@code http://127.0.0.1:2379}. */
+  public ClientSettings() {}
+
+  /** The client URLs of members, {@code http} or {@code https}; tried in this order. */
+  public ClientSettings endpoints(String... urls) {
+    options.setEndpoints(List.of(urls));
+    return this;
+  }
+
+  /** How long a call waits for its outcome, including retries; 7 s by default. */
+  public ClientSettings requestTimeout(Duration timeout) {
+    options.setRequestTimeoutMillis(timeout.toMillis());
+    return this;
+  }
+
+  /** The CA certificates (PEM) for verifying members; by default those that the JVM trusts. */
+  public ClientSettings trustedCaFile(Path file) {
+    options.setTrustedCaFile(file.toString());
+    return this;
+  }
+
+  /** The client certificate and its private key (PEM), for mutual TLS. */
+  public ClientSettings certificate(Path certFile, Path keyFile) {
+    options.setCertFile(certFile.toString()).setKeyFile(keyFile.toString());
+    return this;
+  }
+
+  /** The credentials, if the cluster has authentication enabled. */
+  public ClientSettings user(String name, String password) {
+    options
+        .setUser(Objects.requireNonNull(name, "name"))
+        .setPassword(Objects.requireNonNull(password, "password"));
+    return this;
+  }
+
+  BalsaClientOptions options() {
+    return new BalsaClientOptions(options);
+  }
+}

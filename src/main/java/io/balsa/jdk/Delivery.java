@@ -1,0 +1,105 @@
+package io.balsa.jdk;
+
+import io.vertx.core.streams.ReadStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves the items of a stream from the event loop to a listener, in order and one at a time. */
+final class Delivery<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+
+  /** Items that may wait for the listener; the stream buffers the rest. */
+  private static final int WINDOW = 16;
+
+  private final Loop loop;
+  private final ReadStream<T> stream;
+  private final Consumer<T> listener;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final Runnable closeHook = () -> end(null);
+  private final Deque<Runnable> steps = new ArrayDeque<>();
+  private boolean isRunning; // Guarded by steps.
+  private volatile boolean isClosed;
+
+  private Delivery(Loop loop, ReadStream<T> stream, Consumer<T> listener) {
+    this.loop = loop;
+    this.stream = stream;
+    this.listener = listener;
+  }
+
+  /** Must be called on the loop. */
+  static <T> Delivery<T> start(Loop loop, ReadStream<T> stream, Consumer<T> listener) {
+    Delivery<T> delivery = new Delivery<>(loop, stream, listener);
+    loop.addCloseHook(delivery.closeHook);
+    stream
+        .pause()
+        .exceptionHandler(delivery::end)
+        .endHandler(none -> delivery.end(null))
+        .handler(item -> delivery.enqueue(() -> delivery.deliver(item)))
+        .fetch(WINDOW);
+    return delivery;
+  }
+
+  /** Runs a step after the items that have arrived so far. */
+  void enqueue(Runnable step) {
+    synchronized (steps) {
+      steps.add(step);
+      if (isRunning) {
+        return;
+      }
+      isRunning = true;
+    }
+    loop.threads().deliver(this::runSteps);
+  }
+
+  private void runSteps() {
+    for (Runnable step = nextStep(); step != null; step = nextStep()) {
+      step.run();
+    }
+  }
+
+  private Runnable nextStep() {
+    synchronized (steps) {
+      isRunning = !steps.isEmpty();
+      return steps.poll();
+    }
+  }
+
+  private void deliver(T item) {
+    if (isClosed || loop.isClosed()) {
+      return;
+    }
+    try {
+      listener.accept(item);
+    } catch (Throwable e) { // Also errors and sneaky throws: the stream would stall in silence.
+      LOG.warn("listener failed, continuing with the next event", e);
+    }
+    loop.run(() -> stream.fetch(1));
+  }
+
+  private void end(Throwable failure) {
+    loop.removeCloseHook(closeHook);
+    enqueue(
+        () -> {
+          if (failure == null) {
+            ended.complete(null);
+          } else if (ended.completeExceptionally(failure)) {
+            LOG.warn("subscription ended reason=\"{}\"", failure.getMessage());
+          }
+        });
+  }
+
+  CompletionStage<Void> ended() {
+    return loop.threads().stage(ended);
+  }
+
+  void close() {
+    isClosed = true;
+    loop.run(() -> stream.handler(null));
+    end(null);
+  }
+}

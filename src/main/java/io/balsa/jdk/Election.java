@@ -1,0 +1,89 @@
+package io.balsa.jdk;
+
+import io.balsa.client.LockOptions;
+import io.balsa.client.recipe.StandardClient;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** A leader election: candidates lead one at a time, in the order of their campaigns. */
+public class Election {
+  private final Loop loop;
+  private final StandardClient client;
+  private final String name;
+  private final io.balsa.client.Election election;
+  private final LockOptions options;
+
+  Election(Loop loop, StandardClient client, String name, long ttlSeconds) {
+    this.loop = loop;
+    this.client = client;
+    this.name = name;
+    this.election = client.election(name);
+    this.options = new LockOptions().setTtlSeconds(ttlSeconds);
+  }
+
+  /**
+   * Waits until this candidate leads. Fails as {@link FencedLock} does if the cluster is
+   * unavailable.
+   *
+   * @param value what observers see while this candidate leads, such as its address
+   * @throws InterruptedException after withdrawing the candidate
+   */
+  public Leadership campaign(String value) throws InterruptedException {
+    return candidate(Buffer.buffer(value)).getInterruptibly();
+  }
+
+  /** The non-blocking twin of {@link #campaign}. Cancelling the stage withdraws the candidate. */
+  public CompletionStage<Leadership> campaignAsync(String value) {
+    return candidate(Buffer.buffer(value)).stage();
+  }
+
+  private Call<Leadership> candidate(Buffer value) {
+    return new Contender<>(
+            loop,
+            giveUp ->
+                client.campaign(name, value, options, giveUp).map(won -> new Leadership(loop, won)))
+        .acquire();
+  }
+
+  /** Returns the current leader's key and value, if there is a leader. */
+  public Optional<Item> leader() {
+    return readLeader().get();
+  }
+
+  /** The non-blocking twin of {@link #leader()}. */
+  public CompletionStage<Optional<Item>> leaderAsync() {
+    return readLeader().stage();
+  }
+
+  private Call<Optional<Item>> readLeader() {
+    return loop.read(() -> election.leader().map(item -> Optional.ofNullable(item).map(Item::new)));
+  }
+
+  /**
+   * Delivers the current leader, and then each new leader or value. A slow listener may skip
+   * leaders, but always gets the latest.
+   */
+  public Subscription observe(Consumer<Item> listener) {
+    return subscribe(listener).get();
+  }
+
+  /** The non-blocking twin of {@link #observe(Consumer)}. */
+  public CompletionStage<Subscription> observeAsync(Consumer<Item> listener) {
+    return subscribe(listener).stage();
+  }
+
+  private Call<Subscription> subscribe(Consumer<Item> listener) {
+    Objects.requireNonNull(listener, "listener");
+    return loop.open(
+        abandoned ->
+            Future.succeededFuture(
+                new Subscription(
+                    Delivery.start(
+                        loop, client.leaders(name), item -> listener.accept(new Item(item))))),
+        Subscription::close);
+  }
+}

@@ -1,0 +1,218 @@
+package io.balsa.jdk;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.LockOptions;
+import io.balsa.client.recipe.StandardClient;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * A fair, reentrant lock across processes, with a fencing token. It excludes every other thread and
+ * every other Balsa client that uses its name. Reentrancy spans all objects that one {@link
+ * BalsaStore} has returned for that name, so they need not be kept.
+ *
+ * <pre>{@code
+ * FencedLock lock = balsa.lock("report");
+ * lock.lock();
+ * try {
+ *   storage.write(report, lock.fencingToken());
+ * } finally {
+ *   lock.unlock();
+ * }
+ * }</pre>
+ *
+ * <p>Unlike a local lock, it can be lost: see {@link Hold} for how to guard against that, and
+ * {@link #lost} for the notice. Once the loss is known, reentering and the last {@link #unlock}
+ * throw {@link LockLostException}; after that unlock, the thread can lock again.
+ *
+ * <p>If the cluster is unavailable, acquiring throws a {@link BalsaException} after at most the
+ * request timeout plus the TTL, and the lock is not held. A waiting time limits only the wait
+ * behind other holders.
+ */
+public class FencedLock implements Lock {
+  private final ThreadHolds holds;
+  private final String name;
+  private final Contender<Hold> contender;
+
+  FencedLock(Loop loop, StandardClient client, ThreadHolds holds, String name, long ttlSeconds) {
+    this.holds = holds;
+    this.name = Objects.requireNonNull(name, "name");
+    LockOptions options = new LockOptions().setTtlSeconds(ttlSeconds);
+    this.contender =
+        new Contender<>(
+            loop, giveUp -> client.lock(name, options, giveUp).map(lock -> hold(loop, lock)));
+  }
+
+  private static Hold hold(Loop loop, BalsaLock lock) {
+    return new Hold(
+        lock.fencingToken(),
+        new Condition(lock.held()),
+        new Tenure(loop, lock.ended(), lock::unlock));
+  }
+
+  /** The lock's name. */
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public void lock() {
+    if (!reenter()) {
+      enter(contender.acquire().getUninterruptibly());
+    }
+  }
+
+  @Override
+  public void lockInterruptibly() throws InterruptedException {
+    checkInterrupt();
+    if (!reenter()) {
+      enter(contender.acquire().getInterruptibly());
+    }
+  }
+
+  /** Acquires the lock if nobody holds it or waits for it. Blocks while it asks the cluster. */
+  @Override
+  public boolean tryLock() {
+    return reenter() || contender.tryAcquire(0).getUninterruptibly().map(this::enter).isPresent();
+  }
+
+  @Override
+  public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+    checkInterrupt();
+    return reenter()
+        || contender.tryAcquire(unit.toNanos(time)).getInterruptibly().map(this::enter).isPresent();
+  }
+
+  /** The same as {@link #tryLock(long, TimeUnit)}. */
+  public boolean tryLock(Duration wait) throws InterruptedException {
+    return tryLock(TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Decrements the hold count, and releases the lock at 0. The thread no longer holds the lock
+   * then, even if this method throws.
+   *
+   * @throws LockLostException if the lock was lost
+   * @throws IllegalMonitorStateException if the current thread has not locked it
+   */
+  @Override
+  public void unlock() {
+    ThreadHolds.Counted current = current();
+    holds.set(name, current.hold(), current.count() - 1);
+    if (current.count() == 1) {
+      try (Hold hold = current.hold()) {
+        checkNotLost(hold);
+      }
+    }
+  }
+
+  /**
+   * Not supported.
+   *
+   * @throws UnsupportedOperationException always
+   */
+  @Override
+  public java.util.concurrent.locks.Condition newCondition() {
+    throw new UnsupportedOperationException("a Balsa lock has no conditions: watch a key instead");
+  }
+
+  /**
+   * The {@link Hold#fencingToken} of the current thread's hold, which reentering does not change.
+   *
+   * @throws IllegalMonitorStateException if the current thread has not locked it
+   */
+  public long fencingToken() {
+    return current().hold().fencingToken();
+  }
+
+  /**
+   * A condition that lets a transaction succeed only during the current thread's hold.
+   *
+   * @throws IllegalMonitorStateException if the current thread has not locked it
+   */
+  public Condition held() {
+    return current().hold().held();
+  }
+
+  /**
+   * Completes with the reason, on another thread, when the current thread's hold is lost or may be.
+   * Never completes after the last {@link #unlock}.
+   *
+   * @throws IllegalMonitorStateException if the current thread has not locked it
+   */
+  public CompletionStage<BalsaException> lost() {
+    return current().hold().lost();
+  }
+
+  /** Whether the current thread has locked it, and no loss is known. Does not ask the cluster. */
+  public boolean isHeldByCurrentThread() {
+    ThreadHolds.Counted current = holds.get(name);
+    return current != null && current.hold().isHeld();
+  }
+
+  /** The number of {@link #unlock} calls that the current thread owes, also after a loss. */
+  public int holdCount() {
+    ThreadHolds.Counted current = holds.get(name);
+    return current == null ? 0 : current.count();
+  }
+
+  /**
+   * Acquires the lock without blocking, for a hold that belongs to no thread. Cancelling the stage
+   * gives up the place in the queue.
+   */
+  public CompletionStage<Hold> lockAsync() {
+    return contender.acquire().stage();
+  }
+
+  /** As {@link #lockAsync}, but empty if another holder is still ahead after the waiting time. */
+  public CompletionStage<Optional<Hold>> tryLockAsync(Duration wait) {
+    return contender.tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).stage();
+  }
+
+  private Hold enter(Hold hold) {
+    holds.set(name, hold, 1);
+    return hold;
+  }
+
+  private boolean reenter() {
+    ThreadHolds.Counted current = holds.get(name);
+    if (current == null) {
+      return false;
+    }
+    checkNotLost(current.hold());
+    holds.set(name, current.hold(), Math.incrementExact(current.count()));
+    return true;
+  }
+
+  private ThreadHolds.Counted current() {
+    ThreadHolds.Counted current = holds.get(name);
+    if (current == null) {
+      throw new IllegalMonitorStateException(
+          "lock '" + name + "' is not held by thread '" + Thread.currentThread().getName() + "'");
+    }
+    return current;
+  }
+
+  private void checkNotLost(Hold hold) {
+    Optional<BalsaException> loss = hold.loss();
+    if (loss.isPresent()) {
+      throw new LockLostException(name, hold.fencingToken(), loss.get());
+    }
+  }
+
+  private static void checkInterrupt() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "FencedLock[" + name + "]";
+  }
+}

@@ -1,0 +1,33 @@
+package io.balsa.jdk;
+
+import io.vertx.core.buffer.Buffer;
+import java.util.concurrent.CompletionStage;
+
+/** The leadership of an {@link Election}. Closing it resigns. */
+public class Leadership extends Hold {
+  private final Loop loop;
+  private final io.balsa.client.Leadership leadership;
+
+  Leadership(Loop loop, io.balsa.client.Leadership leadership) {
+    super(
+        leadership.fencingToken(),
+        new Condition(leadership.held()),
+        new Tenure(loop, leadership.ended(), leadership::resign));
+    this.loop = loop;
+    this.leadership = leadership;
+  }
+
+  /** Changes the value that observers see; refused as {@code precondition-failed} after a loss. */
+  public void proclaim(String value) {
+    write(Buffer.buffer(value)).get();
+  }
+
+  /** The non-blocking twin of {@link #proclaim(String)}. */
+  public CompletionStage<Void> proclaimAsync(String value) {
+    return write(Buffer.buffer(value)).stage();
+  }
+
+  private Call<Void> write(Buffer value) {
+    return loop.write(() -> leadership.proclaim(value));
+  }
+}

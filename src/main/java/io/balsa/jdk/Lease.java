@@ -1,0 +1,46 @@
+package io.balsa.jdk;
+
+import io.balsa.client.BalsaException;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/** A lease that its client renews. The keys attached to it are deleted when it ends. */
+public class Lease implements AutoCloseable {
+  private final io.balsa.client.Lease lease;
+  private final Tenure tenure;
+
+  Lease(Loop loop, io.balsa.client.Lease lease) {
+    this.lease = lease;
+    this.tenure = new Tenure(loop, lease.ended(), lease::revoke);
+  }
+
+  /** The ID, in lower-case hexadecimal. */
+  public String id() {
+    return lease.id();
+  }
+
+  /** The granted TTL, which is at least one and a half election timeouts. */
+  public Duration ttl() {
+    return Duration.ofSeconds(lease.ttlSeconds());
+  }
+
+  /**
+   * Completes with the reason when the lease has ended or may have: no renewal succeeded within the
+   * TTL, it was revoked by someone else, or its client was closed. Never completes after {@link
+   * #close}.
+   */
+  public CompletionStage<BalsaException> lost() {
+    return tenure.lost();
+  }
+
+  /** Revokes the lease, with retries until it has expired. Succeeds if it has ended already. */
+  @Override
+  public void close() {
+    tenure.release();
+  }
+
+  /** The non-blocking twin of {@link #close}. */
+  public CompletionStage<Void> closeAsync() {
+    return tenure.releaseAsync();
+  }
+}

@@ -1,0 +1,82 @@
+package io.balsa.jdk;
+
+import io.balsa.BalsaOptions;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The settings of an embedded member. {@link #set} takes every flag of {@code balsa server}, except
+ * those for logging and tracing; the other methods are shortcuts. Defaults are the server's, but
+ * the memory budget is a quarter of the heap. Values are validated when the member starts.
+ */
+public final class MemberSettings {
+  private static final Pattern DASHED = Pattern.compile("-([a-z])");
+
+  private final JsonObject values = new JsonObject();
+
+  /** The defaults: a single-member cluster in {@code ./balsa-data}, on ports 2379 and 2380. */
+  public MemberSettings() {}
+
+  /** The member's name, unique in its cluster. */
+  public MemberSettings name(String name) {
+    return set("name", name);
+  }
+
+  /** The directory for the member's data; created if it does not exist. */
+  public MemberSettings dataDir(Path directory) {
+    return set("dataDir", directory);
+  }
+
+  /** The URLs on which the member serves clients, metrics and the live page. */
+  public MemberSettings listenClientUrls(String... urls) {
+    return set("listenClientUrls", List.of(urls));
+  }
+
+  /** The URL on which the member serves the other members. */
+  public MemberSettings listenPeerUrl(String url) {
+    return set("listenPeerUrls", url);
+  }
+
+  /** The founders and their peer URLs, the same on all: {@code n1=http://...,n2=http://...}. */
+  public MemberSettings initialCluster(String founders) {
+    return set("initialCluster", founders);
+  }
+
+  /**
+   * Sets any setting.
+   *
+   * @param name such as {@code election-timeout} or {@code electionTimeout}
+   * @param value text as on the command line, or a number, boolean, {@link Duration}, {@link Path}
+   *     or {@link Collection}
+   * @throws IllegalArgumentException if there is no such setting
+   */
+  public MemberSettings set(String name, Object value) {
+    String camel =
+        DASHED
+            .matcher(name.startsWith("--") ? name.substring(2) : name)
+            .replaceAll(dashed -> dashed.group(1).toUpperCase(Locale.ROOT));
+    // Resolves aliases, so that the last value wins.
+    values.mergeIn(new BalsaOptions(new JsonObject().put(camel, text(value))).toJson());
+    return this;
+  }
+
+  private static String text(Object value) {
+    if (value instanceof Duration duration) {
+      return duration.toMillis() + "ms";
+    }
+    if (value instanceof Collection<?> items) {
+      return items.stream().map(MemberSettings::text).collect(Collectors.joining(","));
+    }
+    return value instanceof Object[] items ? text(List.of(items)) : value.toString();
+  }
+
+  BalsaOptions options() {
+    return new BalsaOptions(values);
+  }
+}

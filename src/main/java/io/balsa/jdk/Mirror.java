@@ -1,0 +1,93 @@
+package io.balsa.jdk;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.MirrorStream;
+import io.balsa.client.RangeOptions;
+import io.balsa.client.WatchEvent;
+import io.balsa.client.WatchOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * An in-memory copy of all keys with a prefix, which follows the store across failovers,
+ * compactions and restores. Reads are local and never wait for the cluster, so they may be stale. A
+ * transaction appears atomically, except while the copy is reloaded after a compaction or restore.
+ */
+public class Mirror extends Subscription {
+  private final NavigableMap<byte[], Item> items; // Guarded by itself.
+
+  private Mirror(Delivery<?> delivery, NavigableMap<byte[], Item> items) {
+    super(delivery);
+    this.items = items;
+  }
+
+  static Call<Mirror> open(Loop loop, BalsaClient client, String prefix, Consumer<Event> listener) {
+    WatchOptions options = Watch.prefix(prefix).options();
+    Objects.requireNonNull(listener, "listener");
+    // A mirror waits for the cluster without a deadline; this read has one.
+    RangeOptions probe =
+        new RangeOptions().setPrefix(options.getPrefix()).setLimit(1).setKeysOnly(true);
+    return loop.open(
+        abandoned ->
+            client
+                .range(probe)
+                .compose(none -> load(loop, client.mirror(options), listener, abandoned)),
+        Mirror::close);
+  }
+
+  private static Future<Mirror> load(
+      Loop loop, MirrorStream stream, Consumer<Event> listener, Future<?> abandoned) {
+    NavigableMap<byte[], Item> items = new TreeMap<>(Arrays::compareUnsigned);
+    Delivery<WatchEvent> delivery =
+        Delivery.start(loop, stream, event -> listener.accept(apply(Event.of(event), items)));
+    Promise<Mirror> loaded = Promise.promise();
+    stream
+        .synced()
+        .onSuccess(none -> delivery.enqueue(() -> loaded.complete(new Mirror(delivery, items))))
+        .onFailure(loaded::fail);
+    abandoned.onComplete(
+        none -> {
+          if (!loaded.future().isComplete()) {
+            delivery.close();
+          }
+        });
+    return loaded.future();
+  }
+
+  private static Event apply(Event event, Map<byte[], Item> items) {
+    synchronized (items) {
+      for (Change change : event.changes()) {
+        if (change.isDelete()) {
+          items.remove(change.item().keyBytes());
+        } else {
+          items.put(change.item().keyBytes(), change.item());
+        }
+      }
+    }
+    return event;
+  }
+
+  /** Looks up a key, including its prefix. */
+  public Optional<Item> get(String key) {
+    byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+    synchronized (items) {
+      return Optional.ofNullable(items.get(bytes));
+    }
+  }
+
+  /** Returns a snapshot of all items, in key order. */
+  public List<Item> items() {
+    synchronized (items) {
+      return List.copyOf(items.values());
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.balsa.jdk;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The locks that threads hold through one client. Only a hold's own thread uses its entry. */
+final class ThreadHolds {
+  private record Owner(Thread thread, String lock) {}
+
+  /** A hold, and how often its thread has locked without unlocking. */
+  record Counted(Hold hold, int count) {}
+
+  private final Map<Owner, Counted> holds = new ConcurrentHashMap<>();
+
+  /** The current thread's hold; null for none. */
+  Counted get(String lock) {
+    return holds.get(new Owner(Thread.currentThread(), lock));
+  }
+
+  /** A count of 0 removes the current thread's hold. */
+  void set(String lock, Hold hold, int count) {
+    Owner owner = new Owner(Thread.currentThread(), lock);
+    if (count == 0) {
+      holds.remove(owner);
+    } else {
+      holds.put(owner, new Counted(hold, count));
+    }
+  }
+}
