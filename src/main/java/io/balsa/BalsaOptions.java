@@ -238,6 +238,14 @@ public class BalsaOptions {
     return put(Flag.PRE_VOTE, preVote);
   }
 
+  /**
+   * From 0 to 100, by default 50. Leadership moves to the healthy voter with the highest priority.
+   * A member with priority 0 leads only while no other voter can.
+   */
+  public BalsaOptions setLeaderPriority(int leaderPriority) {
+    return put(Flag.LEADER_PRIORITY, leaderPriority);
+  }
+
   /** The certificate for https client URLs (PEM). */
   public BalsaOptions setCertFile(String certFile) {
     return put(Flag.CERT_FILE, certFile);
@@ -305,6 +313,14 @@ public class BalsaOptions {
   /** With {@code hazelcast}: the names of the founding members. */
   public BalsaOptions setFounders(List<String> founders) {
     return put(Flag.FOUNDERS, founders);
+  }
+
+  /**
+   * With {@code hazelcast}: discovered members stay learners while the cluster has this many
+   * voters. The default, 0, is no limit.
+   */
+  public BalsaOptions setMaxVoters(int maxVoters) {
+    return put(Flag.MAX_VOTERS, maxVoters);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.data.LeaderPriority;
 import io.balsa.discovery.HazelcastOptions;
 import io.balsa.port.WebAccess;
 import java.util.Arrays;
@@ -58,6 +59,12 @@ public enum Flag {
       null,
       "NAME,...",
       "With hazelcast: names of the members that bootstrap the cluster, identical on all members"),
+  /** {@link MemberConfig#votersMax}. */
+  MAX_VOTERS(
+      "0",
+      "N",
+      "With hazelcast: discovered members stay learners while the cluster has this many voters."
+          + " 0 means no limit"),
   /** {@link HazelcastOptions#join}. */
   HAZELCAST_JOIN("tcp-ip", "METHOD", "Hazelcast join method: tcp-ip, multicast or kubernetes"),
   /** {@link HazelcastOptions.TcpIp}. */
@@ -83,6 +90,11 @@ public enum Flag {
       "true",
       "BOOL",
       "Enable Raft PreVote, so that a rejoining member does not disrupt the leader"),
+  /** {@link MemberConfig#leaderPriority}. */
+  LEADER_PRIORITY(
+      String.valueOf(LeaderPriority.DEFAULT),
+      "N",
+      "From 0 to 100. Leadership moves to the voter with the highest priority. 0 means never lead"),
   /** {@link MemberConfig.Timing#requestMillis}. */
   REQUEST_TIMEOUT("7s", "DURATION", "How long a request waits for a quorum"),
   /** {@link MemberConfig.Timing#watchProgressMillis}. */

@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.data.Endpoint;
+import io.balsa.data.LeaderPriority;
 import io.balsa.discovery.HazelcastOptions;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.ReplicaOptions.AutoCompaction;
@@ -33,6 +34,9 @@ import java.util.stream.Stream;
  *     founders' names but no URLs, and need not have this member
  * @param isNew whether the founders create the cluster; false to join an existing one. Ignored
  *     unless the data directory is empty
+ * @param votersMax discovered members are promoted only while the cluster has fewer voters; {@link
+ *     Integer#MAX_VALUE} for no limit
+ * @param leaderPriority see {@link LeaderPriority}
  * @param budget no larger than the heap, and large enough for the largest request
  * @param clientTls present if a client URL is https
  * @param peerTls present if the peer URL is https
@@ -51,6 +55,8 @@ public record MemberConfig(
     InitialCluster initialCluster,
     Optional<HazelcastOptions> hazelcast,
     boolean isNew,
+    int votersMax,
+    int leaderPriority,
     Timing timing,
     Limits limits,
     MemoryBudget budget,
@@ -67,6 +73,7 @@ public record MemberConfig(
   // An entry passes through memory, the WAL and the network in one piece.
   private static final long REQUEST_BYTES_MAX = 32L << 20;
   private static final long SNAPSHOT_COUNT_MAX = 1_000_000_000;
+  private static final long VOTERS_MAX = 64; // A cluster has no more members.
   private static final long TXN_OPS_MAX = 100_000;
   private static final long STREAMS_MAX = (1L << 32) - 1; // RFC 9113 §6.5.2.
   private static final long ELECTION_MILLIS_MAX = 50_000; // As etcd.
@@ -194,6 +201,8 @@ public record MemberConfig(
             ? Optional.of(hazelcast(settings, listenClientUrls, listenPeerUrl))
             : Optional.empty(),
         settings.get(Flag.INITIAL_CLUSTER_STATE).oneOf(ClusterState.class) == ClusterState.NEW,
+        votersMax(settings),
+        settings.get(Flag.LEADER_PRIORITY).priority(),
         timing(settings),
         limits,
         BudgetSetting.budget(settings, Runtime.getRuntime().maxMemory(), limits.requestBytesMax()),
@@ -360,6 +369,11 @@ public record MemberConfig(
     Map<String, List<String>> peerUrls = new LinkedHashMap<>();
     members.forEach((member, url) -> peerUrls.put(member, List.of(url.toString())));
     return InitialCluster.of(token, peerUrls);
+  }
+
+  private static int votersMax(Settings settings) throws BadSettingException {
+    int voters = (int) settings.get(Flag.MAX_VOTERS).number(0, VOTERS_MAX, "voters");
+    return voters == 0 ? Integer.MAX_VALUE : voters;
   }
 
   private static Timing timing(Settings settings) throws BadSettingException {

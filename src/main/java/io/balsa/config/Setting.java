@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.data.Endpoint;
+import io.balsa.data.LeaderPriority;
 import io.balsa.data.Names;
 import io.balsa.data.PathText;
 import io.balsa.data.PemKeys;
@@ -190,6 +191,15 @@ public record Setting(String origin, String value, boolean given) {
       return (int) port;
     }
     throw refused("must be a port from 1 to " + PORT_MAX);
+  }
+
+  /** A leader priority. */
+  int priority() throws BadSettingException {
+    long priority = whole(value);
+    if (priority >= LeaderPriority.NEVER && priority <= LeaderPriority.MAX) {
+      return (int) priority;
+    }
+    throw refused("must be a whole number from 0 (never lead) to " + LeaderPriority.MAX);
   }
 
   /** Reads one item of a list. */

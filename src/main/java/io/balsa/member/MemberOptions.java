@@ -38,7 +38,8 @@ record MemberOptions(MemberConfig config, Identity identity) {
         APPEND_BYTES_MAX,
         Math.min(CATCH_UP_ENTRIES_MAX, config.limits().snapshotCount()),
         LogMemory.of(config.budget().logBytes()),
-        config.preVote());
+        config.preVote(),
+        config.leaderPriority());
   }
 
   PeerOptions peers(MemberTls tls) {

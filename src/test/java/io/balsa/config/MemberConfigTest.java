@@ -73,6 +73,8 @@ class MemberConfigTest {
             new Limits(100_000, 2_147_483_648L, 1_572_864, 128, 268_435_456L, 4_294_967_295L));
     assertThat(config.autoCompaction()).isEqualTo(AutoCompaction.NONE);
     assertThat(config.preVote()).isTrue();
+    assertThat(config.leaderPriority()).isEqualTo(50);
+    assertThat(config.votersMax()).isEqualTo(Integer.MAX_VALUE);
     assertThat(config.eventBus()).isEqualTo(MemberConfig.EventBus.LOCAL);
     assertThat(config.clientTls()).isEmpty();
     assertThat(config.peerTls()).isEmpty();
@@ -112,6 +114,8 @@ class MemberConfigTest {
             "auto-compaction-mode", "revision",
             "auto-compaction-retention", "1000",
             "pre-vote", "false",
+            "leader-priority", "0",
+            "max-voters", "5",
             "event-bus", "clustered",
             "log-level", "debug",
             "log-format", "json",
@@ -136,6 +140,8 @@ class MemberConfigTest {
     assertThat(config.autoCompaction())
         .isEqualTo(new AutoCompaction(AutoCompaction.Mode.REVISION, 1_000));
     assertThat(config.preVote()).isFalse();
+    assertThat(config.leaderPriority()).isZero();
+    assertThat(config.votersMax()).isEqualTo(5);
     assertThat(config.eventBus()).isEqualTo(MemberConfig.EventBus.CLUSTERED);
     assertThat(config.process().logLevel()).isEqualTo(LogLevel.DEBUG);
     assertThat(config.process().logFormat()).isEqualTo(LogFormat.JSON);
@@ -359,6 +365,8 @@ class MemberConfigTest {
         bad("auto-compaction-mode", "must be one of periodic, revision", "", "off"),
         bad("auto-compaction-retention", "must be a duration", "", "-1", "1d", "x", "1.h"),
         bad("auto-compaction-retention", "must be a duration", "87841h", "9".repeat(20)),
+        bad("leader-priority", "must be a whole number from 0", "", "-1", "101", "high"),
+        bad("max-voters", "must be a whole number of voters from 0 to 64", "", "-1", "65"),
         bad("pre-vote", "must be true or false", "", "perhaps", "2", "truee"),
         bad("auth-token", "must be simple, or jwt with", "", "jwt", "simple,ttl=5m"),
         bad("auth-token", "sign-method is one of", "jwt,sign-method=none,pub-key=/etc/passwd"),

@@ -1,6 +1,7 @@
 package io.balsa.engine.consensus;
 
 import io.balsa.data.Checks;
+import io.balsa.data.LeaderPriority;
 import io.balsa.engine.LogMemory;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.log.LogStorage;
@@ -18,6 +19,7 @@ import java.util.random.RandomGenerator;
  *     lags a little needs no snapshot
  * @param memory the limits on entries in memory
  * @param preVote whether members ask whether they would win before they raise their term
+ * @param leaderPriority of this member; see {@link LeaderPriority}
  */
 public record RaftLoopOptions(
     long memberId,
@@ -26,7 +28,8 @@ public record RaftLoopOptions(
     int messageBytesMax,
     long catchUpEntries,
     LogMemory memory,
-    boolean preVote) {
+    boolean preVote,
+    int leaderPriority) {
   private static final int INFLIGHT_MESSAGES_MAX = 512;
 
   public RaftLoopOptions {
@@ -36,7 +39,10 @@ public record RaftLoopOptions(
     Checks.argument(catchUpEntries >= 0, "catchUpEntries is negative: %d", catchUpEntries);
   }
 
-  /** With four times {@code catchUpBytes} for members that lag, and ample room for the rest. */
+  /**
+   * With four times {@code catchUpBytes} for members that lag, ample room for the rest, and the
+   * default priority.
+   */
   public RaftLoopOptions(
       long memberId,
       int electionTicks,
@@ -52,7 +58,8 @@ public record RaftLoopOptions(
         messageBytesMax,
         catchUpEntries,
         LogMemory.of(128L << 20).keeping(catchUpBytes, 4 * catchUpBytes),
-        preVote);
+        preVote,
+        LeaderPriority.DEFAULT);
   }
 
   RaftConfig.Builder core(LogStorage log, RandomGenerator random) {

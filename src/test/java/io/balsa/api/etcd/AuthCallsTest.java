@@ -348,6 +348,8 @@ class AuthCallsTest {
             plain.initialCluster(),
             plain.hazelcast(),
             plain.isNew(),
+            plain.votersMax(),
+            plain.leaderPriority(),
             plain.timing(),
             plain.limits(),
             plain.budget(),
