@@ -63,8 +63,8 @@ public enum Flag {
   MAX_VOTERS(
       "0",
       "N",
-      "With hazelcast: discovered members stay learners while the cluster has this many voters."
-          + " 0 means no limit"),
+      "With hazelcast: a discovered member stays a learner while the cluster has this many voters,"
+          + " and replaces a voter that is removed. 0 means no limit"),
   /** {@link HazelcastOptions#join}. */
   HAZELCAST_JOIN("tcp-ip", "METHOD", "Hazelcast join method: tcp-ip, multicast or kubernetes"),
   /** {@link HazelcastOptions.TcpIp}. */

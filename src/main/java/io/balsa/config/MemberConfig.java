@@ -201,7 +201,7 @@ public record MemberConfig(
             ? Optional.of(hazelcast(settings, listenClientUrls, listenPeerUrl))
             : Optional.empty(),
         settings.get(Flag.INITIAL_CLUSTER_STATE).oneOf(ClusterState.class) == ClusterState.NEW,
-        votersMax(settings),
+        votersMax(settings, byHazelcast),
         settings.get(Flag.LEADER_PRIORITY).priority(),
         timing(settings),
         limits,
@@ -371,9 +371,20 @@ public record MemberConfig(
     return InitialCluster.of(token, peerUrls);
   }
 
-  private static int votersMax(Settings settings) throws BadSettingException {
-    int voters = (int) settings.get(Flag.MAX_VOTERS).number(0, VOTERS_MAX, "voters");
-    return voters == 0 ? Integer.MAX_VALUE : voters;
+  private static int votersMax(Settings settings, boolean byHazelcast) throws BadSettingException {
+    Setting limit = settings.get(Flag.MAX_VOTERS);
+    int voters = (int) limit.number(0, VOTERS_MAX, "voters");
+    if (voters == 0) {
+      return Integer.MAX_VALUE;
+    }
+    if (!byHazelcast) {
+      throw limit.refused("needs " + Flag.DISCOVERY.option() + " hazelcast");
+    }
+    int founders = settings.get(Flag.FOUNDERS).names().size();
+    if (voters < founders) {
+      throw limit.refused("must be at least the number of founders, " + founders);
+    }
+    return voters;
   }
 
   private static Timing timing(Settings settings) throws BadSettingException {

@@ -82,6 +82,21 @@ class MemberConfigTest {
         .isEqualTo(new ProcessConfig(LogLevel.INFO, LogFormat.TEXT, Optional.empty()));
   }
 
+  @Test
+  void theVoterLimitMustLeaveRoomForTheFounders() throws Exception {
+    assertThat(limitedTo("3").votersMax()).isEqualTo(3);
+    assertThatThrownBy(() -> limitedTo("2"))
+        .hasMessage("--max-voters \"2\": must be at least the number of founders, 3");
+  }
+
+  private MemberConfig limitedTo(String voters) throws Exception {
+    return config(
+        "discovery", "hazelcast",
+        "founders", "n1,n2,n3",
+        "hazelcast-members", "127.0.0.1:5701",
+        "max-voters", voters);
+  }
+
   private static AutoCompaction periodic(Duration retention) {
     return new AutoCompaction(AutoCompaction.Mode.PERIODIC, retention.toMillis());
   }
@@ -115,7 +130,6 @@ class MemberConfigTest {
             "auto-compaction-retention", "1000",
             "pre-vote", "false",
             "leader-priority", "0",
-            "max-voters", "5",
             "event-bus", "clustered",
             "log-level", "debug",
             "log-format", "json",
@@ -141,7 +155,6 @@ class MemberConfigTest {
         .isEqualTo(new AutoCompaction(AutoCompaction.Mode.REVISION, 1_000));
     assertThat(config.preVote()).isFalse();
     assertThat(config.leaderPriority()).isZero();
-    assertThat(config.votersMax()).isEqualTo(5);
     assertThat(config.eventBus()).isEqualTo(MemberConfig.EventBus.CLUSTERED);
     assertThat(config.process().logLevel()).isEqualTo(LogLevel.DEBUG);
     assertThat(config.process().logFormat()).isEqualTo(LogFormat.JSON);
@@ -367,6 +380,7 @@ class MemberConfigTest {
         bad("auto-compaction-retention", "must be a duration", "87841h", "9".repeat(20)),
         bad("leader-priority", "must be a whole number from 0", "", "-1", "101", "high"),
         bad("max-voters", "must be a whole number of voters from 0 to 64", "", "-1", "65"),
+        bad("max-voters", "needs --discovery hazelcast", "3"),
         bad("pre-vote", "must be true or false", "", "perhaps", "2", "truee"),
         bad("auth-token", "must be simple, or jwt with", "", "jwt", "simple,ttl=5m"),
         bad("auth-token", "sign-method is one of", "jwt,sign-method=none,pub-key=/etc/passwd"),
