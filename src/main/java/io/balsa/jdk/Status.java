@@ -42,6 +42,25 @@ public final class Status {
     return status.revision();
   }
 
+  /** The number of keys in the member's store. */
+  public long keys() {
+    return store("keys");
+  }
+
+  /** The bytes of keys, latest values and leases, which count against {@link #quotaBytes}. */
+  public long liveBytes() {
+    return store("liveBytes");
+  }
+
+  /** The quota, above which the cluster refuses writes that add data. */
+  public long quotaBytes() {
+    return store("quotaBytes");
+  }
+
+  private long store(String field) {
+    return status.toJson().getJsonObject("store").getLong(field);
+  }
+
   /** The member's release of Balsa, such as {@code 0.3.0}. */
   public String version() {
     return status.version();

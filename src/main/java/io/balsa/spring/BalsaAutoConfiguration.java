@@ -1,0 +1,90 @@
+package io.balsa.spring;
+
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.ClientSettings;
+import io.balsa.jdk.MemberSettings;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * With {@code balsa.autoconfigure=member}, provides a {@link BalsaMember} from {@code
+ * balsa.member.*}; with {@code client}, a {@link BalsaStore} from {@code balsa.client.*}. A bean of
+ * the application takes precedence.
+ *
+ * <p>The bean starts when it is created and stops when it is destroyed. It is deliberately not a
+ * {@code Lifecycle}: other beans may use it in their constructors and destroy methods.
+ */
+@AutoConfiguration
+@ConditionalOnProperty(BalsaProperties.SWITCH)
+public final class BalsaAutoConfiguration {
+  private static final String MEMBER = "balsaMember";
+  private static final String STORE = "balsaStore";
+
+  BalsaAutoConfiguration() {}
+
+  @Bean(MEMBER)
+  @Lazy(false) // The cluster counts on this member, whether or not the application uses it.
+  @Conditional(OnMember.class)
+  @ConditionalOnMissingBean(BalsaStore.class)
+  BalsaMember balsaMember(Environment environment, ConfigurableListableBeanFactory beans) {
+    MemberSettings settings = new BalsaProperties(environment).member();
+    outliveExecutors(MEMBER, beans);
+    return naming("balsa.member", () -> BalsaMember.start(settings));
+  }
+
+  @Bean(STORE)
+  @ConditionalOnMissingBean
+  BalsaStore balsaStore(Environment environment, ConfigurableListableBeanFactory beans) {
+    ClientSettings settings = new BalsaProperties(environment).client();
+    outliveExecutors(STORE, beans);
+    return naming("balsa.client", () -> BalsaStore.connect(settings));
+  }
+
+  @Bean
+  EndedEventPublisher balsaEndedEventPublisher(ApplicationContext context) {
+    return new EndedEventPublisher(context);
+  }
+
+  /** An executor with await-termination runs its last tasks while the beans are destroyed. */
+  private static void outliveExecutors(String bean, ConfigurableListableBeanFactory beans) {
+    for (Class<?> type : List.of(Executor.class, TaskScheduler.class)) {
+      for (String executor : beans.getBeanNamesForType(type, false, false)) {
+        beans.registerDependentBean(bean, executor);
+      }
+    }
+  }
+
+  private static <T> T naming(String prefix, Supplier<T> start) {
+    try {
+      return start.get();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(prefix + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static final class OnMember extends SpringBootCondition {
+    @Override
+    public ConditionOutcome getMatchOutcome(
+        ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return BalsaProperties.isMember(context.getEnvironment())
+          ? ConditionOutcome.match(BalsaProperties.SWITCH + " is member")
+          : ConditionOutcome.noMatch(BalsaProperties.SWITCH + " is client");
+    }
+  }
+}

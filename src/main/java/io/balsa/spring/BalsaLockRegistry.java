@@ -1,0 +1,62 @@
+package io.balsa.spring;
+
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.FencedLock;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/**
+ * Balsa's locks for Spring Integration 6.5 and 7, also for its {@code LockRegistryLeaderInitiator}.
+ * The registry caches nothing, and a held lock is renewed in the background. Thread-safe.
+ *
+ * <p>With Spring Integration 7, inject it as {@code LockRegistry<FencedLock>} to call {@code
+ * executeLocked} with its generic signature.
+ */
+// In 6.5 the interface has no type parameter, and reflection fails on a class that supplies one.
+@SuppressWarnings("rawtypes")
+public final class BalsaLockRegistry implements LockRegistry {
+  private final Function<String, FencedLock> locks;
+
+  /**
+   * Creates a registry whose locks have a TTL of 10 s.
+   *
+   * @param balsa the member or client, which the registry does not close
+   */
+  public BalsaLockRegistry(BalsaStore balsa) {
+    locks = balsa::lock;
+  }
+
+  /**
+   * Creates a registry whose locks have another TTL.
+   *
+   * @param balsa the member or client, which the registry does not close
+   * @param ttl how long a lock outlives a holder that crashes or pauses
+   */
+  public BalsaLockRegistry(BalsaStore balsa, Duration ttl) {
+    Objects.requireNonNull(balsa, "balsa");
+    Objects.requireNonNull(ttl, "ttl");
+    locks = name -> balsa.lock(name, ttl);
+  }
+
+  /**
+   * Returns the lock for a key, without acquiring it. Keys are compared by their text, so {@code
+   * 42L} and {@code "42"} are one lock, and a key's {@code toString} must be the same in every
+   * process. Keys whose class does not override {@code toString} are compared by their serialized
+   * form.
+   *
+   * <p>The lock's name is that text, with percent signs and the characters that names may not have
+   * escaped: {@code orders/7} is {@code orders%2F7}. A name that would be empty or too long ends in
+   * a SHA-256 digest.
+   *
+   * @param lockKey any key
+   * @return a reentrant lock with a fencing token
+   * @throws IllegalArgumentException if the key neither overrides {@code toString} nor can be
+   *     serialized, so that other processes could not identify it
+   */
+  @Override
+  public FencedLock obtain(Object lockKey) {
+    return locks.apply(LockNames.of(lockKey));
+  }
+}

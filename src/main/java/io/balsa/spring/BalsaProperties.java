@@ -1,0 +1,174 @@
+package io.balsa.spring;
+
+import io.balsa.jdk.ClientSettings;
+import io.balsa.jdk.MemberSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.env.Environment;
+import org.springframework.util.unit.DataSize;
+
+/** Converts the {@code balsa.*} properties to settings, and refuses bad ones by their names. */
+final class BalsaProperties {
+  /** Turns everything on. Applications for earlier releases may own other {@code balsa.*} names. */
+  static final String SWITCH = "balsa.autoconfigure";
+
+  /** The flags of an embedded member, so that {@code BALSA_MEMBER_DATADIR} finds its dashes. */
+  static final List<String> MEMBER_NAMES =
+      List.of(
+          """
+          name data-dir listen-client-urls advertise-client-urls listen-metrics-urls
+          listen-peer-urls initial-advertise-peer-urls initial-cluster initial-cluster-state
+          initial-cluster-token discovery founders max-voters hazelcast-join hazelcast-members
+          hazelcast-service-dns hazelcast-port hazelcast-interface hazelcast-config
+          heartbeat-interval election-timeout pre-vote leader-priority request-timeout
+          watch-progress-notify-interval warning-unary-request-duration snapshot-count
+          quota-backend-bytes max-request-bytes max-txn-ops max-concurrent-streams history-bytes
+          memory-budget-bytes auto-compaction-mode auto-compaction-retention cert-file key-file
+          trusted-ca-file client-cert-auth peer-cert-file peer-key-file peer-trusted-ca-file
+          peer-client-cert-auth peer-cert-allowed-cn peer-cert-allowed-hostname cors
+          host-whitelist page-writes event-bus auth-token
+          """
+              .split("\\s+"));
+
+  static final List<String> CLIENT_NAMES =
+      List.of(
+          "endpoints",
+          "request-timeout",
+          "trusted-ca-file",
+          "cert-file",
+          "key-file",
+          "user",
+          "password");
+
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
+  private static final Pattern DURATION_NAME =
+      Pattern.compile(".*-(interval|timeout|duration|retention)");
+  private static final List<String> IN_MILLISECONDS =
+      List.of("heartbeat-interval", "election-timeout");
+
+  private final Environment environment;
+  private final PropertyGroup member;
+  private final PropertyGroup client;
+
+  BalsaProperties(Environment environment) {
+    this.environment = environment;
+    member = new PropertyGroup(environment, "balsa.member", MEMBER_NAMES);
+    client = new PropertyGroup(environment, "balsa.client", CLIENT_NAMES);
+  }
+
+  /** Whether {@code balsa.autoconfigure} asks for a member rather than a client. */
+  static boolean isMember(Environment environment) {
+    String role = environment.getProperty(SWITCH, "");
+    if (!role.matches("(?i)member|client")) {
+      throw new IllegalArgumentException(
+          SWITCH + ": found '" + role + "', expected member, client or false");
+    }
+    return role.equalsIgnoreCase("member");
+  }
+
+  private static void refuseAny(PropertyGroup group, String role) {
+    if (!group.given().isEmpty()) {
+      throw group.refused(
+          group.given().iterator().next(),
+          "must not be set with "
+              + SWITCH
+              + "="
+              + role
+              + "; an application either embeds a member or connects to a cluster");
+    }
+  }
+
+  MemberSettings member() {
+    refuseAny(client, "member");
+    MemberSettings settings = new MemberSettings();
+    for (String name : member.given()) {
+      member.get(name, value -> settings.set(name, flagValue(name, value)));
+    }
+    return settings;
+  }
+
+  /** Translates Spring's spellings. The member reads or refuses all others. */
+  private static String flagValue(String name, String value) {
+    if (value.contains("${")) { // Or every instance would be named ${HOSTNAME}.
+      throw new IllegalArgumentException("found an unresolved placeholder in '" + value + "'");
+    }
+    String text = value.strip();
+    if (name.equals("event-bus") && text.equals("false")) { // What YAML makes of off.
+      return "off";
+    }
+    try {
+      if (name.endsWith("-bytes")) {
+        return Long.toString(DataSize.parse(text.toUpperCase(Locale.ROOT)).toBytes());
+      }
+      // The unit of a plain number depends on the flag.
+      if (DURATION_NAME.matcher(name).matches() && !text.matches("[+-]?\\d+")) {
+        long millis = DurationStyle.detectAndParse(text).toMillis();
+        if (IN_MILLISECONDS.contains(name)) {
+          return Long.toString(millis);
+        }
+        return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
+      }
+      return text;
+    } catch (IllegalArgumentException | ArithmeticException notOfSpring) {
+      return text;
+    }
+  }
+
+  ClientSettings client() {
+    refuseAny(member, "client");
+    client.withoutUnknown();
+    ClientSettings settings = new ClientSettings();
+    client.get("endpoints", urls -> urls.strip().split("\\s*,\\s*")).ifPresent(settings::endpoints);
+    client.get("request-timeout", BalsaProperties::duration).ifPresent(settings::requestTimeout);
+    client.get("trusted-ca-file", Path::of).ifPresent(settings::trustedCaFile);
+    pair("cert-file", "key-file")
+        .ifPresent(files -> settings.certificate(Path.of(files.get(0)), Path.of(files.get(1))));
+    pair("user", "password").ifPresent(login -> settings.user(login.get(0), login.get(1)));
+    return settings;
+  }
+
+  /** The values of two client properties that need each other. */
+  private Optional<List<String>> pair(String first, String second) {
+    Optional<String> one = client.get(first, Function.identity());
+    Optional<String> other = client.get(second, Function.identity());
+    if (one.isPresent() != other.isPresent()) {
+      throw client.refused(first, "must be set together with balsa.client." + second);
+    }
+    return one.map(value -> List.of(value, other.orElseThrow()));
+  }
+
+  Optional<Duration> lockTtl() {
+    return onlyDuration("balsa.lock", "ttl");
+  }
+
+  Duration healthTimeout() {
+    return onlyDuration("balsa.health", "timeout").orElse(HEALTH_TIMEOUT);
+  }
+
+  private Optional<Duration> onlyDuration(String prefix, String name) {
+    return new PropertyGroup(environment, prefix, List.of(name))
+        .withoutUnknown()
+        .get(name, BalsaProperties::duration);
+  }
+
+  private static Duration duration(String text) {
+    IllegalArgumentException refusal =
+        new IllegalArgumentException(
+            "found '" + text + "', expected a positive duration such as 10s, 500ms or PT1M");
+    try {
+      Duration duration = DurationStyle.detectAndParse(text.strip());
+      if (duration.toMillis() > 0) {
+        return duration;
+      }
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      refusal.initCause(e);
+    }
+    throw refusal;
+  }
+}

@@ -1,0 +1,124 @@
+package io.balsa.spring;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+
+/**
+ * The properties under one prefix, as text, by Spring's rules of precedence and relaxed binding.
+ *
+ * <p>Spring's binder would need a class with a field for each flag, and would ignore a misspelt
+ * environment variable.
+ */
+final class PropertyGroup {
+  /** For a service named balsa-member or balsa-client, Kubernetes sets these in every pod. */
+  private static final Pattern SERVICE_VARIABLE =
+      Pattern.compile("(.*-)?(service-host|service-port(-.*)?|port(-\\d+-(tcp|udp|sctp).*)?)");
+
+  private final ConfigurationPropertyName prefix;
+  private final Map<String, String> namesByLetters = new LinkedHashMap<>();
+  private final Map<String, String> values = new TreeMap<>();
+
+  /** Reads the properties under {@code prefix}: those with these names, and any others. */
+  PropertyGroup(Environment environment, String prefix, Collection<String> names) {
+    this.prefix = ConfigurationPropertyName.of(prefix);
+    names.forEach(name -> namesByLetters.put(letters(name), name));
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      read(source).forEach(values::putIfAbsent);
+    }
+    values.replaceAll((name, value) -> environment.resolvePlaceholders(value));
+    // So that a profile can take a setting back, and ${VARIABLE:} can leave it out.
+    values.values().removeIf(String::isEmpty);
+  }
+
+  /** The values of one source. The items of a list are separated by commas. */
+  private Map<String, String> read(ConfigurationPropertySource source) {
+    Map<String, Map<Integer, String>> items = new TreeMap<>();
+    for (ConfigurationPropertyName candidate : candidates(source)) {
+      ConfigurationProperty property = source.getConfigurationProperty(candidate);
+      if (property == null) {
+        continue;
+      }
+      List<String> words = words(candidate);
+      boolean isItem = words.size() > 1 && words.get(words.size() - 1).matches("\\d{1,9}");
+      int index = isItem ? Integer.parseInt(words.remove(words.size() - 1)) : 0;
+      String spelling = String.join("-", words);
+      String name = namesByLetters.get(letters(spelling));
+      if (name != null || !SERVICE_VARIABLE.matcher(spelling).matches()) {
+        items
+            .computeIfAbsent(name == null ? spelling : name, none -> new TreeMap<>())
+            .putIfAbsent(index, property.getValue().toString());
+      }
+    }
+    Map<String, String> texts = new TreeMap<>();
+    items.forEach((name, list) -> texts.put(name, String.join(",", list.values())));
+    return texts;
+  }
+
+  private Set<ConfigurationPropertyName> candidates(ConfigurationPropertySource source) {
+    Set<ConfigurationPropertyName> candidates = new LinkedHashSet<>();
+    // Not every source can list its properties.
+    namesByLetters.values().forEach(name -> candidates.add(prefix.append(name)));
+    if (source instanceof IterableConfigurationPropertySource listed) {
+      listed.stream().filter(prefix::isAncestorOf).forEach(candidates::add);
+    }
+    return candidates;
+  }
+
+  private List<String> words(ConfigurationPropertyName name) {
+    List<String> words = new ArrayList<>();
+    for (int i = prefix.getNumberOfElements(); i < name.getNumberOfElements(); i++) {
+      words.add(name.getElement(i, Form.DASHED));
+    }
+    return words;
+  }
+
+  private static String letters(String name) {
+    return name.replace("-", "");
+  }
+
+  /** The names of the properties that are set, known or not, without the prefix. */
+  Set<String> given() {
+    return values.keySet();
+  }
+
+  /** Refuses any property that is not among the names. */
+  PropertyGroup withoutUnknown() {
+    for (String name : given()) {
+      if (!namesByLetters.containsValue(name)) {
+        throw refused(
+            name,
+            "unknown property, expected one of " + String.join(", ", namesByLetters.values()));
+      }
+    }
+    return this;
+  }
+
+  /** The property as {@code reader} converts it; a refusal gets the property's name. */
+  <T> Optional<T> get(String name, Function<String, T> reader) {
+    try {
+      return Optional.ofNullable(values.get(name)).map(reader);
+    } catch (IllegalArgumentException e) {
+      throw refused(name, e.getMessage());
+    }
+  }
+
+  IllegalArgumentException refused(String name, String rule) {
+    return new IllegalArgumentException(prefix + "." + name + ": " + rule);
+  }
+}

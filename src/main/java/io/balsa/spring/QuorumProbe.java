@@ -1,0 +1,65 @@
+package io.balsa.spring;
+
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.Status;
+import io.balsa.jdk.Txn;
+import io.balsa.jdk.TxnResult;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The health check, without the health types, which differ between Spring Boot 3 and 4. */
+final class QuorumProbe {
+  /** The status, UP or DOWN, and its details. */
+  record Result(String status, Map<String, Object> details) {}
+
+  private final BalsaStore balsa;
+  private final Duration timeout;
+
+  QuorumProbe(BalsaStore balsa, Duration timeout) {
+    this.balsa = balsa;
+    this.timeout = timeout;
+  }
+
+  /** Blocks for at most the timeout. In WebFlux, Spring Boot calls it off the event loops. */
+  Result run() {
+    long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
+    // A linearizable read that needs no permission for any key.
+    CompletableFuture<TxnResult> read = balsa.txnAsync(new Txn()).toCompletableFuture();
+    CompletableFuture<Status> status = balsa.statusAsync().toCompletableFuture();
+    Map<String, Object> details = new LinkedHashMap<>();
+    try {
+      describe(await(status, deadline), details);
+      details.put("revision", await(read, deadline).revision());
+      return new Result("UP", details);
+    } catch (TimeoutException e) {
+      String missing = details.isEmpty() ? "no member" : "no quorum";
+      details.put("error", missing + " answered within " + timeout.toMillis() + " ms");
+    } catch (ExecutionException e) {
+      details.put("error", Objects.toString(e.getCause().getMessage(), e.getCause().toString()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      details.put("error", "the health check was interrupted");
+    }
+    return new Result("DOWN", details);
+  }
+
+  private static void describe(Status status, Map<String, Object> details) {
+    details.put("member", status.name());
+    details.put("leader", status.isLeader());
+    details.put("version", status.version());
+    if (!status.warnings().isEmpty()) {
+      details.put("warnings", status.warnings());
+    }
+  }
+
+  private static <T> T await(CompletableFuture<T> call, long deadline)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return call.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+}

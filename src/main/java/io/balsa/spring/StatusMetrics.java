@@ -1,0 +1,86 @@
+package io.balsa.spring;
+
+import io.balsa.client.BalsaException;
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.Status;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToDoubleFunction;
+
+/** Gauges of a status that is sampled in the background, so that a scrape never waits for Balsa. */
+final class StatusMetrics implements MeterBinder, AutoCloseable {
+  private static final long MEMBER_INTERVAL_SECONDS = 1;
+  private static final long CLIENT_INTERVAL_SECONDS = 5; // A cluster may have many clients.
+
+  private final BalsaStore balsa;
+  private final AtomicBoolean isSampling = new AtomicBoolean();
+  private final ScheduledExecutorService sampler =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "balsa-metrics");
+            thread.setDaemon(true);
+            return thread;
+          });
+  private volatile Status status; // Null unless the last sample succeeded.
+
+  StatusMetrics(BalsaStore balsa) {
+    this.balsa = balsa;
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    boolean isMember = balsa instanceof BalsaMember;
+    gauge(
+        registry,
+        "balsa.has.leader",
+        "1 if the member knows a leader",
+        s -> s.leaderId().isPresent() ? 1 : 0);
+    if (isMember) {
+      gauge(registry, "balsa.is.leader", "1 if the member leads", s -> s.isLeader() ? 1 : 0);
+    }
+    gauge(registry, "balsa.term", "Raft term, which grows with each election", Status::term);
+    gauge(registry, "balsa.revision", "Revision of the store", Status::revision);
+    gauge(registry, "balsa.keys", "Keys in the store", Status::keys);
+    gauge(
+        registry,
+        "balsa.quota.usage",
+        "Live data as a fraction of the quota",
+        s -> (double) s.liveBytes() / s.quotaBytes());
+    gauge(registry, "balsa.warnings", "Problems that need an operator", s -> s.warnings().size());
+    if (!isSampling.getAndSet(true)) { // An application may have several registries, or none.
+      long interval = isMember ? MEMBER_INTERVAL_SECONDS : CLIENT_INTERVAL_SECONDS;
+      sampler.scheduleWithFixedDelay(this::sample, 0, interval, TimeUnit.SECONDS);
+    }
+  }
+
+  private void gauge(
+      MeterRegistry registry, String name, String description, ToDoubleFunction<Status> value) {
+    Gauge.builder(name, this, metrics -> metrics.read(value))
+        .description(description)
+        .register(registry);
+  }
+
+  private double read(ToDoubleFunction<Status> value) {
+    Status last = status;
+    return last == null ? Double.NaN : value.applyAsDouble(last);
+  }
+
+  private void sample() {
+    try {
+      status = balsa.status();
+    } catch (BalsaException e) { // The health indicator tells why.
+      status = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    sampler.shutdownNow();
+  }
+}

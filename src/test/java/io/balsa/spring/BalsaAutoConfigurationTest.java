@@ -1,0 +1,209 @@
+package io.balsa.spring;
+
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.kit.Ports;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.integration.support.locks.DefaultLockRegistry;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+class BalsaAutoConfigurationTest {
+  private static final String BOOT_3_HEALTH = "org.springframework.boot.actuate";
+  private static final String BOOT_4_HEALTH = "org.springframework.boot.health";
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"balsa.enabled=true", "balsa.autoconfigure=false"})
+  void leavesAnApplicationWithItsOwnPropertiesAlone(String property) {
+    Contexts.plain()
+        .withPropertyValues(
+            property, "balsa.member.nickname=one", "balsa.client.endpoints=" + Ports.freeUrl())
+        .run(
+            context ->
+                assertThat(context.getBeanDefinitionNames())
+                    .noneMatch(name -> name.contains("balsa")));
+  }
+
+  @Test
+  void memberServesBeansFromConstructionToDestruction() {
+    List<String> read = new CopyOnWriteArrayList<>();
+    Contexts.member(directory)
+        .withBean(EarlyAndLateWriter.class)
+        .run(
+            context ->
+                assertThat(context.getBean(BalsaMember.class).get("constructed")).isPresent());
+
+    // The directory is free again, and a lazy application starts its member too.
+    Contexts.member(directory)
+        .withInitializer(
+            context ->
+                context.addBeanFactoryPostProcessor(
+                    new LazyInitializationBeanFactoryPostProcessor()))
+        .run(
+            context -> {
+              assertThat(context.getBeanFactory().containsSingleton("balsaMember")).isTrue();
+              context.getBean(BalsaStore.class).list("d").forEach(item -> read.add(item.key()));
+            });
+
+    assertThat(read).containsExactly("destroyed");
+  }
+
+  static final class EarlyAndLateWriter implements DisposableBean {
+    private final BalsaStore balsa;
+
+    EarlyAndLateWriter(BalsaStore balsa) {
+      this.balsa = balsa;
+      balsa.put("constructed", "");
+    }
+
+    @Override
+    public void destroy() {
+      balsa.put("destroyed", "");
+    }
+  }
+
+  @Test
+  void taskThatAnExecutorAwaitsFinishesBeforeTheMemberStops() {
+    List<Long> revisions = new CopyOnWriteArrayList<>();
+    ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+    scheduler.setWaitForTasksToCompleteOnShutdown(true);
+    scheduler.setAwaitTerminationSeconds(30);
+    Contexts.member(directory)
+        // Created before the member, so Spring would destroy it after the member.
+        .withBean(ThreadPoolTaskScheduler.class, () -> scheduler)
+        .run(
+            context -> {
+              BalsaStore balsa = context.getBean(BalsaStore.class);
+              CountDownLatch isRunning = new CountDownLatch(1);
+              scheduler.execute(
+                  () -> {
+                    isRunning.countDown();
+                    until(() -> scheduler.getScheduledExecutor().isShutdown());
+                    revisions.add(balsa.put("last", ""));
+                  });
+              isRunning.await();
+            });
+
+    assertThat(revisions).hasSize(1);
+  }
+
+  @Test
+  void beansOfTheApplicationWin() {
+    Contexts.member(directory)
+        .withBean("own", BalsaStore.class, () -> BalsaStore.connect(Ports.freeUrl()))
+        .withBean(DefaultLockRegistry.class)
+        .withBean("balsaHealthIndicator", String.class, () -> "own")
+        .run(
+            context -> {
+              assertThat(context).getBeanNames(BalsaStore.class).containsExactly("own");
+              assertThat(context).hasSingleBean(LockRegistry.class);
+              assertThat(context).doesNotHaveBean(HealthIndicator.class);
+              assertThat(context).hasSingleBean(MeterBinder.class);
+            });
+
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void needsNeitherActuatorNorMicrometerNorIntegration() {
+    Contexts.client(Ports.freeUrl())
+        .withClassLoader(
+            new FilteredClassLoader(
+                BOOT_3_HEALTH, BOOT_4_HEALTH, "io.micrometer", "org.springframework.integration"))
+        .run(
+            context ->
+                assertThat(context.getBeanDefinitionNames())
+                    .filteredOn(name -> name.startsWith("balsa"))
+                    .containsExactlyInAnyOrder("balsaStore", "balsaEndedEventPublisher"));
+  }
+
+  @Test
+  void reportsHealthByTheTypesOfSpringBoot3() {
+    Contexts.client(Ports.freeUrl())
+        .withPropertyValues("balsa.health.timeout=1ms")
+        .withClassLoader(new FilteredClassLoader(BOOT_4_HEALTH))
+        .run(
+            context ->
+                assertThat(
+                        context
+                            .getBean(org.springframework.boot.actuate.health.HealthIndicator.class)
+                            .health()
+                            .getStatus()
+                            .getCode())
+                    .isEqualTo("DOWN"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"balsa, defaults, true", "defaults, balsa, false"})
+  void healthIsSwitchedLikeEveryIndicator(String on, String off, boolean isPresent) {
+    Contexts.client(Ports.freeUrl())
+        .withPropertyValues(
+            "management.health." + on + ".enabled=true",
+            "management.health." + off + ".enabled=false")
+        .run(
+            context ->
+                assertThat(context.containsBean("balsaHealthIndicator")).isEqualTo(isPresent));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          balsa.autoconfigure=true        | balsa.autoconfigure: found 'true', expected member, client
+          balsa.autoconfigure=client      | balsa.member.data-dir: must not be set with
+          balsa.client.user=ann           | balsa.client.user: must not be set with
+          balsa.member.data-dri=x         | balsa.member.data-dri: options: unknown option 'dataDri', did you mean dataDir?
+          balsa.member.log-level=debug    | an application configures logging
+          balsa.member.name=${NO_SUCH}    | balsa.member.name: found an unresolved placeholder
+          balsa.member.history-bytes=much | balsa.member: historyBytes
+          """)
+  void refusesBadMemberProperties(String property, String message) {
+    Contexts.member(directory)
+        .withPropertyValues(property)
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          balsa.client.pasword=secret     | balsa.client.pasword: unknown property, expected one of
+          balsa.client.password=secret    | must be set together with balsa.client.password
+          balsa.client.request-timeout=0s | balsa.client.request-timeout: found '0s', expected a positive
+          balsa.client.endpoints=ftp://x  | balsa.client: endpoint
+          balsa.lock.ttl=soon             | balsa.lock.ttl: found 'soon'
+          balsa.health.timout=1s          | balsa.health.timout: unknown property, expected one of timeout
+          """)
+  void refusesBadClientProperties(String property, String message) {
+    Contexts.client(Ports.freeUrl())
+        .withPropertyValues(property)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining(message)
+                    .hasMessageNotContaining("secret"));
+  }
+}
