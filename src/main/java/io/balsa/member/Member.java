@@ -460,10 +460,10 @@ public final class Member {
     // Instances share a port, but each would pick a free one for port 0.
     boolean anyPort = config.listenClientUrls().stream().anyMatch(address -> address.port() == 0);
     int instances = anyPort ? 1 : Runtime.getRuntime().availableProcessors();
-    ApiOptions api = options.api(tls, instances);
-    api.registry()
-        .getPrometheusRegistry()
-        .register(new PeerMetrics(() -> verticles.peers().stats()));
+    ApiOptions api =
+        options
+            .api(tls, instances)
+            .withMoreMetrics(new PeerMetrics(() -> verticles.peers().stats()));
     return verticles
         .deployApis(api, instances)
         .onSuccess(done -> tls.useForClients(verticles.api()::renew))

@@ -7,6 +7,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The client port and its limits. The package description says what each protects.
@@ -18,6 +19,7 @@ import java.util.List;
  * @param signedTokens checks tokens that are signed; null if the members store the tokens
  * @param version the version of Balsa to show
  * @param registry counts requests; {@code /metrics} shows it
+ * @param moreMetrics adds to {@code /metrics} at each scrape, on any thread
  */
 public record ApiOptions(
     List<Endpoint> listen,
@@ -29,7 +31,8 @@ public record ApiOptions(
     WebAccess web,
     SignedTokens signedTokens,
     String version,
-    PrometheusMeterRegistry registry) {
+    PrometheusMeterRegistry registry,
+    Consumer<MetricsText> moreMetrics) {
   /**
    * Limits on one request.
    *
@@ -112,7 +115,8 @@ public record ApiOptions(
         WebAccess.OWN_PAGES,
         null,
         version,
-        registry);
+        registry,
+        none -> {});
   }
 
   /** The same with other limits on what one request may ask. */
@@ -163,19 +167,65 @@ public record ApiOptions(
 
   private ApiOptions with(RequestLimits limits, Timeouts times, FlightLimits flight) {
     return new ApiOptions(
-        listen, tls, limits, times, flight, memory, web, signedTokens, version, registry);
+        listen,
+        tls,
+        limits,
+        times,
+        flight,
+        memory,
+        web,
+        signedTokens,
+        version,
+        registry,
+        moreMetrics);
   }
 
   /** The same with signed tokens; null if the members store the tokens. */
   public ApiOptions withSignedTokens(SignedTokens tokens) {
     return new ApiOptions(
-        listen, tls, request, timeouts, inFlight, memory, web, tokens, version, registry);
+        listen,
+        tls,
+        request,
+        timeouts,
+        inFlight,
+        memory,
+        web,
+        tokens,
+        version,
+        registry,
+        moreMetrics);
   }
 
   /** The same for other web pages. */
   public ApiOptions withWebAccess(WebAccess allowed) {
     return new ApiOptions(
-        listen, tls, request, timeouts, inFlight, memory, allowed, signedTokens, version, registry);
+        listen,
+        tls,
+        request,
+        timeouts,
+        inFlight,
+        memory,
+        allowed,
+        signedTokens,
+        version,
+        registry,
+        moreMetrics);
+  }
+
+  /** The same, with metrics from outside the client port. */
+  public ApiOptions withMoreMetrics(Consumer<MetricsText> more) {
+    return new ApiOptions(
+        listen,
+        tls,
+        request,
+        timeouts,
+        inFlight,
+        memory,
+        web,
+        signedTokens,
+        version,
+        registry,
+        more);
   }
 
   /** The user of a token; null for no token. */
@@ -195,6 +245,16 @@ public record ApiOptions(
     long bodyBytes = 2L * request.maxBytes; // A transaction in base64.
     PortMemory shares = new PortMemory(requestBytes, answerBytes, watchBytes, loops, bodyBytes);
     return new ApiOptions(
-        listen, tls, request, timeouts, inFlight, shares, web, signedTokens, version, registry);
+        listen,
+        tls,
+        request,
+        timeouts,
+        inFlight,
+        shares,
+        web,
+        signedTokens,
+        version,
+        registry,
+        moreMetrics);
   }
 }

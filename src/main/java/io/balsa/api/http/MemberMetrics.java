@@ -11,24 +11,12 @@ import io.balsa.engine.request.Reply.Progress;
 import io.balsa.engine.request.Reply.Share;
 import io.balsa.engine.request.Reply.Wal;
 import io.balsa.engine.request.Reply.Warning;
+import io.balsa.port.ApiOptions;
+import io.balsa.port.MetricsText;
+import io.balsa.port.MetricsText.Bucket;
+import io.balsa.port.MetricsText.Sample;
 import io.balsa.protocol.HexId;
-import io.prometheus.metrics.config.EscapingScheme;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.vertx.core.buffer.Buffer;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -39,12 +27,10 @@ import java.util.function.ToLongFunction;
  * under both names.
  */
 final class MemberMetrics {
-  static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
-
   private static final double MICROS_PER_SECOND = 1e6;
   private static final double MILLIS_PER_SECOND = 1e3;
 
-  private final List<MetricSnapshot> metrics = new ArrayList<>();
+  private final MetricsText metrics = new MetricsText();
 
   private MemberMetrics() {}
 
@@ -53,11 +39,11 @@ final class MemberMetrics {
    *
    * @param status null if the replica did not answer
    */
-  static Buffer page(MemberStatus status, String version, PrometheusRegistry registry) {
+  static Buffer page(MemberStatus status, ApiOptions options) {
     MemberMetrics page = new MemberMetrics();
     page.gauge("balsa_answers", "Whether the replica responded to this scrape", status != null);
     if (status != null) {
-      page.consensus(status, version);
+      page.consensus(status, options.version());
       page.agreement(status);
       page.store(status);
       page.memory(status.memory());
@@ -65,39 +51,34 @@ final class MemberMetrics {
       page.counters(status.counters());
       page.surroundings(status);
     }
-    registry.scrape().forEach(page.metrics::add);
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    try {
-      PrometheusTextFormatWriter.create()
-          .write(text, new MetricSnapshots(page.metrics), EscapingScheme.DEFAULT);
-    } catch (IOException e) {
-      throw new UncheckedIOException("writes to memory only", e);
-    }
-    return Buffer.buffer(text.toByteArray());
+    options.moreMetrics().accept(page.metrics);
+    return Buffer.buffer(page.metrics + options.registry().scrape());
   }
 
   private void consensus(MemberStatus status, String version) {
     String self = HexId.format(status.self().id());
-    Labels identity =
-        Labels.of(
-            "cluster",
-            HexId.format(status.clusterId()),
-            "member",
-            self,
-            "name",
-            status.self().name(),
-            "version",
-            version);
-    labelled("balsa_info", "Cluster, member, name and version, as labels", identity);
-    labelled("etcd_server_id", "Id of this member, as a label", Labels.of("server_id", self));
+    labelled(
+        "balsa_info",
+        "Cluster, member, name and version, as labels",
+        "cluster",
+        HexId.format(status.clusterId()),
+        "member",
+        self,
+        "name",
+        status.self().name(),
+        "version",
+        version);
+    labelled("etcd_server_id", "Id of this member, as a label", "server_id", self);
     labelled(
         "etcd_server_version",
         "Version of etcd that this member is compatible with, as a label",
-        Labels.of("server_version", EtcdVersion.SERVER));
+        "server_version",
+        EtcdVersion.SERVER);
     labelled(
         "etcd_cluster_version",
         "Version of etcd that the cluster is compatible with, as a label",
-        Labels.of("cluster_version", EtcdVersion.CLUSTER.replaceFirst("\\.0$", "")));
+        "cluster_version",
+        EtcdVersion.CLUSTER.replaceFirst("\\.0$", ""));
     gauge(
         "balsa_has_leader",
         "etcd_server_has_leader",
@@ -219,20 +200,16 @@ final class MemberMetrics {
         "balsa_memory_index_limit_bytes",
         "Smallest index share among the members; beyond it puts are refused",
         memory.indexBytesMax());
-    GaugeSnapshot.Builder limits =
-        GaugeSnapshot.builder()
-            .name("balsa_memory_share_limit_bytes")
-            .help("Size of this share of the memory budget");
-    GaugeSnapshot.Builder uses =
-        GaugeSnapshot.builder()
-            .name("balsa_memory_share_used_bytes")
-            .help("Bytes used in this share of the memory budget");
+    List<Sample> limits = new ArrayList<>();
+    List<Sample> uses = new ArrayList<>();
     for (Share share : memory.shares()) {
-      limits.dataPoint(point(share.limitBytes(), "share", share.name()));
-      share.usedBytes().ifPresent(bytes -> uses.dataPoint(point(bytes, "share", share.name())));
+      limits.add(Sample.of(share.limitBytes(), "share", share.name()));
+      share.usedBytes().ifPresent(bytes -> uses.add(Sample.of(bytes, "share", share.name())));
     }
-    metrics.add(limits.build());
-    metrics.add(uses.build());
+    metrics.gauge(
+        "balsa_memory_share_limit_bytes", "Size of this share of the memory budget", limits);
+    metrics.gauge(
+        "balsa_memory_share_used_bytes", "Bytes used in this share of the memory budget", uses);
     ResidentMemory.bytes()
         .ifPresent(
             bytes -> gauge("process_resident_memory_bytes", "Resident memory in bytes", bytes));
@@ -242,33 +219,25 @@ final class MemberMetrics {
     counter("balsa_wal_fsyncs_total", "WAL fsync calls", wal.fsyncs());
     counter("balsa_wal_entries_total", "Entries written to the log", wal.entries());
     counter("balsa_wal_bytes_total", "Bytes written to the log", wal.bytes());
-    metrics.add(
-        GaugeSnapshot.builder()
-            .name("balsa_wal_fsync_seconds")
-            .help("WAL fsync latency since startup")
-            .dataPoint(point(wal.fsyncMicrosP50() / MICROS_PER_SECOND, "quantile", "0.5"))
-            .dataPoint(point(wal.fsyncMicrosP99() / MICROS_PER_SECOND, "quantile", "0.99"))
-            .dataPoint(point(wal.fsyncMicrosMax() / MICROS_PER_SECOND, "quantile", "1"))
-            .build());
-    ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
+    metrics.gauge(
+        "balsa_wal_fsync_seconds",
+        "WAL fsync latency since startup",
+        List.of(
+            Sample.of(wal.fsyncMicrosP50() / MICROS_PER_SECOND, "quantile", "0.5"),
+            Sample.of(wal.fsyncMicrosP99() / MICROS_PER_SECOND, "quantile", "0.99"),
+            Sample.of(wal.fsyncMicrosMax() / MICROS_PER_SECOND, "quantile", "1")));
+    List<Bucket> buckets = new ArrayList<>();
     long millis = 1;
-    long before = 0;
     for (long within : wal.fsyncsWithin()) {
-      buckets.bucket(millis / MILLIS_PER_SECOND, within - before);
-      before = within;
+      buckets.add(new Bucket(millis / MILLIS_PER_SECOND, within));
       millis *= 2;
     }
-    buckets.bucket(Double.POSITIVE_INFINITY, wal.fsyncs() - before);
-    metrics.add(
-        HistogramSnapshot.builder()
-            .name("etcd_disk_wal_fsync_duration_seconds")
-            .help("WAL fsync latency")
-            .dataPoint(
-                HistogramDataPointSnapshot.builder()
-                    .classicHistogramBuckets(buckets.build())
-                    .sum(wal.fsyncMicrosSum() / MICROS_PER_SECOND)
-                    .build())
-            .build());
+    metrics.histogram(
+        "etcd_disk_wal_fsync_duration_seconds",
+        "WAL fsync latency",
+        buckets,
+        wal.fsyncs(),
+        wal.fsyncMicrosSum() / MICROS_PER_SECOND);
   }
 
   private void counters(Counters counters) {
@@ -312,50 +281,48 @@ final class MemberMetrics {
 
   /** All warnings that a member can give are there, so that an alert on one has a series. */
   private void surroundings(MemberStatus status) {
-    GaugeSnapshot.Builder warnings =
-        GaugeSnapshot.builder()
-            .name("balsa_warning")
-            .help("Whether this warning is active; see /v1/status for details");
+    List<Sample> warnings = new ArrayList<>();
     for (String name : Warning.NAMES) {
       boolean isGiven = status.warnings().stream().anyMatch(given -> given.name().equals(name));
-      warnings.dataPoint(point(isGiven ? 1 : 0, "warning", name));
+      warnings.add(Sample.of(isGiven ? 1 : 0, "warning", name));
     }
-    metrics.add(warnings.build());
-    GaugeSnapshot.Builder certificates =
-        GaugeSnapshot.builder()
-            .name("balsa_certificate_expiry_seconds")
-            .help("Expiry of this port's certificate, in Unix time");
+    metrics.gauge(
+        "balsa_warning", "Whether this warning is active; see /v1/status for details", warnings);
+    List<Sample> certificates = new ArrayList<>();
     for (Certificate certificate : status.surroundings().certificates()) {
-      certificates.dataPoint(
-          point(certificate.endsMillis() / MILLIS_PER_SECOND, "port", certificate.port()));
+      certificates.add(
+          Sample.of(certificate.endsMillis() / MILLIS_PER_SECOND, "port", certificate.port()));
     }
-    GaugeSnapshot.Builder clocks =
-        GaugeSnapshot.builder()
-            .name("balsa_clock_offset_seconds")
-            .help("Clock skew: how far the peer's clock is ahead of this member's");
-    GaugeSnapshot.Builder connections =
-        GaugeSnapshot.builder()
-            .name("balsa_peer_connected")
-            .help("Whether this member is connected to the peer");
+    metrics.gauge(
+        "balsa_certificate_expiry_seconds",
+        "Expiry of this port's certificate, in Unix time",
+        certificates);
+    List<Sample> clocks = new ArrayList<>();
+    List<Sample> connections = new ArrayList<>();
     for (Link link : status.surroundings().links()) {
       String member = HexId.format(link.member());
-      clocks.dataPoint(point(link.clockAheadMillis() / MILLIS_PER_SECOND, "member", member));
-      connections.dataPoint(point(link.connected() ? 1 : 0, "member", member));
+      clocks.add(Sample.of(link.clockAheadMillis() / MILLIS_PER_SECOND, "member", member));
+      connections.add(Sample.of(link.connected() ? 1 : 0, "member", member));
     }
-    List.of(certificates, clocks, connections).forEach(metric -> metrics.add(metric.build()));
+    metrics.gauge(
+        "balsa_clock_offset_seconds",
+        "Clock skew: how far the peer's clock is ahead of this member's",
+        clocks);
+    metrics.gauge(
+        "balsa_peer_connected", "Whether this member is connected to the peer", connections);
   }
 
   private void members(
       String name, String help, List<Progress> members, ToLongFunction<Progress> value) {
-    GaugeSnapshot.Builder metric = GaugeSnapshot.builder().name(name).help(help);
+    List<Sample> samples = new ArrayList<>();
     for (Progress member : members) {
-      metric.dataPoint(point(value.applyAsLong(member), "member", HexId.format(member.member())));
+      samples.add(Sample.of(value.applyAsLong(member), "member", HexId.format(member.member())));
     }
-    metrics.add(metric.build());
+    metrics.gauge(name, help, samples);
   }
 
-  private void labelled(String name, String help, Labels labels) {
-    gauge(name, help, GaugeDataPointSnapshot.builder().value(1).labels(labels).build());
+  private void labelled(String name, String help, String... labels) {
+    metrics.gauge(name, help, List.of(Sample.of(1, labels)));
   }
 
   private void gauge(String name, String etcdName, String help, long value) {
@@ -368,15 +335,7 @@ final class MemberMetrics {
   }
 
   private void gauge(String name, String help, long value) {
-    gauge(name, help, point(value));
-  }
-
-  private void gauge(String name, String help, GaugeDataPointSnapshot point) {
-    metrics.add(GaugeSnapshot.builder().name(name).help(help).dataPoint(point).build());
-  }
-
-  private static GaugeDataPointSnapshot point(double value, String... labels) {
-    return GaugeDataPointSnapshot.builder().value(value).labels(Labels.of(labels)).build();
+    metrics.gauge(name, help, List.of(Sample.of(value)));
   }
 
   private void counter(String name, String etcdName, String help, long value) {
@@ -385,11 +344,6 @@ final class MemberMetrics {
   }
 
   private void counter(String name, String help, long value) {
-    metrics.add(
-        CounterSnapshot.builder()
-            .name(name)
-            .help(help)
-            .dataPoint(CounterDataPointSnapshot.builder().value(value).build())
-            .build());
+    metrics.counter(name, help, List.of(Sample.of(value)));
   }
 }

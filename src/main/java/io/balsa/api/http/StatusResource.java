@@ -9,6 +9,7 @@ import io.balsa.engine.request.Reply.MemberStatus;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.port.EventLoopState;
+import io.balsa.port.MetricsText;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
@@ -145,11 +146,9 @@ final class StatusResource {
         reply ->
             exchange.reply(
                 OK,
-                MemberMetrics.CONTENT_TYPE,
+                MetricsText.CONTENT_TYPE,
                 MemberMetrics.page(
-                    reply instanceof Reply.Status known ? known.status() : null,
-                    loop.options().version(),
-                    loop.options().registry().getPrometheusRegistry())));
+                    reply instanceof Reply.Status known ? known.status() : null, loop.options())));
   }
 
   private void probe(

@@ -1,13 +1,9 @@
 package io.balsa.verticle.peer;
 
-import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.balsa.port.MetricsText;
+import io.balsa.port.MetricsText.Sample;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -16,80 +12,54 @@ import java.util.function.ToLongFunction;
  *
  * @param stats called at each scrape, on any thread
  */
-public record PeerMetrics(Supplier<List<PeerStats>> stats) implements MultiCollector {
+public record PeerMetrics(Supplier<List<PeerStats>> stats) implements Consumer<MetricsText> {
+  private static final String SENT = "Bytes sent to the peer";
+  private static final String RECEIVED = "Bytes received from the peer";
+  private static final String DROPPED =
+      "Raft messages to the peer that were dropped before they were sent";
+
   @Override
-  public MetricSnapshots collect() {
+  public void accept(MetricsText metrics) {
     List<PeerStats> peers = stats.get();
-    return MetricSnapshots.of(
-        counter("sent_bytes", "Bytes sent to the peer", peers, PeerStats::bytesSent),
-        counter("received_bytes", "Bytes received from the peer", peers, PeerStats::bytesReceived),
-        counter("sent_messages", "Raft messages sent to the peer", peers, PeerStats::messagesSent),
-        counter(
-            "received_messages",
-            "Raft messages received from the peer",
-            peers,
-            PeerStats::messagesReceived),
-        counter(
-            "dropped_messages",
-            "Raft messages to the peer that were dropped before they were sent",
-            peers,
-            PeerStats::messagesDropped),
-        counter(
-            "etcd_network_peer_sent_bytes_total",
-            "Bytes sent to the peer",
-            "To",
-            peers,
-            PeerStats::bytesSent),
-        counter(
-            "etcd_network_peer_received_bytes_total",
-            "Bytes received from the peer",
-            "From",
-            peers,
-            PeerStats::bytesReceived),
-        counter(
-            "etcd_network_peer_sent_failures_total",
-            "Raft messages to the peer that were dropped before they were sent",
-            "To",
-            peers,
-            PeerStats::messagesDropped),
-        snapshots(peers));
+    metrics.counter(
+        "balsa_peer_sent_bytes_total", SENT, samples(peers, "member", PeerStats::bytesSent));
+    metrics.counter(
+        "balsa_peer_received_bytes_total",
+        RECEIVED,
+        samples(peers, "member", PeerStats::bytesReceived));
+    metrics.counter(
+        "balsa_peer_sent_messages_total",
+        "Raft messages sent to the peer",
+        samples(peers, "member", PeerStats::messagesSent));
+    metrics.counter(
+        "balsa_peer_received_messages_total",
+        "Raft messages received from the peer",
+        samples(peers, "member", PeerStats::messagesReceived));
+    metrics.counter(
+        "balsa_peer_dropped_messages_total",
+        DROPPED,
+        samples(peers, "member", PeerStats::messagesDropped));
+    metrics.counter(
+        "etcd_network_peer_sent_bytes_total", SENT, samples(peers, "To", PeerStats::bytesSent));
+    metrics.counter(
+        "etcd_network_peer_received_bytes_total",
+        RECEIVED,
+        samples(peers, "From", PeerStats::bytesReceived));
+    metrics.counter(
+        "etcd_network_peer_sent_failures_total",
+        DROPPED,
+        samples(peers, "To", PeerStats::messagesDropped));
+    // A gauge, though etcd has named it like a counter.
+    metrics.gauge(
+        "etcd_network_snapshot_send_inflights_total",
+        "Snapshots that are being sent to the peer",
+        samples(peers, "To", peer -> peer.isSentSnapshot() ? 1 : 0));
   }
 
-  /** A gauge, though etcd has named it like a counter. */
-  private static GaugeSnapshot snapshots(List<PeerStats> peers) {
-    GaugeSnapshot.Builder metric =
-        GaugeSnapshot.builder()
-            .name("etcd_network_snapshot_send_inflights_total")
-            .help("Snapshots that are being sent to the peer");
-    for (PeerStats peer : peers) {
-      metric.dataPoint(
-          GaugeDataPointSnapshot.builder()
-              .labels(Labels.of("To", Long.toHexString(peer.member())))
-              .value(peer.isSentSnapshot() ? 1 : 0)
-              .build());
-    }
-    return metric.build();
-  }
-
-  private static CounterSnapshot counter(
-      String name, String help, List<PeerStats> peers, ToLongFunction<PeerStats> value) {
-    return counter("balsa_peer_" + name + "_total", help, "member", peers, value);
-  }
-
-  private static CounterSnapshot counter(
-      String name,
-      String help,
-      String label,
-      List<PeerStats> peers,
-      ToLongFunction<PeerStats> value) {
-    CounterSnapshot.Builder metric = CounterSnapshot.builder().name(name).help(help);
-    for (PeerStats peer : peers) {
-      metric.dataPoint(
-          CounterDataPointSnapshot.builder()
-              .labels(Labels.of(label, Long.toHexString(peer.member())))
-              .value(value.applyAsLong(peer))
-              .build());
-    }
-    return metric.build();
+  private static List<Sample> samples(
+      List<PeerStats> peers, String label, ToLongFunction<PeerStats> value) {
+    return peers.stream()
+        .map(peer -> Sample.of(value.applyAsLong(peer), label, Long.toHexString(peer.member())))
+        .toList();
   }
 }

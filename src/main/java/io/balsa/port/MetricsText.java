@@ -1,0 +1,93 @@
+package io.balsa.port;
+
+import java.util.List;
+
+/**
+ * Metrics in the Prometheus text format, version 0.0.4.
+ *
+ * <p>Balsa does not use the Prometheus client for its own figures. An application's BOM chooses the
+ * version of that library, its writers differ between versions, and some reject names that
+ * dashboards expect, such as a gauge that ends in {@code _info} or {@code _total}.
+ */
+public final class MetricsText {
+  /** The media type of the format. */
+  public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+  private final StringBuilder text = new StringBuilder();
+
+  /**
+   * One series of a metric.
+   *
+   * @param labels names and values in turn
+   */
+  public record Sample(double value, List<String> labels) {
+    /** A sample with these label names and values, in turn. */
+    public static Sample of(double value, String... labels) {
+      return new Sample(value, List.of(labels));
+    }
+  }
+
+  /**
+   * A histogram's observations up to a bound.
+   *
+   * @param count cumulative: includes the buckets with lower bounds
+   */
+  public record Bucket(double upperBound, long count) {}
+
+  /** Adds a gauge, unless it has no samples. */
+  public void gauge(String name, String help, List<Sample> samples) {
+    metric(name, "gauge", help, samples);
+  }
+
+  /** Adds a counter, unless it has no samples. The name includes {@code _total}. */
+  public void counter(String name, String help, List<Sample> samples) {
+    metric(name, "counter", help, samples);
+  }
+
+  /**
+   * Adds a histogram.
+   *
+   * @param buckets in ascending order, without that of {@code +Inf}
+   */
+  public void histogram(String name, String help, List<Bucket> buckets, long count, double sum) {
+    header(name, "histogram", help);
+    for (Bucket bucket : buckets) {
+      List<String> bound = List.of("le", Double.toString(bucket.upperBound()));
+      line(name + "_bucket", bound, Long.toString(bucket.count()));
+    }
+    line(name + "_bucket", List.of("le", "+Inf"), Long.toString(count));
+    line(name + "_count", List.of(), Long.toString(count));
+    line(name + "_sum", List.of(), Double.toString(sum));
+  }
+
+  /** The metrics in the order in which they were added. */
+  @Override
+  public String toString() {
+    return text.toString();
+  }
+
+  private void metric(String name, String type, String help, List<Sample> samples) {
+    if (!samples.isEmpty()) {
+      header(name, type, help);
+      samples.forEach(sample -> line(name, sample.labels(), Double.toString(sample.value())));
+    }
+  }
+
+  private void header(String name, String type, String help) {
+    text.append("# HELP ").append(name).append(' ').append(escaped(help)).append('\n');
+    text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
+  }
+
+  private void line(String name, List<String> labels, String value) {
+    text.append(name);
+    for (int i = 0; i < labels.size(); i += 2) {
+      text.append(i == 0 ? '{' : ',').append(labels.get(i)).append("=\"");
+      text.append(escaped(labels.get(i + 1)).replace("\"", "\\\"")).append('"');
+    }
+    text.append(labels.isEmpty() ? " " : "} ").append(value).append('\n');
+  }
+
+  private static String escaped(String text) {
+    return text.replace("\\", "\\\\").replace("\n", "\\n");
+  }
+}
