@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 /** One attempt at a request, on the context on which it is started. Its failure is a fault. */
 abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   static final long ANSWER_BYTES_MAX = 256 << 20;
-  private static final long CANCEL = 8; // RFC 9113 §7.
+  static final long CANCEL = 8; // RFC 9113 §7.
   private static final long REFUSED_STREAM = 7; // It was not looked at (RFC 9113 §8.7).
 
   private final Vertx vertx;

@@ -114,7 +114,7 @@ final class HttpBackup implements Link.Backup {
   private void fail(Fault fault) {
     if (end == null) {
       end(Future.failedFuture(fault.asRefused()));
-      request.cancel();
+      request.reset(Attempt.CANCEL); // Vert.x 5.0 has no cancel().
     }
   }
 
