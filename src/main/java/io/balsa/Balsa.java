@@ -1,6 +1,7 @@
 package io.balsa;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.data.Libraries;
 import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -18,9 +19,15 @@ public interface Balsa {
    *
    * @return completes when the member serves clients. The cluster may not have a leader yet:
    *     requests wait for one. With Hazelcast, a founder without data first waits for all other
-   *     founders. Fails with a message for people; then everything is closed
+   *     founders. Fails with a message for people; then everything is closed. Fails at once if
+   *     Vert.x is older than 5.1
    */
   static Future<Balsa> start(Vertx vertx, BalsaOptions options) {
+    try {
+      Libraries.checkForMember(); // Here, because StartedMember does not link with Vert.x 4.
+    } catch (IllegalStateException unfit) {
+      return Future.failedFuture(unfit);
+    }
     return StartedMember.start(vertx, options);
   }
 

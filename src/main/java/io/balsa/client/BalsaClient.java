@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.client.link.EventBusLink;
 import io.balsa.client.link.HttpLink;
 import io.balsa.client.recipe.StandardClient;
+import io.balsa.data.Libraries;
 import io.vertx.codegen.annotations.GenIgnore;
 import io.vertx.codegen.annotations.Nullable;
 import io.vertx.codegen.annotations.VertxGen;
@@ -38,8 +39,13 @@ import io.vertx.core.streams.ReadStream;
  */
 @VertxGen
 public interface BalsaClient {
-  /** A client over the network, HTTP to any of several endpoints. Connects when it is used. */
+  /**
+   * A client over the network, HTTP to any of several endpoints. Connects when it is used.
+   *
+   * @throws IllegalStateException if Vert.x is older than 5.0
+   */
   static BalsaClient create(Vertx vertx, BalsaClientOptions options) {
+    Libraries.checkForClient();
     return StandardClient.ofCaller(vertx, () -> new HttpLink(vertx, options));
   }
 
@@ -48,8 +54,10 @@ public interface BalsaClient {
    * started with a clustered event bus, anywhere in its cluster.
    *
    * @param requestTimeoutMillis how long a request waits for its answer
+   * @throws IllegalStateException if Vert.x is older than 5.0
    */
   static BalsaClient onEventBus(Vertx vertx, long requestTimeoutMillis) {
+    Libraries.checkForClient();
     return StandardClient.ofCaller(vertx, () -> new EventBusLink(vertx, requestTimeoutMillis));
   }
 

@@ -1,6 +1,7 @@
 package io.balsa.jdk;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.data.Libraries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -8,10 +9,18 @@ import java.util.Objects;
 
 /** The settings of a client that connects over the network. */
 public final class ClientSettings {
-  private final BalsaClientOptions options = new BalsaClientOptions();
+  private final BalsaClientOptions options;
 
-  /** The defaults: an anonymous client of {@code http://127.0.0.1:2379}. */
-  public ClientSettings() {}
+  /**
+   * The defaults: an anonymous client of {@code http://127.0.0.1:2379}.
+   *
+   * @throws IllegalStateException if the application has a Vert.x or Netty that is too old; never
+   *     with {@code balsa-shaded}
+   */
+  public ClientSettings() {
+    Libraries.checkForClient(); // Every client begins here, before Vert.x is loaded.
+    options = new BalsaClientOptions();
+  }
 
   /** The client URLs of members, {@code http} or {@code https}; tried in this order. */
   public ClientSettings endpoints(String... urls) {

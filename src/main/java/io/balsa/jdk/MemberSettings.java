@@ -1,6 +1,7 @@
 package io.balsa.jdk;
 
 import io.balsa.BalsaOptions;
+import io.balsa.data.Libraries;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,10 +19,18 @@ import java.util.stream.Collectors;
 public final class MemberSettings {
   private static final Pattern DASHED = Pattern.compile("-([a-z])");
 
-  private final JsonObject values = new JsonObject();
+  private final JsonObject values;
 
-  /** The defaults: a single-member cluster in {@code ./balsa-data}, on ports 2379 and 2380. */
-  public MemberSettings() {}
+  /**
+   * The defaults: a single-member cluster in {@code ./balsa-data}, on ports 2379 and 2380.
+   *
+   * @throws IllegalStateException if the application has a Vert.x or Netty that is too old; never
+   *     with {@code balsa-shaded}
+   */
+  public MemberSettings() {
+    Libraries.checkForMember(); // Every member begins here, before Vert.x is loaded.
+    values = new JsonObject();
+  }
 
   /** The member's name, unique in its cluster. */
   public MemberSettings name(String name) {

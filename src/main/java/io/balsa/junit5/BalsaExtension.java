@@ -1,6 +1,7 @@
 package io.balsa.junit5;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.data.Libraries;
 import io.vertx.core.Vertx;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -41,6 +42,7 @@ public final class BalsaExtension implements ParameterResolver {
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    Libraries.checkForMember(); // Vertx.vertx() itself fails with an old Netty.
     Vertx vertx =
         context
             .getRoot()
