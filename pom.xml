@@ -8,12 +8,22 @@
   <packaging>jar</packaging>
   <name>Balsa</name>
   <description>A strongly consistent key-value store for the JVM: an etcd you can embed.</description>
+  <url>${release.url}</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <name>${release.developer}</name>
+    </developer>
+  </developers>
+  <scm>
+    <connection>${release.scm}</connection>
+    <url>${release.url}</url>
+  </scm>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -27,9 +37,20 @@
     <protoc.version>3.25.8</protoc.version>
     <!-- The oldest of Spring Boot 4, so that io.balsa.spring uses nothing newer. -->
     <spring-boot.version>4.0.10</spring-boot.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.5</junit.version>
     <kubernetes-model.version>7.4.0</kubernetes-model.version>
     <jmh.version>1.37</jmh.version>
+    <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/build. -->
+    <shaded.directory>${project.build.directory}/shaded</shaded.directory>
+    <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
+    <!-- The repository that mvn deploy writes both artifacts to, and its id in settings.xml. -->
+    <deploy.url>${project.baseUri}target/repository</deploy.url>
+    <deploy.id>balsa</deploy.id>
+    <!-- Maven Central requires these; profile release must be given them. -->
+    <release.url/>
+    <release.scm/>
+    <release.developer/>
     <!-- -DskipTests skips all tests; Failsafe alone would run those with real processes. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -198,7 +219,7 @@
       <!-- For the exporter's warnings. -->
       <groupId>org.slf4j</groupId>
       <artifactId>jul-to-slf4j</artifactId>
-      <version>2.0.20</version>
+      <version>${slf4j.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -276,7 +297,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-      <version>2.0.20</version>
+      <version>${slf4j.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
@@ -520,6 +541,7 @@
         <configuration>
           <java>
             <includes>
+              <include>src/build/java/**/*.java</include>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
             </includes>
@@ -660,6 +682,36 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.11.0</version>
+        <executions>
+          <execution>
+            <!-- For GuestTest: versions that the BOMs of applications choose. -->
+            <id>old-libraries</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <outputDirectory>${project.build.directory}/old-libraries</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>4.5.27</version></artifactItem>
+                <artifactItem><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>5.0.7</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>4.1.135.Final</version></artifactItem>
+                <artifactItem><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>1.15.12</version></artifactItem>
+                <artifactItem><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>1.15.12</version></artifactItem>
+                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>1.3.10</version></artifactItem>
+                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>1.3.10</version></artifactItem>
+                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-config</artifactId><version>1.3.10</version></artifactItem>
+                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.3.10</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
         <version>3.5.0</version>
       </plugin>
@@ -672,6 +724,19 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
         <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>shaded</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${shaded.name}.jar</file>
+              <pomFile>${shaded.directory}/pom.xml</pomFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -738,6 +803,13 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.1</version>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Automatic-Module-Name>io.balsa</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
       </plugin>
       <plugin>
         <!-- Not bound to a phase. -->
@@ -945,6 +1017,35 @@
             </configuration>
           </execution>
           <execution>
+            <id>shaded</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <mkdir dir="${shaded.directory}/classes"/>
+                <javac srcdir="src/build/java" destdir="${shaded.directory}/classes" classpathref="maven.plugin.classpath" release="${maven.compiler.release}" includeantruntime="false">
+                  <compilerarg line="-proc:none -Xlint:all,-path -Werror"/>
+                </javac>
+                <java classname="io.balsa.build.ShadedJar" classpath="${shaded.directory}/classes" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
+                  <jvmarg line="-XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
+                  <arg file="${shaded.name}.jar"/>
+                  <arg value="${project.version}"/>
+                  <arg value="${project.build.outputTimestamp}"/>
+                  <arg file="${project.build.directory}/licenses/THIRD-PARTY.txt"/>
+                  <arg file="${project.build.directory}/${project.build.finalName}.jar"/>
+                  <arg pathref="maven.runtime.classpath"/>
+                </java>
+                <copy file="src/build/shaded-pom.xml" tofile="${shaded.directory}/pom.xml" encoding="UTF-8" overwrite="true">
+                  <filterchain>
+                    <expandproperties/>
+                  </filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <!-- The jar works without it. -->
             <id>class-archive</id>
             <phase>package</phase>
@@ -962,6 +1063,14 @@
             </configuration>
           </execution>
         </executions>
+        <dependencies>
+          <dependency>
+            <!-- For src/build/java. -->
+            <groupId>org.ow2.asm</groupId>
+            <artifactId>asm-commons</artifactId>
+            <version>9.11.1</version>
+          </dependency>
+        </dependencies>
       </plugin>
     </plugins>
   </build>

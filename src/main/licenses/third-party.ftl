@@ -1,8 +1,9 @@
 <#-- The file META-INF/THIRD-PARTY.txt of balsa.jar: the build adds the list, the notices stand here.
-     A library whose licence is not Apache-2.0 needs a notice headed by its group. -->
-balsa.jar contains the libraries below. Those under Apache-2.0 have their licence in
+     A library whose licence is not Apache-2.0 needs a notice headed by its group.
+     io.balsa.build.Notices reduces the file to the libraries of the shaded jar. -->
+This jar contains the libraries below. Those under Apache-2.0 have their licence in
 META-INF/LICENSE and their notices in META-INF/NOTICE. The notices of all others follow
-the list. Where a library has two licences, balsa.jar contains it under Apache-2.0.
+the list. Where a library has two licences, this jar contains it under Apache-2.0.
 
 <#list dependencyMap as each>
 ${each.key.groupId}:${each.key.artifactId}:${each.key.version} (${each.value?join(", ")})

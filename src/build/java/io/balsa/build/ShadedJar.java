@@ -1,0 +1,140 @@
+package io.balsa.build;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/** Writes the shaded jar. The same input gives the same bytes. */
+public final class ShadedJar {
+  private static final long BYTES_MAX = 25_000_000;
+
+  /** Jars that a member can reach but runs without. Whatever it cannot reach is left out anyway. */
+  private static final Pattern LEFT_OUT =
+      Pattern.compile(
+          "(slf4j-api|hazelcast|vertx-hazelcast|log4j|(vertx-)?opentelemetry|vertx-codegen"
+              + "|netty-transport-(classes|native)-epoll|prometheus-metrics-exposition-formats"
+              + "|jsr305|error_prone_annotations|jspecify)-.*");
+
+  /** Resources that are read at run time. */
+  private static final Pattern RESOURCES =
+      Pattern.compile(
+          "io/balsa/(api|data)/.*(?<!\\.class)|META-INF/vertx/.*"
+              + "|META-INF/resources/webjars/uplot/.*/uPlot\\.(iife\\.min\\.js|min\\.css)");
+
+  private static final Pattern SPRING_RESOURCES = Pattern.compile("META-INF/[^/]*spring.*");
+
+  private ShadedJar() {}
+
+  /**
+   * Takes the jar to write, the version, the time of its entries, the {@code THIRD-PARTY.txt} of
+   * {@code balsa.jar}, Balsa's plain jar, and the class path of its libraries.
+   */
+  public static void main(String[] arguments) throws IOException {
+    Path target = Path.of(arguments[0]);
+    String version = arguments[1];
+    LocalDateTime time = OffsetDateTime.parse(arguments[2]).toLocalDateTime();
+    String thirdParty = Files.readString(Path.of(arguments[3]));
+    Library balsa = Library.read(Path.of(arguments[4]));
+    List<Library> libraries = new ArrayList<>();
+    for (String entry : arguments[5].split(File.pathSeparator)) {
+      Path jar = Path.of(entry);
+      if (entry.endsWith(".jar") && !LEFT_OUT.matcher(jar.getFileName().toString()).matches()) {
+        libraries.add(Library.read(jar));
+      }
+    }
+    write(target, content(balsa, libraries, version, thirdParty), time);
+    long bytes = Files.size(target);
+    if (bytes > BYTES_MAX) {
+      Files.delete(target);
+      throw new IllegalStateException(target + " has " + bytes + " bytes, limit " + BYTES_MAX);
+    }
+  }
+
+  private static Map<String, byte[]> content(
+      Library balsa, List<Library> libraries, String version, String thirdParty) {
+    List<Library> all = new ArrayList<>(libraries);
+    all.add(balsa);
+    Classes classes = new Classes(all);
+    Map<String, byte[]> files = new LinkedHashMap<>();
+    String manifest =
+        "Manifest-Version: 1.0\r\nImplementation-Title: Balsa\r\nImplementation-Version: "
+            + version;
+    files.put("META-INF/MANIFEST.MF", (manifest + "\r\n\r\n").getBytes(UTF_8));
+    files.put("module-info.class", Descriptor.of(classes, libraries, version));
+    files.putAll(classes.files());
+    classes
+        .services()
+        .forEach(
+            (service, providers) ->
+                files.put(
+                    Classes.SERVICES + service,
+                    (String.join("\n", providers) + "\n").getBytes(UTF_8)));
+    files.putAll(resources(balsa));
+    List<Library> bundled = new ArrayList<>();
+    for (Library library : libraries) {
+      Map<String, byte[]> resources = resources(library);
+      boolean hasClasses = library.files().keySet().stream().anyMatch(n -> n.endsWith(".class"));
+      if (hasClasses ? classes.areFrom(library) : !resources.isEmpty()) {
+        bundled.add(library);
+        files.putAll(resources);
+      }
+    }
+    files.putAll(Notices.of(balsa, bundled, thirdParty));
+    return files;
+  }
+
+  private static Map<String, byte[]> resources(Library library) {
+    Map<String, byte[]> kept = new LinkedHashMap<>();
+    library
+        .files()
+        .forEach(
+            (path, content) -> {
+              if (SPRING_RESOURCES.matcher(path).matches()) {
+                kept.put(path, content);
+              } else if (RESOURCES.matcher(path).matches()) {
+                kept.put(Relocation.resource(path), content);
+              }
+            });
+    return kept;
+  }
+
+  private static void write(Path target, Map<String, byte[]> files, LocalDateTime time)
+      throws IOException {
+    Set<String> folders = new HashSet<>();
+    try (ZipOutputStream jar =
+        new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
+      for (Map.Entry<String, byte[]> file : files.entrySet()) {
+        String path = file.getKey();
+        // Frameworks that scan a package find it by the entry of its folder.
+        for (int end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
+          if (folders.add(path.substring(0, end + 1))) {
+            jar.putNextEntry(entry(path.substring(0, end + 1), time));
+          }
+        }
+        jar.putNextEntry(entry(path, time));
+        jar.write(file.getValue());
+      }
+    }
+  }
+
+  private static ZipEntry entry(String path, LocalDateTime time) {
+    ZipEntry entry = new ZipEntry(path);
+    entry.setTimeLocal(time);
+    return entry;
+  }
+}

@@ -1,0 +1,13 @@
+/**
+ * Builds {@code io.balsa:balsa-shaded}. Maven runs {@link io.balsa.build.ShadedJar} in its package
+ * phase; nothing of this package is published.
+ *
+ * <p>The shade plugin applies one set of rules to every class. This jar needs three: {@code
+ * io.balsa.spring} refers to the application's Micrometer and must not change, the strings of
+ * {@code io.balsa.jdk} name the application's event loops, and everything else is relocated, with
+ * its system properties and thread names. The jar also needs a descriptor of what is left in it.
+ *
+ * <p>Start with {@link io.balsa.build.Relocation}, which has the rules. {@code ShadedJarTest}
+ * checks the result.
+ */
+package io.balsa.build;
