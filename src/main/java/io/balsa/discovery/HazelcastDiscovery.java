@@ -46,10 +46,24 @@ public final class HazelcastDiscovery implements Discovery {
    * #close} the result.
    *
    * @param self the name and addresses that the others see
-   * @return succeeds after the first attempt, also if that ended in a {@link #failure}
+   * @return succeeds after the first attempt, also if that ended in a {@link #failure}; fails at
+   *     once if the application does not have Hazelcast
    */
   public static Future<HazelcastDiscovery> start(
       Vertx vertx, HazelcastOptions options, Sighting self) {
+    try {
+      Class<?> hazelcast =
+          Class.forName(
+              "com.hazelcast.core.Hazelcast", false, HazelcastDiscovery.class.getClassLoader());
+      // Balsa may be on the module path, and Hazelcast on the class path.
+      HazelcastDiscovery.class.getModule().addReads(hazelcast.getModule());
+    } catch (ClassNotFoundException missing) {
+      return Future.failedFuture(
+          new IllegalStateException(
+              "discovery: found hazelcast, but the application does not have Hazelcast: add the"
+                  + " dependency com.hazelcast:hazelcast (on the module path also 'requires"
+                  + " com.hazelcast.core'), or list the members in initialCluster"));
+    }
     return start(vertx, new Opener(options, self), LOOK_MILLIS);
   }
 
@@ -119,7 +133,7 @@ public final class HazelcastDiscovery implements Discovery {
         failure = null;
         tried.complete(this);
       } while (pause(1));
-    } catch (Throwable e) { // Also a missing class: the member can go on without Hazelcast.
+    } catch (Throwable e) { // Also a linkage error: the member can go on without Hazelcast.
       String reason = e instanceof Error || e.getMessage() == null ? e.toString() : e.getMessage();
       if (!reason.equals(failure) && closing.getCount() > 0) {
         LOG.warn("discovery is down, retrying reason=\"{}\"", reason);
