@@ -353,6 +353,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Spring's Health has its annotations, and the compiler warns of unknown ones. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
       <version>7.0.7</version>
