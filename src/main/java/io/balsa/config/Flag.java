@@ -81,10 +81,12 @@ public enum Flag {
   HAZELCAST_CONFIG(
       null, "FILE", "Hazelcast configuration file (XML or YAML). Explicit flags override it"),
   /** {@link MemberConfig.Timing#heartbeatMillis}. */
-  HEARTBEAT_INTERVAL("100", "MS", "Heartbeat interval in milliseconds"),
+  HEARTBEAT_INTERVAL("100", "MS", "Heartbeat interval, in milliseconds or with a unit"),
   /** {@link MemberConfig.Timing#electionMillis}. */
   ELECTION_TIMEOUT(
-      "1000", "MS", "Election timeout in milliseconds, at least 5 heartbeat intervals"),
+      "1000",
+      "MS",
+      "Election timeout, in milliseconds or with a unit; at least 5 heartbeat intervals"),
   /** {@link MemberConfig#preVote}. */
   PRE_VOTE(
       "true",

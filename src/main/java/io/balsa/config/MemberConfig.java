@@ -76,7 +76,7 @@ public record MemberConfig(
   private static final long VOTERS_MAX = 64; // A cluster has no more members.
   private static final long TXN_OPS_MAX = 100_000;
   private static final long STREAMS_MAX = (1L << 32) - 1; // RFC 9113 §6.5.2.
-  private static final long ELECTION_MILLIS_MAX = 50_000; // As etcd.
+  private static final Duration ELECTION_MAX = Duration.ofSeconds(50); // As etcd.
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5; // As etcd.
   private static final Duration REQUEST_TIMEOUT_MIN = Duration.ofMillis(10);
   private static final Duration REQUEST_TIMEOUT_MAX = Duration.ofMinutes(10);
@@ -391,9 +391,9 @@ public record MemberConfig(
     Setting heartbeat = settings.get(Flag.HEARTBEAT_INTERVAL);
     Setting election = settings.get(Flag.ELECTION_TIMEOUT);
     long heartbeatMillis =
-        heartbeat.number(1, ELECTION_MILLIS_MAX / HEARTBEATS_PER_ELECTION_MIN, "milliseconds");
+        heartbeat.millis(Duration.ofMillis(1), ELECTION_MAX.dividedBy(HEARTBEATS_PER_ELECTION_MIN));
     long electionMillis =
-        election.number(HEARTBEATS_PER_ELECTION_MIN, ELECTION_MILLIS_MAX, "milliseconds");
+        election.millis(Duration.ofMillis(HEARTBEATS_PER_ELECTION_MIN), ELECTION_MAX);
     if (electionMillis < heartbeatMillis * HEARTBEATS_PER_ELECTION_MIN) {
       String times = HEARTBEATS_PER_ELECTION_MIN + " times ";
       throw election.given()

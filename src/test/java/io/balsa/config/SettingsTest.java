@@ -315,7 +315,8 @@ class SettingsTest {
     assertRefused(
         file
             + ":3: heartbeat-interval \"fast\":"
-            + " must be a whole number of milliseconds from 1 to 10000");
+            + " must be a duration from 1ms to 10s such as 7s or 500ms, or a whole number of"
+            + " milliseconds");
   }
 
   @Test
