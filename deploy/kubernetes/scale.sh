@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Changes the number of members: scale.sh REPLICAS
-# One member at a time. Up: starts a pod and waits until its member is a voter. Down: removes the
+# One member at a time. Up: starts a pod and waits until its member is ready. Down: removes the
 # member with the highest ordinal from the cluster, then stops its pod and deletes its volume. After an
 # error or Ctrl-C run it again: it resumes where it stopped.
 #
@@ -60,16 +60,16 @@ replicas() {
   k get statefulset "$name" --output=jsonpath='{.spec.replicas}'
 }
 
-# Whether a member votes. Each member is an object without others in it.
-votes() {
+is_member() {
   connect
-  ask GET /v1/members | tr '{' '\n' | grep "\"name\":\"$name-$1\"" | grep -q '"learner":false'
+  [[ $(ask GET /v1/members) == *"\"name\":\"$name-$1\""* ]]
 }
 
-await_voter() {
+# A member is ready once it votes or, with --max-voters, once it has caught up.
+await_member() {
   local end=$((SECONDS + wait_seconds))
-  until votes "$1"; do
-    ((SECONDS < end)) || fail "$name-$1 does not vote after $wait_seconds s: see its log"
+  until is_member "$1"; do
+    ((SECONDS < end)) || fail "$name-$1 has not joined after $wait_seconds s: see its log"
     sleep 1
   done
   k wait --for=condition=Ready "pod/$name-$1" --timeout="${wait_seconds}s"
@@ -94,7 +94,7 @@ highest() {
 
 # The existing members must be healthy before any is added or removed.
 for ((i = 0; i < $(replicas) && i < wanted; i++)); do
-  await_voter "$i"
+  await_member "$i"
 done
 for ((i = $(highest); i >= wanted; i--)); do
   echo "removing $name-$i"
@@ -108,6 +108,6 @@ done
 for ((i = $(replicas); i < wanted; i++)); do
   echo "adding $name-$i"
   k scale statefulset "$name" --replicas=$((i + 1))
-  await_voter "$i"
+  await_member "$i"
 done
 echo "$name has $wanted members: set replicas: $wanted in your manifests too"

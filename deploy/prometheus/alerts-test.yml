@@ -262,8 +262,37 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: balsa}
             exp_annotations:
-              summary: quorum is lost, at least half of the members are down
-              description: Writes are rejected until quorum is restored. Start the members that are down.
+              summary: quorum is lost, at least half of the voters are down
+              description: Writes are rejected until quorum is restored. Start the voters that are down.
+
+  # n1 is the only voter. Two learners go down, and n4, a learner with --max-voters, stops being ready.
+  - interval: 15s
+    input_series:
+      - series: up{job="balsa",instance="n1"}
+        values: 1x60
+      - series: up{job="balsa",instance="n2"}
+        values: 1x4 0x56
+      - series: up{job="balsa",instance="n3"}
+        values: 1x4 0x56
+      - series: balsa_is_learner{job="balsa",instance="n2"}
+        values: 1x4 stale
+      - series: balsa_is_learner{job="balsa",instance="n3"}
+        values: 1x4 stale
+      - series: balsa_is_learner{job="balsa",instance="n4"}
+        values: 1x60
+      - series: balsa_ready{job="balsa",instance="n4"}
+        values: 1x4 0x56
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: BalsaNoMajority
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: BalsaMemberNotReady
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: n4}
+            exp_annotations:
+              summary: n4 is not ready
+              description: Its /readyz lists the reasons.
 
   # Sick: a3 falls behind, a2 is down, and the store nears its quota.
   - interval: 15s

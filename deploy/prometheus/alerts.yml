@@ -12,13 +12,16 @@ groups:
             The whole cluster is down, or Prometheus does not find it. Members that are missing in
             service discovery raise no other alert.
       - alert: BalsaNoMajority
-        expr: 2 * sum by (job) (up{job="balsa"}) <= count by (job) (up{job="balsa"})
+        # Learners do not count. A member that is down has the role that it last reported.
+        expr: >-
+          2 * sum by (job) (up{job="balsa"} unless last_over_time(balsa_is_learner[7d]) == 1)
+          <= count by (job) (up{job="balsa"} unless last_over_time(balsa_is_learner[7d]) == 1)
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: quorum is lost, at least half of the members are down
-          description: Writes are rejected until quorum is restored. Start the members that are down.
+          summary: quorum is lost, at least half of the voters are down
+          description: Writes are rejected until quorum is restored. Start the voters that are down.
       - alert: BalsaMemberDown
         expr: up{job="balsa"} == 0
         for: 1m
@@ -71,8 +74,8 @@ groups:
           summary: "the leader changed {{ $value | humanize }} times in 15 minutes"
           description: Check the leader for a slow disk, CPU saturation and packet loss.
       - alert: BalsaMemberNotReady
-        # A learner is never ready, and may stay one.
-        expr: balsa_ready == 0 unless balsa_is_learner == 1
+        # A learner without --max-voters is never ready, and may stay a learner.
+        expr: balsa_ready == 0 unless (balsa_is_learner == 1 and max_over_time(balsa_ready[1d]) == 0)
         for: 2m
         labels:
           severity: warning

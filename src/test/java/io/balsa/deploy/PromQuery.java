@@ -25,6 +25,8 @@ public record PromQuery(String text, List<Selector> selectors, List<String> labe
           "rate",
           "increase",
           "min_over_time",
+          "max_over_time",
+          "last_over_time",
           "histogram_quantile");
   private static final Set<String> GROUPINGS = Set.of("by");
   private static final Set<String> SET_OPERATORS = Set.of("and", "or", "unless");

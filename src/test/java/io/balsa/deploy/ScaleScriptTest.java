@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The script that scales in Kubernetes, with a stand-in for kubectl and for the members. */
 class ScaleScriptTest {
-  private static final int POLLS_TO_VOTE = 2;
+  private static final int POLLS_TO_JOIN = 2;
+  private static final int VOTERS_MAX = 4;
   private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
   private static final String KUBECTL =
       """
@@ -46,7 +47,8 @@ class ScaleScriptTest {
   // What there is, and what was done to it.
   private int replicas;
   private final TreeSet<Integer> volumes = new TreeSet<>();
-  private final TreeMap<Integer, Integer> members = new TreeMap<>(); // Polls until each votes.
+  private final TreeMap<Integer, Integer> members = new TreeMap<>(); // Polls until each is listed.
+  private final TreeSet<Integer> awaited = new TreeSet<>(); // Pods whose readiness was awaited.
   private int kept = -1; // A member whose removal is refused.
   private final List<String> events = new ArrayList<>();
 
@@ -98,7 +100,9 @@ class ScaleScriptTest {
       events.add("delete volume " + i);
       assertThat(replicas).isLessThanOrEqualTo(i);
       volumes.remove(i);
-    } else if (!command.startsWith("wait --for=")) {
+    } else if (command.startsWith("wait --for=condition=Ready pod/balsa-")) {
+      awaited.add(number(command.replaceFirst(" --timeout.*", "")));
+    } else if (!command.startsWith("wait --for=delete")) {
       events.add("unexpected: " + command);
     }
     return "";
@@ -108,7 +112,7 @@ class ScaleScriptTest {
     events.add("scale " + wanted);
     for (int i = replicas; i < wanted; i++) {
       volumes.add(i);
-      members.put(i, POLLS_TO_VOTE);
+      members.put(i, POLLS_TO_JOIN);
     }
     replicas = wanted;
   }
@@ -122,10 +126,12 @@ class ScaleScriptTest {
       members.replaceAll((member, polls) -> Math.max(0, polls - 1));
       String list =
           members.entrySet().stream()
+              .filter(member -> member.getValue() == 0)
               .map(
                   member ->
                       "{\"id\":\"a%d\",\"name\":\"balsa-%d\",\"peerUrls\":[\"http://b\"],\"learner\":%b}"
-                          .formatted(member.getKey(), member.getKey(), member.getValue() > 0))
+                          .formatted(
+                              member.getKey(), member.getKey(), member.getKey() >= VOTERS_MAX))
               .collect(Collectors.joining(","));
       answer(exchange, 200, "{\"clusterId\":\"c\",\"members\":[" + list + "]}");
       return;
@@ -179,6 +185,7 @@ class ScaleScriptTest {
     assertThat(replicas).isEqualTo(count);
     assertThat(members).hasSize(count).allSatisfy((member, polls) -> assertThat(polls).isZero());
     assertThat(volumes).hasSize(count);
+    assertThat(awaited).containsAll(members.keySet());
   }
 
   @Test
