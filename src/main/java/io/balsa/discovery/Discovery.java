@@ -15,4 +15,9 @@ public interface Discovery {
   default Optional<String> failure() {
     return Optional.empty();
   }
+
+  /** Whether the {@link #failure} may end by itself, as when many members start at once. */
+  default boolean isFailureTransient() {
+    return false;
+  }
 }

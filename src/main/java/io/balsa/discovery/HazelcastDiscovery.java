@@ -35,6 +35,7 @@ public final class HazelcastDiscovery implements Discovery {
   private volatile Presence presence; // Null while Hazelcast is down.
   private volatile List<Sighting> sightings = List.of();
   private volatile String failure = "it has not joined within " + START_SECONDS_MAX + " s";
+  private volatile boolean isFailureTransient = true;
 
   private HazelcastDiscovery(Callable<Presence> opener, long lookMillis) {
     this.opener = opener;
@@ -138,6 +139,7 @@ public final class HazelcastDiscovery implements Discovery {
       if (!reason.equals(failure) && closing.getCount() > 0) {
         LOG.warn("discovery is down, retrying reason=\"{}\"", reason);
       }
+      isFailureTransient = e instanceof NotAdmittedException;
       failure = reason;
     }
     leave();
@@ -176,6 +178,11 @@ public final class HazelcastDiscovery implements Discovery {
   @Override
   public Optional<String> failure() {
     return Optional.ofNullable(failure);
+  }
+
+  @Override
+  public boolean isFailureTransient() {
+    return isFailureTransient;
   }
 
   /**

@@ -82,7 +82,7 @@ final class HazelcastNode implements Presence {
     }
     // Hazelcast tells the reason only to its log.
     return String.valueOf(failure.getMessage()).startsWith("Node failed to start")
-        ? new IllegalStateException(
+        ? new NotAdmittedException(
             Text.format(
                 "the other Hazelcast members did not admit this one; if their version is not %s,"
                     + " finish the upgrade",

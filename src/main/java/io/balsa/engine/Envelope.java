@@ -3,6 +3,7 @@ package io.balsa.engine;
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
+import io.balsa.data.Checks;
 import io.balsa.data.MalformedException;
 import io.balsa.mvcc.auth.AuthCodec;
 import io.balsa.mvcc.auth.AuthCommand;
@@ -61,8 +62,31 @@ public record Envelope(long origin, long number, Payload payload) {
    *
    * @param member the one it is about
    * @param force whether its proposer accepts a cluster without quorum
+   * @param votersMax the leader refuses a promotion beyond this many voters; 0 for no limit. Like
+   *     {@code force}, it has no effect once the change is in the log.
    */
-  public record Change(MemberInfo member, boolean force) implements Payload {}
+  public record Change(MemberInfo member, boolean force, int votersMax) implements Payload {
+    public Change {
+      Checks.argument(
+          votersMax >= 0 && votersMax <= 254 && !(force && votersMax > 0),
+          "votersMax must be from 0 to 254, and 0 with force: %d",
+          votersMax);
+    }
+
+    /** Without a limit on voters. */
+    public Change(MemberInfo member, boolean force) {
+      this(member, force, 0);
+    }
+
+    /** Both conditions share the one byte that earlier releases read. */
+    private int conditions() {
+      return votersMax > 0 ? votersMax + 1 : force ? 1 : 0;
+    }
+
+    private static Change of(MemberInfo member, int conditions) {
+      return new Change(member, conditions == 1, Math.max(0, conditions - 1));
+    }
+  }
 
   /**
    * What a member tells the others. No client waits for it, and it does not change the state hash.
@@ -119,7 +143,7 @@ public record Envelope(long origin, long number, Payload payload) {
     } else if (payload instanceof Change change) {
       writer.u8(CHANGE);
       change.member().encode(writer);
-      writer.u8(change.force() ? 1 : 0);
+      writer.u8(change.conditions());
     } else {
       encode((Notice) payload, writer);
     }
@@ -200,7 +224,7 @@ public record Envelope(long origin, long number, Payload payload) {
             yield new AuthChange(AuthCodec.decode(reader), by);
           }
           case PUBLISH -> published(MemberInfo.decode(reader));
-          case CHANGE -> new Change(MemberInfo.decode(reader), reader.u8() != 0);
+          case CHANGE -> Change.of(MemberInfo.decode(reader), reader.u8());
           case UPGRADE -> new Upgrade(reader.varint());
           case INDEX_SHARE -> new IndexShare(reader.varint());
           case NEW_HISTORY -> new NewHistory(reader.fixed64(), reader.varint());

@@ -22,10 +22,14 @@ public sealed interface PeerInput {
   /**
    * All members as the log has them, including this one. Other members are gone; a process that
    * claims the id of a {@code removed} one is refused.
+   *
+   * @param learners the ids of the members that do not vote
    */
-  record Members(List<MemberInfo> members, Set<Long> removed) implements PeerInput {
+  record Members(List<MemberInfo> members, Set<Long> learners, Set<Long> removed)
+      implements PeerInput {
     public Members {
       members = List.copyOf(members);
+      learners = Set.copyOf(learners);
       removed = Set.copyOf(removed);
     }
   }

@@ -15,6 +15,10 @@ public final class ReplicaOptions {
 
   public boolean peerUrlsChanged = true; // Whether those of self replace the ones in the log.
 
+  public boolean seeksPromotion; // Whether it proposes its own promotion while it is a learner.
+  public int votersMax; // With this many voters it stays a learner; 0 for no limit.
+  public boolean mayLead = true; // If not, it leaves a vacancy to other learners for a while.
+
   // Of what waits at once; more is refused.
   public int pendingMax =
       40_000; // Proposals of clients. A client that is alone may use half of it.
@@ -99,6 +103,14 @@ public final class ReplicaOptions {
   /** Sets what {@code AdvertisedUrls.haveChanged} has found. */
   public ReplicaOptions withPeerUrlsChanged(boolean changed) {
     peerUrlsChanged = changed;
+    return this;
+  }
+
+  /** Sets whether a learner promotes itself, and up to how many voters; 0 for no limit. */
+  public ReplicaOptions withPromotion(boolean seeks, int votersMax, boolean mayLead) {
+    this.seeksPromotion = seeks;
+    this.votersMax = votersMax;
+    this.mayLead = mayLead;
     return this;
   }
 

@@ -40,6 +40,7 @@ final class DiscoveredJoining implements Joining {
   private static final long ASK_MILLIS = 2_000;
   private static final long ENROLL_MILLIS = 6_000; // Longer than the asked member waits.
   private static final long PAUSE_MILLIS = 500;
+  private static final long DISCOVERY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
   private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final Vertx vertx;
@@ -66,16 +67,30 @@ final class DiscoveredJoining implements Joining {
 
   @Override
   public Future<Identity> identity() {
-    Optional<String> failure = discovery.failure();
-    if (failure.isPresent()) {
-      return Future.failedFuture(noDiscovery("is empty", failure.get()));
-    }
     Optional<MemberInfo> founder = config.initialCluster().member(config.name());
-    return vertx
-        .executeBlocking(() -> grants.nonce(new SecureRandom()))
+    return awaitDiscovery("is empty")
+        .compose(works -> vertx.executeBlocking(() -> grants.nonce(new SecureRandom())))
         .compose(
             nonce ->
                 founder.isPresent() ? foundUnlessFounded(founder.get().id(), nonce) : join(nonce));
+  }
+
+  /** Fails if discovery is down, unless that is transient and ends in time. */
+  private Future<Boolean> awaitDiscovery(String state) {
+    long since = System.nanoTime();
+    return queries.repeat(
+        PAUSE_MILLIS,
+        () -> {
+          Optional<String> failure = discovery.failure();
+          if (failure.isEmpty()) {
+            return Future.succeededFuture(Optional.of(true));
+          }
+          if (!discovery.isFailureTransient() || System.nanoTime() - since > DISCOVERY_NANOS_MAX) {
+            return Future.failedFuture(noDiscovery(state, failure.get()));
+          }
+          log("waiting for discovery reason=\"{}\"", failure.get());
+          return Future.succeededFuture(Optional.empty());
+        });
   }
 
   private StorageException noDiscovery(String state, String failure) {
@@ -198,10 +213,10 @@ final class DiscoveredJoining implements Joining {
 
   @Override
   public Future<ClusterDescription> cluster() {
-    Optional<String> failure = discovery.failure();
-    if (failure.isPresent()) {
-      return Future.failedFuture(noDiscovery("does not list the members yet", failure.get()));
-    }
+    return awaitDiscovery("does not list the members yet").compose(works -> awaitDescription());
+  }
+
+  private Future<ClusterDescription> awaitDescription() {
     return queries.repeat(
         PAUSE_MILLIS,
         () ->
@@ -267,7 +282,10 @@ final class DiscoveredJoining implements Joining {
     }
     JoinTally tally =
         JoinTally.ofJoiner(
-            found.members().stream().map(MemberInfo::id).filter(id -> id != self.id()).toList(),
+            found.members().stream()
+                .map(MemberInfo::id)
+                .filter(id -> id != self.id() && !found.learners().contains(id))
+                .toList(),
             found.removed());
     Identity identity = new Identity(found.clusterId(), self.id(), config.name());
     return seekGrants(identity, nonce, tally, this::others)

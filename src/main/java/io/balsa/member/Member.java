@@ -412,11 +412,7 @@ public final class Member {
                 discovered.isEmpty()
                     ? Future.succeededFuture()
                     : verticles.deploy(
-                        new DiscoveryVerticle(
-                            identity.memberId(),
-                            addresses,
-                            discovery,
-                            discovered.get().addresses())))
+                        new DiscoveryVerticle(addresses, discovery, discovered.get().addresses())))
         .compose(
             done ->
                 config.eventBus() == MemberConfig.EventBus.OFF
@@ -451,7 +447,11 @@ public final class Member {
     return awaitOthers(joining.cluster())
         .map(
             cluster -> {
-              verticles.out().toPeers(new PeerInput.Members(cluster.members(), cluster.removed()));
+              verticles
+                  .out()
+                  .toPeers(
+                      new PeerInput.Members(
+                          cluster.members(), cluster.learners(), cluster.removed()));
               return null;
             });
   }

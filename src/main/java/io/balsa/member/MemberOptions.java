@@ -2,6 +2,7 @@ package io.balsa.member;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.config.MemberConfig;
+import io.balsa.data.LeaderPriority;
 import io.balsa.data.Version;
 import io.balsa.engine.LogMemory;
 import io.balsa.engine.MemberInfo;
@@ -77,6 +78,10 @@ record MemberOptions(MemberConfig config, Identity identity) {
             config.timing().electionMillis(),
             config.autoCompaction())
         .withBudget(config.budget())
+        .withPromotion(
+            config.hazelcast().isPresent(),
+            config.votersMax() == Integer.MAX_VALUE ? 0 : config.votersMax(),
+            config.leaderPriority() != LeaderPriority.NEVER)
         .withSlowRequestMillis(config.timing().slowRequestMillis());
   }
 

@@ -1,7 +1,6 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
-import io.balsa.bus.ReplicaClient;
 import io.balsa.discovery.AddressBook;
 import io.balsa.discovery.Discovery;
 import io.balsa.engine.PeerInput;
@@ -13,24 +12,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the addresses of discovered members once a second, passes changes to the peer transport and
- * stores them. If this member is a learner, it also asks for its promotion.
+ * stores them.
  */
 public final class DiscoveryVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveryVerticle.class);
   private static final long LOOK_MILLIS = 1_000;
 
-  private final long member;
   private final Addresses addresses;
   private final Discovery discovery;
   private final AddressBook book;
-  private ReplicaClient replica;
-  private Promotion promotion;
   private boolean unsaved;
   private Future<Void> saving = Future.succeededFuture();
 
-  public DiscoveryVerticle(
-      long member, Addresses addresses, Discovery discovery, AddressBook book) {
-    this.member = member;
+  public DiscoveryVerticle(Addresses addresses, Discovery discovery, AddressBook book) {
     this.addresses = addresses;
     this.discovery = discovery;
     this.book = book;
@@ -38,8 +32,6 @@ public final class DiscoveryVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    replica = ReplicaClient.trusted(vertx, addresses);
-    promotion = new Promotion(member, replica);
     tell(); // The addresses of the last run.
     look();
     vertx.setPeriodic(LOOK_MILLIS, timer -> look());
@@ -69,7 +61,6 @@ public final class DiscoveryVerticle extends VerticleBase {
                     return null;
                   });
     }
-    promotion.seek();
   }
 
   private void tell() {
@@ -78,6 +69,6 @@ public final class DiscoveryVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    return saving.eventually(replica::close);
+    return saving;
   }
 }

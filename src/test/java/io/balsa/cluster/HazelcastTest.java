@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
@@ -145,6 +146,114 @@ class HazelcastTest {
       until(member + " has discovery", LIMIT, () -> !warnings(member).contains("no-discovery"));
       assertThat(member.logText()).doesNotContain("Failed to handle member");
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void ofNineWithALimitThreeVoteAndARemovedVoterIsReplaced() {
+    Hazelcast hazelcast = new Hazelcast();
+    List<ServerProcess> members = new ArrayList<>();
+    for (int i = 1; i <= 9; i++) {
+      members.add(limitedMember("n" + i, hazelcast, 3));
+    }
+    for (int first = 0; first < members.size(); first += 3) { // Two cores start no more at once.
+      members.subList(first, first + 3).forEach(ServerProcess::start);
+      members.subList(first, first + 3).forEach(member -> member.awaitReady(LIMIT));
+    }
+    allServeWithThreeVoters(members);
+    ServerProcess learner = members.get(8);
+    assertThat(voters(learner)).isEqualTo(FOUNDERS);
+    until("status finds nothing wrong", LIMIT, () -> succeeds("status", learner));
+    until("doctor finds nothing wrong", LIMIT, () -> succeeds("doctor", learner));
+
+    members.remove(1).kill();
+    Await.never("a voter that is down is replaced", LATE, () -> !voters(learner).equals(FOUNDERS));
+    until(
+        "n2 is removed",
+        LIMIT,
+        () -> List.of(200, 404).contains(learner.endpoint().delete("/v1/members/n2").status()));
+
+    until(
+        "n2 is replaced",
+        LIMIT,
+        () -> voters(learner).size() >= 3 && !voters(learner).contains("n2"));
+    allServeWithThreeVoters(members);
+    assertThat(voters(learner)).contains("n1", "n3");
+    assertThat(members)
+        .filteredOn(member -> member.logText().contains("promoted to voter"))
+        .hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void growsAfterTheLeaderAloneIsUpgradedIfTheNewMemberHasALimit() {
+    String released = System.getProperty("upgrade.jar");
+    assumeTrue(released != null, "skipped: name the jar of an earlier release with -Dupgrade.jar=");
+    Hazelcast hazelcast = new Hazelcast();
+    List<ServerProcess> members =
+        FOUNDERS.stream().map(name -> member(name, hazelcast, name, "run")).toList();
+    members.forEach(member -> member.start(Path.of(released).toAbsolutePath()));
+    members.forEach(member -> member.awaitReady(LIMIT));
+    ServerProcess fourth = limitedMember("n4", hazelcast, 5);
+    fourth.start();
+    fourth.awaitReady(LIMIT);
+    Await.never("an earlier release promotes it", LATE, () -> voters(fourth).contains("n4"));
+
+    ServerProcess upgraded = members.get(0);
+    upgraded.terminate();
+    upgraded.start();
+    upgraded.awaitReady(LIMIT);
+    until(
+        "n1 leads",
+        LIMIT,
+        () -> upgraded.endpoint().post("/v1/leader", "{\"member\":\"n1\"}").status() == 200);
+
+    for (ServerProcess member : members) {
+      until("n4 is a voter for " + member, LIMIT, () -> voters(member).contains("n4"));
+    }
+  }
+
+  private boolean succeeds(String command, ServerProcess asked) {
+    Output output =
+        BalsaJar.run(
+            servers.directory(),
+            List.of(command, "--endpoints", asked.endpoint().base().toString()));
+    System.out.print(output.out());
+    return output.exitCode() == 0;
+  }
+
+  private ServerProcess limitedMember(String name, Hazelcast hazelcast, int votersMax) {
+    ServerProcess member =
+        new ServerProcess(
+            name,
+            servers.directory().resolve(name),
+            List.of("-Xmx160m"),
+            List.of("--max-voters", String.valueOf(votersMax)));
+    member.setDiscovery(hazelcast.flags(name, hazelcast.seeds(FOUNDERS)));
+    return servers.closeLater(member);
+  }
+
+  private static void allServeWithThreeVoters(List<ServerProcess> members) {
+    for (ServerProcess member : members) {
+      // Nine JVMs on two cores may cause an election.
+      until(
+          member + " writes",
+          LIMIT,
+          () -> member.endpoint().put("last", member.name()).status() == 200);
+      until(
+          member + " reads",
+          LIMIT,
+          () -> member.endpoint().get("/v1/kv/last").text().equals(member.name()));
+      assertThat(voters(member)).as("voters at %s", member).hasSize(3);
+      member.awaitReady();
+    }
+  }
+
+  private static List<String> voters(ServerProcess process) {
+    return members(process).stream()
+        .filter(member -> member.contains(" voter "))
+        .map(member -> member.substring(0, member.indexOf(' ')))
+        .toList();
   }
 
   private static String warnings(ServerProcess member) {

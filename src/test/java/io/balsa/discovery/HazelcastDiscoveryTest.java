@@ -65,6 +65,26 @@ class HazelcastDiscoveryTest {
   }
 
   @Test
+  void aFailureIsTransientOnlyIfTheOthersDidNotAdmitThisMember() {
+    discovery =
+        HazelcastDiscovery.start(
+                vertx,
+                () -> {
+                  if (trouble == null) {
+                    throw new NotAdmittedException("not admitted", null);
+                  }
+                  throw trouble;
+                },
+                1)
+            .await();
+    assertThat(discovery.isFailureTransient()).isTrue();
+
+    trouble = new NoClassDefFoundError();
+
+    until("the failure is permanent", () -> !discovery.isFailureTransient());
+  }
+
+  @Test
   void aHazelcastThatStopsIsReleasedAndStartedAgain() {
     discovery = HazelcastDiscovery.start(vertx, StandIn::new, 1).await();
     assertThat(discovery.failure()).isEqualTo(Optional.empty());

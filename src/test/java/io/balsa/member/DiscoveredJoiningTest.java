@@ -388,6 +388,31 @@ class DiscoveredJoiningTest {
                 + " is empty, and Hazelcast cannot find the other members: no hazelcast");
   }
 
+  @Test
+  void anEmptyMemberWaitsForATransientFailureOfDiscoveryToEnd() {
+    founders = "n1";
+    AtomicInteger looks = new AtomicInteger();
+    Discovery busy =
+        new Discovery() {
+          @Override
+          public List<Sighting> sightings() {
+            return List.of();
+          }
+
+          @Override
+          public Optional<String> failure() {
+            return looks.incrementAndGet() == 1 ? Optional.of("not admitted") : Optional.empty();
+          }
+
+          @Override
+          public boolean isFailureTransient() {
+            return true;
+          }
+        };
+
+    start("n1", "n1", busy).awaitStarted();
+  }
+
   private Optional<String> enroll(Process asked, long cluster, String name) {
     return await(
         new PeerDirectory(asker, Optional.empty(), 10_000)

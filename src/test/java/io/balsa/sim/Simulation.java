@@ -302,7 +302,8 @@ final class Simulation {
     }
     SimMember member = new SimMember(this, added, List.of(), random.nextLong());
     members.put(added.id(), member);
-    member.introduce(new PeerInput.Members(oracle.memberInfos(), java.util.Set.of()));
+    member.introduce(
+        new PeerInput.Members(oracle.memberInfos(), java.util.Set.of(), java.util.Set.of()));
     member.start();
   }
 

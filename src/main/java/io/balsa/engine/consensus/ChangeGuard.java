@@ -2,6 +2,7 @@ package io.balsa.engine.consensus;
 
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
+import io.balsa.engine.Envelope;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.Status;
 import io.balsa.raft.message.ConfChange;
@@ -13,8 +14,9 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * Judges whether the cluster can serve after a configuration change. Only the leader knows that.
- * All other rules are checked on every member when the change is applied.
+ * Judges whether the cluster can serve after a configuration change, which only the leader knows,
+ * and whether a promotion keeps its proposer's limit on voters. All other rules are checked on
+ * every member when the change is applied.
  */
 final class ChangeGuard {
   // A voter that lags further holds up the commits that need it.
@@ -28,12 +30,12 @@ final class ChangeGuard {
    * @param status of the leader
    * @param active whether a message from a member came within an election timeout; true for the
    *     leader
-   * @param name the name of the changed member
-   * @param force whether a cluster without quorum is accepted
+   * @param asked the context of the change
    * @return null if it may be proposed
    */
   static Result.Refused judge(
-      Status status, LongPredicate active, ConfChange change, String name, boolean force) {
+      Status status, LongPredicate active, ConfChange change, Envelope.Change asked) {
+    String name = asked.member().name();
     TreeSet<Long> voters = new TreeSet<>(status.configuration().voters());
     for (Operation operation : change.operations()) {
       long member = operation.member();
@@ -47,6 +49,11 @@ final class ChangeGuard {
         }
         voters.remove(member);
       } else if (operation.type() == OperationType.ADD_VOTER) {
+        if (asked.votersMax() > 0 && voters.size() >= asked.votersMax()) {
+          return new Result.Refused(
+              Refusal.CONFLICT,
+              "the cluster has reached the limit on voters: " + asked.votersMax());
+        }
         if (status.isLearner(member)) {
           Result.Refused refusal = judgePromotion(status, active, member);
           if (refusal != null) {
@@ -63,7 +70,7 @@ final class ChangeGuard {
     boolean changesVoters = !voters.equals(new TreeSet<>(status.configuration().voters()));
     // The second member of a cluster of one cannot be started before it is added.
     boolean first = status.configuration().voters().size() == 1;
-    if (!changesVoters || force || first) {
+    if (!changesVoters || asked.force() || first) {
       return null;
     }
     int quorum = voters.size() / 2 + 1;

@@ -231,8 +231,7 @@ final class ProposalIntake {
     } catch (MalformedException e) {
       throw new InvariantException("raft loop: proposed change cannot be read: " + e.getMessage());
     }
-    Result.Refused refusal =
-        ChangeGuard.judge(node.status(), isActive, change, asked.member().name(), asked.force());
+    Result.Refused refusal = ChangeGuard.judge(node.status(), isActive, change, asked);
     if (refusal == null && change.operations().stream().anyMatch(this::removesSelf)) {
       long successor = handover.successor(node.status());
       if (successor != Message.NOBODY) {

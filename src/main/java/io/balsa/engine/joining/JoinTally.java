@@ -33,17 +33,18 @@ public final class JoinTally {
   }
 
   /**
-   * For a process that joins later: a majority of the members must grant.
+   * For a process that joins later: a majority of the voters must grant. Learners do not count,
+   * because a cluster that serves must admit members however many of its learners are down.
    *
    * @param removed whose answers do not count: they may wait to found a cluster that was recovered
    */
-  public static JoinTally ofJoiner(Collection<Long> otherMembers, Set<Long> removed) {
-    return new JoinTally(otherMembers, majority(otherMembers.size()), removed);
+  public static JoinTally ofJoiner(Collection<Long> otherVoters, Set<Long> removed) {
+    return new JoinTally(otherVoters, majority(otherVoters.size()), removed);
   }
 
   /**
-   * Whether another process can get enough grants before those that have not started yet. If not,
-   * they would wait for each other.
+   * Whether another member may be added before those that have not started yet. Up to release 0.2.0
+   * a process needs grants from a majority of all members, so they would wait for each other.
    */
   public static boolean canJoin(int members, int started) {
     return started >= majority(members);

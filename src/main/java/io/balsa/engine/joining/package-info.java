@@ -6,7 +6,7 @@
  * members, or the processes that also wait to become members. Each of them grants the id to the
  * first nonce that asks for it, for ever: {@link io.balsa.engine.joining.JoinGrants}. A founder
  * needs a grant from every other founder. A process that joins later needs grants from a majority
- * of the members. So two processes never both have enough: {@link
+ * of the voters. So two processes never both have enough: {@link
  * io.balsa.engine.joining.JoinTally}. A process can grant before it has grants itself, so there is
  * no deadlock. One refusal is final.
  *

@@ -29,6 +29,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Applies committed entries in order, and answers the clients that wait for them. It works in short
@@ -288,7 +289,9 @@ final class Applier implements StateMachine.Listener {
           .out()
           .toPeers(
               new PeerInput.Members(
-                  List.copyOf(membership.members().values()), membership.removed()));
+                  List.copyOf(membership.members().values()),
+                  Set.copyOf(membership.confState().learners()),
+                  membership.removed()));
     }
     membersChanged = false;
   }

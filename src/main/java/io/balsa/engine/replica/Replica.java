@@ -13,6 +13,7 @@ import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.replica.cluster.ClusterDuties;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.cluster.LeaderContact;
+import io.balsa.engine.replica.cluster.Promotion;
 import io.balsa.engine.replica.cluster.Publication;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.Proposals;
@@ -44,6 +45,7 @@ import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Command;
+import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.Message;
 import java.util.List;
@@ -85,6 +87,7 @@ public final class Replica {
   private final Backups backups;
   private final ClusterDuties cluster;
   private final Publication publication;
+  private final Promotion promotion;
   private final StoredValues values;
 
   private final AnswerQueue unanswered;
@@ -124,6 +127,7 @@ public final class Replica {
     this.checks = new HashChecks(state);
     this.cluster = new ClusterDuties(state, random);
     this.publication = new Publication(state);
+    this.promotion = new Promotion(state, cluster);
     long proposedBytes = LogMemory.of(options.budget.logBytes()).proposedBytes();
     long keptBytes = values.options().keptBytesMax();
     this.proposals = new Proposals(self, firstNumber, proposedBytes, keptBytes, random);
@@ -382,6 +386,9 @@ public final class Replica {
   }
 
   private void refused(ReplicaInput.Refused refused) {
+    if (proposals.hasOwnChange(refused.proposals())) {
+      promotion.notPromoted(refused.detail());
+    }
     Refusal refusal = refusal(refused.code());
     if (refusal == Refusal.NO_LEADER) {
       proposals.refusedForNow(refused.proposals(), state.view().term());
@@ -451,12 +458,20 @@ public final class Replica {
       if (state.knowsLeader()) {
         cluster.propose(this::proposeOwn);
         checks.propose(this::proposeOwn);
+        if (checks.divergedSince() == 0) {
+          promotion.propose(this::proposePromotion);
+        }
       }
     }
   }
 
   private void proposeOwn(Envelope.Payload payload) {
-    proposals.addOwn(Envelope.encode(payload));
+    proposals.addOwn(Envelope.encode(payload), null);
+  }
+
+  private void proposePromotion(Envelope.Change context) {
+    proposals.addOwn(
+        Envelope.encode(context), ConfChange.of(ConfChange.OperationType.ADD_VOTER, self));
   }
 
   private String noLeader() {

@@ -213,7 +213,7 @@ public sealed interface Reply {
       List<Warning> warnings,
       List<String> live,
       List<String> ready) {
-    /** Why a learner is not ready. */
+    /** Why a learner is not ready, unless it has a limit on voters. */
     public static final String NO_VOTER = "the member is not a voter";
 
     public MemberStatus {

@@ -13,12 +13,18 @@ import java.util.Set;
  *
  * @param memberId the member that answered
  * @param members all members, usually with {@code memberId}
+ * @param learners ids of the members that do not vote; empty from releases up to 0.2.0
  * @param removed ids of removed members, which are never used again
  */
 public record ClusterDescription(
-    long clusterId, long memberId, List<MemberInfo> members, Set<Long> removed) {
+    long clusterId,
+    long memberId,
+    List<MemberInfo> members,
+    Set<Long> learners,
+    Set<Long> removed) {
   public ClusterDescription {
     members = List.copyOf(members);
+    learners = Set.copyOf(learners);
     removed = Set.copyOf(removed);
   }
 
@@ -27,6 +33,7 @@ public record ClusterDescription(
         DescribeResponse.newBuilder()
             .setClusterId(clusterId)
             .setMemberId(memberId)
+            .addAllLearners(learners)
             .addAllRemoved(removed);
     for (MemberInfo member : members) {
       response.addMembers(
@@ -56,6 +63,7 @@ public record ClusterDescription(
         response.getClusterId(),
         response.getMemberId(),
         members,
+        Set.copyOf(response.getLearnersList()),
         Set.copyOf(response.getRemovedList()));
   }
 }

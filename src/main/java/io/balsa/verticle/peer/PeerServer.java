@@ -138,7 +138,12 @@ final class PeerServer {
     Set<Long> gone = grants.map(each -> each.gone(members)).orElse(members.removed());
     PeerPort.end(
         response,
-        new ClusterDescription(options.clusterId(), options.memberId(), members.members(), gone)
+        new ClusterDescription(
+                options.clusterId(),
+                options.memberId(),
+                members.members(),
+                members.learners(),
+                gone)
             .encoded());
   }
 

@@ -39,7 +39,7 @@ public final class PeerTransport {
   private static final long STATUS_MILLIS = 1_000;
   private static final long VALUES_MILLIS = 2_500;
   private static final long NO_TIMER = -1;
-  private static final int GUESTS_MAX = 16;
+  private static final int GUESTS_MAX = 64; // All members may be new to it, the leader among them.
   // How long a follower may learn later that entries are committed, if nothing else is to be sent.
   // The next append usually comes sooner and takes the news along, which halves the frames.
   private static final long COMMIT_NEWS_MILLIS = 1;

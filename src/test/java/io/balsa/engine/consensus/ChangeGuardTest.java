@@ -3,6 +3,8 @@ package io.balsa.engine.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Refusal;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberInfo;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.Role;
 import io.balsa.raft.Status;
@@ -39,10 +41,18 @@ class ChangeGuardTest {
   }
 
   private Result.Refused judge(OperationType type, long member, boolean force, Long... answering) {
+    return judge(type, new Envelope.Change(info(member), force), answering);
+  }
+
+  private static MemberInfo info(long member) {
+    return new MemberInfo(member, "m" + member, List.of(), List.of());
+  }
+
+  private Result.Refused judge(OperationType type, Envelope.Change asked, Long... answering) {
     Status status = new Status(1, 7, 1, 5_000, 5_000, 1, Role.LEADER, 0, members, progress);
     Set<Long> active = Set.of(answering);
     return ChangeGuard.judge(
-        status, active::contains, ConfChange.of(type, member), "m" + member, force);
+        status, active::contains, ConfChange.of(type, asked.member().id()), asked);
   }
 
   @Test
@@ -80,6 +90,20 @@ class ChangeGuardTest {
         .contains("1001 entries behind");
     assertThat(judge(OperationType.ADD_VOTER, 4, false, 1L, 2L, 3L).detail())
         .contains("does not respond");
+  }
+
+  private Result.Refused promoteUpTo(int votersMax) {
+    return judge(
+        OperationType.ADD_VOTER, new Envelope.Change(info(4), false, votersMax), 1L, 2L, 3L, 4L);
+  }
+
+  @Test
+  void promotesALearnerWithALimitOnlyBelowItAndWhenItHasCaughtUp() {
+    assertThat(promoteUpTo(2).detail()).endsWith("limit on voters: 2");
+    assertThat(promoteUpTo(3).detail()).endsWith("limit on voters: 3");
+    assertThat(promoteUpTo(4)).isNull();
+    replicates(4, 3_999);
+    assertThat(promoteUpTo(4).detail()).contains("1001 entries behind");
   }
 
   @Test

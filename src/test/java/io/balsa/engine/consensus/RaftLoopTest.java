@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberInfo;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
@@ -42,11 +44,15 @@ class RaftLoopTest {
   private RaftLoop raft = loop(1, 1L, 2L, 3L);
 
   private RaftLoop loop(long member, Long... voters) {
+    return loop(member, ConfState.ofVoters(List.of(voters)));
+  }
+
+  private RaftLoop loop(long member, ConfState members) {
     EntryId genesis = new EntryId(1, 1);
     Recovered recovered =
         new Recovered(
             new HardState(1, 0, 1),
-            new Snapshot(genesis, ConfState.ofVoters(List.of(voters))),
+            new Snapshot(genesis, members),
             List.of(),
             new Recovered.Report(Optional.empty(), List.of(), List.of()));
     RaftLoop loop =
@@ -383,6 +389,100 @@ class RaftLoopTest {
     assertThat(out.take(out.sent, Message.ProposeRefused.class))
         .as("what was taken is not refused")
         .isEmpty();
+  }
+
+  /** Voters 1 and 2, and the learners 3, 4 and 5, whose limit is three voters. */
+  private void startWithAVacancy() {
+    raft =
+        loop(1, new ConfState(List.of(1L, 2L), List.of(), List.of(3L, 4L, 5L), List.of(), false));
+  }
+
+  private static Entry promotion(long learner, long number) {
+    MemberInfo about = new MemberInfo(learner, "m" + learner, List.of(), List.of());
+    Bytes context =
+        Envelope.seal(learner, number, Envelope.encode(new Envelope.Change(about, false, 3)));
+    ConfChange plain = ConfChange.of(ConfChange.OperationType.ADD_VOTER, learner);
+    return Entry.proposal(
+        EntryType.CONF_CHANGE_V2,
+        new ConfChange(plain.transition(), plain.operations(), context).encode());
+  }
+
+  private void seekPromotion(long term, long number, Long... learners) {
+    for (long learner : learners) {
+      fromPeer(new Message.Propose(learner, 1, term, List.of(promotion(learner, number))));
+    }
+  }
+
+  /** Stores and acknowledges the log up to this index on all members. */
+  private void replicateToAll(long term, long index) {
+    while (out.disk.stream().anyMatch(DiskInput.Append.class::isInstance)) {
+      store();
+    }
+    for (long member = 2; member <= 5; member++) {
+      fromPeer(new Message.AppendResponse(member, 1, term, index, false, EntryId.ZERO));
+    }
+  }
+
+  /** Applies what is committed; returns the members that it promotes. */
+  private List<Long> applyPromotions() throws MalformedException {
+    List<Long> promoted = new ArrayList<>();
+    for (ReplicaInput.Committed committed : out.take(out.replica, ReplicaInput.Committed.class)) {
+      List<ConfChange> changes = new ArrayList<>();
+      for (Entry entry : committed.batch().entries()) {
+        if (entry.type() != EntryType.NORMAL) {
+          changes.add(ConfChange.decode(entry.data()));
+        }
+      }
+      changes.forEach(change -> promoted.add(change.operations().get(0).member()));
+      give(new RaftInput.Applied(committed.batch(), changes));
+    }
+    return promoted;
+  }
+
+  private List<String> refusals() {
+    return out.take(out.sent, Message.ProposeRefused.class).stream()
+        .map(refused -> refused.to() + " " + refused.code())
+        .toList();
+  }
+
+  private void lead(long term) {
+    winPreVote();
+    store();
+    fromPeer(new Message.VoteResponse(2, 1, term, false, false));
+  }
+
+  @Test
+  void promotesOneOfTheLearnersThatSeeTheSameVacancy() throws MalformedException {
+    startWithAVacancy();
+    lead(2);
+    replicateToAll(2, 2);
+    applyPromotions();
+
+    seekPromotion(2, 1, 4L, 3L, 5L);
+    assertThat(refusals()).as("a change is pending").containsExactly("3 NO_LEADER", "5 NO_LEADER");
+    replicateToAll(2, 5);
+    assertThat(applyPromotions()).containsExactly(4L);
+
+    seekPromotion(2, 2, 3L, 5L); // They have not applied it yet.
+    assertThat(refusals()).containsExactly("3 CONFLICT", "5 CONFLICT");
+  }
+
+  @Test
+  void promotesNobodyBesideTheLearnerThatAnEarlierLeaderChose() throws MalformedException {
+    startWithAVacancy();
+    Entry inherited = new Entry(2, 2, EntryType.CONF_CHANGE_V2, promotion(4, 1).data());
+    fromPeer(new Message.AppendRequest(2, 1, 2, new EntryId(1, 1), List.of(inherited), 1));
+    store();
+    lead(3);
+    replicateToAll(3, 3);
+
+    seekPromotion(3, 1, 3L); // The leader still counts two voters.
+    assertThat(refusals()).containsExactly("3 NO_LEADER");
+    replicateToAll(3, 4);
+    assertThat(applyPromotions()).containsExactly(4L);
+
+    seekPromotion(3, 2, 3L);
+    assertThat(refusals()).containsExactly("3 CONFLICT");
   }
 
   @Test

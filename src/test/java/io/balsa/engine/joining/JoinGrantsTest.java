@@ -47,13 +47,13 @@ class JoinGrantsTest {
     JoinGrants grants = JoinGrants.open(note(), Set.of(1L, 2L));
     JoinRequest founder = new JoinRequest(77, 2, "n2", 7);
     JoinGrants.Callee restored = new JoinGrants.Callee(88, 5, Set.of());
-    PeerInput.Members members = new PeerInput.Members(List.of(info(5)), Set.of(6L));
+    PeerInput.Members members = new PeerInput.Members(List.of(info(5)), Set.of(), Set.of(6L));
 
     assertThat(grants.answer(founder, restored, null).verdict()).isEqualTo(Verdict.LATER);
     assertThat(grants.answer(founder, restored, members).verdict()).isEqualTo(Verdict.REMOVED);
     assertThat(grants.gone(members)).containsExactly(1L, 2L, 6L);
-    assertThat(grants.gone(new PeerInput.Members(List.of(info(1)), Set.of()))).isEmpty();
-    assertThat(grants.gone(new PeerInput.Members(List.of(info(5)), Set.of(1L))))
+    assertThat(grants.gone(new PeerInput.Members(List.of(info(1)), Set.of(), Set.of()))).isEmpty();
+    assertThat(grants.gone(new PeerInput.Members(List.of(info(5)), Set.of(), Set.of(1L))))
         .containsExactly(1L);
   }
 
@@ -91,7 +91,10 @@ class JoinGrantsTest {
     assertThat(running(grants, 2, 7, info(5))).isEqualTo(Verdict.LATER);
     assertThat(
             grants
-                .answer(request(2, 7), MEMBER, new PeerInput.Members(List.of(info(5)), Set.of(2L)))
+                .answer(
+                    request(2, 7),
+                    MEMBER,
+                    new PeerInput.Members(List.of(info(5)), Set.of(), Set.of(2L)))
                 .verdict())
         .isEqualTo(Verdict.REMOVED);
     assertThat(running(grants, 2, 8, info(2))).isEqualTo(Verdict.GRANTED);
@@ -169,7 +172,7 @@ class JoinGrantsTest {
   }
 
   private static PeerInput.Members members(MemberInfo... members) {
-    return new PeerInput.Members(List.of(members), Set.of());
+    return new PeerInput.Members(List.of(members), Set.of(), Set.of());
   }
 
   /** A member that has yet to run. */

@@ -84,7 +84,9 @@ final class PeerBench {
     }
     for (Addresses each : addresses) {
       Addresses.send(
-          vertx, each.peer(), new PeerInput.Members(List.copyOf(members.values()), Set.of()));
+          vertx,
+          each.peer(),
+          new PeerInput.Members(List.copyOf(members.values()), Set.of(), Set.of()));
     }
     for (PeerVerticle verticle : verticles) {
       until(

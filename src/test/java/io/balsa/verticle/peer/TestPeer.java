@@ -222,7 +222,7 @@ public final class TestPeer {
     List<MemberInfo> members = new ArrayList<>();
     members.add(info());
     urls.forEach((other, of) -> members.add(info(other, of)));
-    Addresses.send(vertx, addresses.peer(), new PeerInput.Members(members, removed));
+    Addresses.send(vertx, addresses.peer(), new PeerInput.Members(members, Set.of(), removed));
   }
 
   /** Discovery sees these, by name. */

@@ -75,7 +75,7 @@ public final class ClusterDuties {
   }
 
   /** The highest version that a member is known to have in this term. */
-  private int versionOf(long member) {
+  int versionOf(long member) {
     Reported reported = releases.get(member);
     int agreed = state.cluster().version();
     return reported == null || reported.term() != state.view().term()

@@ -34,7 +34,7 @@ public final class Publication {
       return;
     }
     boolean isNew = !isDone && state.options().peerUrlsChanged;
-    if (!isNew && !isCaughtUp()) {
+    if (!isNew && !state.isCaughtUp()) {
       return; // The rest of the log may have an update.
     }
     boolean neverRan = !isDone && listed.clientUrls().isEmpty();
@@ -46,7 +46,7 @@ public final class Publication {
       if (resend.isDue(state)) {
         proposals.accept(new Envelope.Publish(wanted));
       }
-    } else if (!isDone && isCaughtUp()) {
+    } else if (!isDone && state.isCaughtUp()) {
       isDone = true;
       if (!listed.equals(own)) {
         LOG.warn(
@@ -55,9 +55,5 @@ public final class Publication {
             own.peerUrls());
       }
     }
-  }
-
-  private boolean isCaughtUp() {
-    return !state.isCatchingUp() && state.applied().term() == state.view().term();
   }
 }

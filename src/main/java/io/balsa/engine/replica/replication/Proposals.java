@@ -123,13 +123,9 @@ public final class Proposals {
       number = asNumber;
       term = toTerm;
       sentNanos = nowNanos;
-      Bytes envelope = Envelope.seal(self, number, payload);
-      EntryType type = change == null ? EntryType.NORMAL : EntryType.CONF_CHANGE_V2;
-      sealed =
-          change == null
-              ? envelope
-              : new ConfChange(change.transition(), change.operations(), envelope).encode();
-      return Entry.proposal(type, sealed);
+      Entry entry = entry(Envelope.seal(self, number, payload), change);
+      sealed = entry.data();
+      return entry;
     }
 
     private void backToWaiting() {
@@ -137,6 +133,8 @@ public final class Proposals {
       sealed = null;
     }
   }
+
+  private record Own(Bytes payload, ConfChange change) {}
 
   private static final long NUMBERS_SKIPPED_MAX = 1L << 40;
 
@@ -147,13 +145,14 @@ public final class Proposals {
   private final SentProposals sent;
   // Refused by the present leader, which would refuse them again.
   private final ArrayDeque<Pending> held = new ArrayDeque<>();
-  private final List<Bytes> own = new ArrayList<>();
+  private final List<Own> own = new ArrayList<>();
   private Map<Long, Trace> traces = Map.of(); // Of what was sent last, by number.
 
   private long bytes;
   private long indexBytes;
   private long keptBytes;
   private long nextNumber;
+  private long ownChangeNumber; // Of the last own configuration change that was sent.
 
   /**
    * @param sentBytesMax while so much is sent and not applied, further proposals wait
@@ -219,9 +218,16 @@ public final class Proposals {
   /**
    * Adds one of this member's own that nobody waits for. It is sent once, and forgotten: what it is
    * about is judged anew after a change of leaders.
+   *
+   * @param change null for a normal entry
    */
-  public void addOwn(Bytes payload) {
-    own.add(payload);
+  public void addOwn(Bytes payload, ConfChange change) {
+    own.add(new Own(payload, change));
+  }
+
+  /** Whether the last configuration change of {@link #addOwn} has one of these numbers. */
+  public boolean hasOwnChange(List<Long> numbers) {
+    return numbers.contains(ownChangeNumber);
   }
 
   /**
@@ -243,12 +249,22 @@ public final class Proposals {
       }
       sent.add(pending);
     }
-    for (Bytes payload : own) {
-      Bytes sealed = Envelope.seal(self, nextNumber++, payload);
-      batch.add(Entry.proposal(EntryType.NORMAL, sealed));
+    for (Own each : own) {
+      if (each.change() != null) {
+        ownChangeNumber = nextNumber;
+      }
+      batch.add(entry(Envelope.seal(self, nextNumber++, each.payload()), each.change()));
     }
     own.clear();
     return batch;
+  }
+
+  private static Entry entry(Bytes envelope, ConfChange change) {
+    return change == null
+        ? Entry.proposal(EntryType.NORMAL, envelope)
+        : Entry.proposal(
+            EntryType.CONF_CHANGE_V2,
+            new ConfChange(change.transition(), change.operations(), envelope).encode());
   }
 
   /** The traces of what {@link #send} has just sent, by the number of the proposal. */

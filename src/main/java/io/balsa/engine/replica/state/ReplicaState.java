@@ -130,6 +130,11 @@ public final class ReplicaState {
         || machine.applied().index() < view.commitAtStart();
   }
 
+  /** Whether all of that is applied, and an entry of the current term. */
+  public boolean isCaughtUp() {
+    return !isCatchingUp() && applied().term() == view.term();
+  }
+
   /** The id that clients see. */
   public long clusterId() {
     return machine.cluster().clusterId(options.clusterId);

@@ -163,7 +163,11 @@ public final class StatusReport {
     if (isStopping) {
       reasons.add("the member is stopping");
     }
-    if (!view.isVoter()) {
+    // With a limit on voters a learner is in service, also while there is a vacancy: otherwise the
+    // removal of a voter would take all learners out of a load balancer.
+    boolean mayStayLearner =
+        state.options().votersMax > 0 && state.membership().members().containsKey(state.self());
+    if (!view.isVoter() && !mayStayLearner) {
       reasons.add(Reply.MemberStatus.NO_VOTER);
     }
     if (!state.knowsLeader()) {
