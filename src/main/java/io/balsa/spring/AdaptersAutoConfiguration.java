@@ -5,6 +5,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.health.contributor.Health;
@@ -25,13 +26,15 @@ final class AdaptersAutoConfiguration {
   private static final String IS_HEALTH_ENABLED =
       "'${management.health.balsa.enabled:${management.health.defaults.enabled:true}}'"
           + " matches '(?i)true|on|yes|1'";
+  private static final String BOOT_4_HEALTH =
+      "org.springframework.boot.health.contributor.HealthIndicator";
   private static final String HEALTH = "balsaHealthIndicator";
 
   private static QuorumProbe probe(BalsaStore balsa, Environment environment) {
     return new QuorumProbe(balsa, new BalsaProperties(environment).healthTimeout());
   }
 
-  @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+  @ConditionalOnClass(name = BOOT_4_HEALTH)
   @ConditionalOnExpression(IS_HEALTH_ENABLED)
   static final class Boot4Health {
     @Bean(HEALTH)
@@ -46,6 +49,7 @@ final class AdaptersAutoConfiguration {
   }
 
   @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+  @ConditionalOnMissingClass(BOOT_4_HEALTH)
   @ConditionalOnExpression(IS_HEALTH_ENABLED)
   static final class Boot3Health {
     @Bean(HEALTH)

@@ -49,8 +49,6 @@ final class BalsaProperties {
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
   private static final Pattern DURATION_NAME =
       Pattern.compile(".*-(interval|timeout|duration|retention)");
-  private static final List<String> IN_MILLISECONDS =
-      List.of("heartbeat-interval", "election-timeout");
 
   private final Environment environment;
   private final PropertyGroup member;
@@ -109,9 +107,6 @@ final class BalsaProperties {
       // The unit of a plain number depends on the flag.
       if (DURATION_NAME.matcher(name).matches() && !text.matches("[+-]?\\d+")) {
         long millis = DurationStyle.detectAndParse(text).toMillis();
-        if (IN_MILLISECONDS.contains(name)) {
-          return Long.toString(millis);
-        }
         return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
       }
       return text;

@@ -26,9 +26,9 @@ import org.springframework.core.env.Environment;
  * environment variable.
  */
 final class PropertyGroup {
-  /** For a service named balsa-member or balsa-client, Kubernetes sets these in every pod. */
+  /** As name=value, what Kubernetes sets in every pod for a service such as balsa-member. */
   private static final Pattern SERVICE_VARIABLE =
-      Pattern.compile("(.*-)?(service-host|service-port(-.*)?|port(-\\d+-(tcp|udp|sctp).*)?)");
+      Pattern.compile("([^=]*-)?(service-(host|port)|port-\\d+-(tcp|udp|sctp)|port=[a-z]+://).*");
 
   private final ConfigurationPropertyName prefix;
   private final Map<String, String> namesByLetters = new LinkedHashMap<>();
@@ -58,11 +58,10 @@ final class PropertyGroup {
       boolean isItem = words.size() > 1 && words.get(words.size() - 1).matches("\\d{1,9}");
       int index = isItem ? Integer.parseInt(words.remove(words.size() - 1)) : 0;
       String spelling = String.join("-", words);
-      String name = namesByLetters.get(letters(spelling));
-      if (name != null || !SERVICE_VARIABLE.matcher(spelling).matches()) {
-        items
-            .computeIfAbsent(name == null ? spelling : name, none -> new TreeMap<>())
-            .putIfAbsent(index, property.getValue().toString());
+      String name = namesByLetters.getOrDefault(letters(spelling), spelling);
+      String value = property.getValue().toString();
+      if (!SERVICE_VARIABLE.matcher(name + "=" + value).matches()) {
+        items.computeIfAbsent(name, none -> new TreeMap<>()).putIfAbsent(index, value);
       }
     }
     Map<String, String> texts = new TreeMap<>();

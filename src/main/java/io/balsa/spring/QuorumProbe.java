@@ -1,9 +1,8 @@
 package io.balsa.spring;
 
+import io.balsa.client.RefusedException;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Status;
-import io.balsa.jdk.Txn;
-import io.balsa.jdk.TxnResult;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +17,8 @@ final class QuorumProbe {
   /** The status, UP or DOWN, and its details. */
   record Result(String status, Map<String, Object> details) {}
 
+  private static final String KEY = "balsa/health"; // Need not exist.
+
   private final BalsaStore balsa;
   private final Duration timeout;
 
@@ -29,13 +30,12 @@ final class QuorumProbe {
   /** Blocks for at most the timeout. In WebFlux, Spring Boot calls it off the event loops. */
   Result run() {
     long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
-    // A linearizable read that needs no permission for any key.
-    CompletableFuture<TxnResult> read = balsa.txnAsync(new Txn()).toCompletableFuture();
+    CompletableFuture<?> read = balsa.getAsync(KEY).toCompletableFuture();
     CompletableFuture<Status> status = balsa.statusAsync().toCompletableFuture();
     Map<String, Object> details = new LinkedHashMap<>();
     try {
       describe(await(status, deadline), details);
-      details.put("revision", await(read, deadline).revision());
+      awaitQuorum(read, deadline);
       return new Result("UP", details);
     } catch (TimeoutException e) {
       String missing = details.isEmpty() ? "no member" : "no quorum";
@@ -52,9 +52,23 @@ final class QuorumProbe {
   private static void describe(Status status, Map<String, Object> details) {
     details.put("member", status.name());
     details.put("leader", status.isLeader());
+    details.put("revision", status.revision());
     details.put("version", status.version());
     if (!status.warnings().isEmpty()) {
       details.put("warnings", status.warnings());
+    }
+  }
+
+  private static void awaitQuorum(CompletableFuture<?> read, long deadline)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    try {
+      await(read, deadline);
+    } catch (ExecutionException e) {
+      // A member checks the permission for a key only after a quorum has confirmed the read.
+      if (!(e.getCause() instanceof RefusedException refused
+          && refused.kind().equals("permission-denied"))) {
+        throw e;
+      }
     }
   }
 

@@ -1,6 +1,5 @@
 package io.balsa.spring;
 
-import io.balsa.client.BalsaException;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Status;
@@ -74,7 +73,7 @@ final class StatusMetrics implements MeterBinder, AutoCloseable {
   private void sample() {
     try {
       status = balsa.status();
-    } catch (BalsaException e) { // The health indicator tells why.
+    } catch (RuntimeException e) { // The health indicator tells why.
       status = null;
     }
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ManualTest {
   private static final Set<String> LANGUAGES =
-      Set.of("sh", "console", "java", "xml", "yaml", "text");
+      Set.of("sh", "console", "java", "xml", "yaml", "properties", "text");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
   private static final Pattern FLAG = Pattern.compile("(?<![\\w-])--(?:from-|to-)?([a-z][a-z-]+)");
@@ -76,9 +76,13 @@ class ManualTest {
   }
 
   @Test
-  void javaAndXmlAreCopiesOfSourcesThatTestsRun() throws IOException {
+  void javaXmlAndPropertiesAreCopiesOfSourcesThatTestsRun() throws IOException {
     List<String> sources = new ArrayList<>();
-    for (String folder : List.of("src/test/application", "src/test/java/io/balsa/examples")) {
+    for (String folder :
+        List.of(
+            "src/test/application",
+            "src/test/java/io/balsa/examples",
+            "src/test/resources/io/balsa/examples")) {
       try (Stream<Path> files = Files.walk(Path.of(folder))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           sources.add(unindented(Files.readString(file)));
@@ -87,7 +91,7 @@ class ManualTest {
     }
     for (Page page : pages) {
       for (Block block : page.blocks()) {
-        if (Set.of("java", "xml").contains(block.language())) {
+        if (Set.of("java", "xml", "properties").contains(block.language())) {
           String code = unindented(block.text());
           assertThat(sources)
               .as("sources with the code of " + block.place())

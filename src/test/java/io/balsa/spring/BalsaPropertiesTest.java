@@ -1,0 +1,207 @@
+package io.balsa.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.balsa.BalsaOptions;
+import io.balsa.BalsaOptionsAccess;
+import io.balsa.config.Flag;
+import io.balsa.config.MemberConfig;
+import io.balsa.jdk.SettingsAccess;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.support.ResourcePropertySource;
+
+class BalsaPropertiesTest {
+  @ParameterizedTest
+  @CsvSource({
+    "balsa.member.data-dir",
+    "balsa.member.dataDir",
+    "balsa.member.data_dir",
+    "BALSA_MEMBER_DATA_DIR",
+    "BALSA_MEMBER_DATADIR"
+  })
+  void takesEverySpellingOfAName(String name) {
+    Map<String, Object> given = Map.of(name, "a, b");
+
+    assertThat(member(name.startsWith("BALSA") ? variables(given) : properties(given)))
+        .isEqualTo(Map.of("dataDir", "a, b"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "election-timeout, PT2S, 2s",
+    "election-timeout, 1500, 1500",
+    "request-timeout, PT1.5S, 1500ms",
+    "request-timeout, 1m30s, 1m30s",
+    "auto-compaction-retention, 30d, 2592000s",
+    "auto-compaction-retention, 24, 24",
+    "history-bytes, 64MB, 67108864",
+    "history-bytes, 1gb, 1073741824",
+    "history-bytes, 64MiB, 64MiB",
+    "name, 1d, 1d"
+  })
+  void takesSpringsAndBalsasSpellingsOfAValue(String name, String given, String passed) {
+    assertThat(member(properties(Map.of("balsa.member." + name, given))).values())
+        .containsExactly(passed);
+  }
+
+  @Test
+  void everyDurationAndSizeTakesSpringsSpelling() {
+    Map<String, String> spellings = Map.of("MS", "PT1S", "DURATION", "PT1S", "BYTES", "1KB");
+    for (Flag flag : Flag.values()) {
+      String given = spellings.get(flag.placeholder());
+      if (given != null) {
+        assertThat(member(properties(Map.of("balsa.member." + flag.key(), given))))
+            .doesNotContainValue(given);
+      }
+    }
+  }
+
+  @Test
+  void readsListsAndSwitchesOfYaml() throws IOException {
+    String yaml =
+        """
+        balsa:
+          member:
+            cors: [https://a.example, https://b.example]
+            event-bus: off
+            pre-vote: no
+            max-txn-ops: 64
+        """;
+    ByteArrayResource file = new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8));
+
+    assertThat(member(new YamlPropertySourceLoader().load("yaml", file).get(0)))
+        .isEqualTo(
+            Map.of(
+                "cors", "https://a.example,https://b.example",
+                "eventBus", "off",
+                "preVote", "false",
+                "maxTxnOps", "64"));
+  }
+
+  @Test
+  void firstSourceWinsWithItsWholeListOrItsEmptyValue() {
+    PropertySource<?> first =
+        variables(Map.of("BALSA_MEMBER_HOST_WHITELIST_0", "a", "BALSA_MEMBER_NAME", ""));
+    PropertySource<?> second =
+        properties(
+            Map.of(
+                "balsa.member.host-whitelist[0]", "b",
+                "balsa.member.host-whitelist[1]", "c",
+                "balsa.member.name", "${NOT_NEEDED}"));
+
+    assertThat(member(first, second)).isEqualTo(Map.of("hostWhitelist", "a"));
+  }
+
+  @Test
+  void readsASourceThatCannotListItsProperties() {
+    PropertySource<Object> source =
+        new PropertySource<>("unlisted") {
+          @Override
+          public Object getProperty(String name) {
+            return name.equals("balsa.member.name") ? "n1" : null;
+          }
+        };
+
+    assertThat(member(source)).isEqualTo(Map.of("name", "n1"));
+  }
+
+  @Test
+  void refusesAMisspeltVariableButNotThoseOfKubernetes() {
+    Map<String, Object> ofServices =
+        Map.of(
+            "BALSA_MEMBER_SERVICE_HOST", "10.0.0.1",
+            "BALSA_MEMBER_SERVICE_PORT_PEER", "2380",
+            "BALSA_MEMBER_HAZELCAST_PORT", "tcp://10.0.0.3:5701",
+            "BALSA_CLIENT_PORT", "tcp://10.0.0.2:2379",
+            "BALSA_CLIENT_PORT_2379_TCP_ADDR", "10.0.0.2");
+
+    assertThat(member(variables(ofServices))).isEmpty();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> member(variables(Map.of("BALSA_MEMBER_DATA_DRI", "x"))))
+        .withMessageContaining("did you mean dataDir?");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> member(properties(Map.of("balsa.member.client-port", "2379"))))
+        .withMessageStartingWith("balsa.member.client-port: ");
+  }
+
+  @Test
+  void passesEveryClientPropertyOn() {
+    PropertySource<?> source =
+        properties(
+            Map.of(
+                "balsa.client.endpoints", "https://127.0.0.1:1, https://127.0.0.1:2",
+                "balsa.client.request-timeout", "3s",
+                "balsa.client.trusted-ca-file", "ca.pem",
+                "balsa.client.cert-file", "ann.pem",
+                "balsa.client.key-file", "ann.key",
+                "balsa.client.user", "ann",
+                "balsa.client.password", "a, ${b} "));
+
+    assertThat(SettingsAccess.options(of(source).client()).toJson())
+        .isEqualTo(
+            new JsonObject(
+                """
+                {"endpoints": ["https://127.0.0.1:1", "https://127.0.0.1:2"],
+                 "requestTimeoutMillis": 3000, "trustedCaFile": "ca.pem", "certFile": "ann.pem",
+                 "keyFile": "ann.key", "user": "ann", "password": "a, ${b} "}
+                """));
+  }
+
+  @Test
+  void examplesOfTheManualAreValid(@TempDir Path directory) throws IOException {
+    PropertySource<?> host =
+        variables(Map.of("HOSTNAME", "app-2", "BALSA_MEMBER_DATA_DIR", directory.toString()));
+    MemberConfig inCluster = BalsaOptionsAccess.config(options(host, example("cluster")));
+
+    assertThat(inCluster.advertisePeerUrls()).containsExactly("http://app-2:2380");
+    assertThat(inCluster.initialCluster().members()).hasSize(3);
+    assertThat(member(example("member"))).containsOnlyKeys("dataDir");
+    assertThat(SettingsAccess.options(of(example("client")).client()).getEndpoints()).hasSize(3);
+  }
+
+  private static PropertySource<?> example(String name) throws IOException {
+    return new ResourcePropertySource("classpath:io/balsa/examples/" + name + ".properties");
+  }
+
+  private static PropertySource<?> variables(Map<String, Object> variables) {
+    return new SystemEnvironmentPropertySource("systemEnvironment", variables);
+  }
+
+  private static PropertySource<?> properties(Map<String, Object> properties) {
+    return new MapPropertySource("properties", properties);
+  }
+
+  private static Map<String, Object> member(PropertySource<?>... sources) {
+    return options(sources).toJson().getMap();
+  }
+
+  private static BalsaOptions options(PropertySource<?>... sources) {
+    return SettingsAccess.options(of(sources).member());
+  }
+
+  private static BalsaProperties of(PropertySource<?>... sources) {
+    ConfigurableEnvironment environment = new AbstractEnvironment() {};
+    for (PropertySource<?> source : sources) {
+      environment.getPropertySources().addLast(source);
+    }
+    ConfigurationPropertySources.attach(environment);
+    return new BalsaProperties(environment);
+  }
+}
