@@ -52,7 +52,9 @@ final class StartedMember implements Balsa {
     Supplier<Future<Void>> leave = () -> discovered.compose(HazelcastDiscovery::close);
     // The threads of Hazelcast would outlive a Vert.x that is closed during the start.
     Closeable leaves = done -> leave.get().onComplete(done);
-    vertx.addCloseHook(leaves);
+    if (!vertx.closeFuture().add(leaves)) {
+      return failAfter(leave.get(), Member.vertxClosed(config));
+    }
     return discovered
         .compose(
             discovery -> start(vertx, config, () -> Member.start(vertx, config, discovery), leave))
@@ -93,7 +95,9 @@ final class StartedMember implements Balsa {
             link -> {
               StartedMember started =
                   new StartedMember(vertx, member, StandardClient.over(vertx, link), afterStop);
-              vertx.addCloseHook(started.hook);
+              if (!vertx.closeFuture().add(started.hook)) {
+                throw Member.vertxClosed(config);
+              }
               member.ended().onComplete(how -> started.end(config.name(), how));
               return started;
             })

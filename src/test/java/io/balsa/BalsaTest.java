@@ -13,13 +13,17 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.LockOptions;
 import io.balsa.client.RefusedException;
+import io.balsa.kit.Await;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
+import io.vertx.core.Closeable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.VertxInternal;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -85,6 +89,23 @@ class BalsaTest {
 
     Balsa again = await(Balsa.start(vertx, options("n1")));
     assertThat(await(again.client().get("k")).value()).isEqualTo(VALUE);
+  }
+
+  @Test
+  void aStartInAVertxThatIsClosingFailsAndKeepsNothing() {
+    Vertx application = Vertx.vertx();
+    Promise<Void> mayClose = Promise.promise();
+    Closeable slowHook = done -> mayClose.future().onComplete(done);
+    ((VertxInternal) application).addCloseHook(slowHook);
+    Future<Void> closed = application.close();
+    BalsaOptions options = options("n1");
+
+    Throwable failure = Await.failure(Balsa.start(application, options));
+
+    assertThat(failure).hasMessage("Vert.x was closed before member n1 had started");
+    mayClose.complete();
+    await(closed);
+    await(await(Balsa.start(vertx, options)).stop());
   }
 
   @Test

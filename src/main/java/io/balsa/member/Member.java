@@ -66,7 +66,6 @@ public final class Member {
   private final Promise<Void> started = Promise.promise(); // Succeeds after a failed start too.
   private final Promise<Void> aborted = Promise.promise(); // Fails if a start must not go on.
   private final Promise<Void> ended = Promise.promise();
-  private volatile Future<?> othersAnswered = Future.succeededFuture();
   private ListenAddresses listening;
   private final Closeable vertxCloses = this::vertxCloses;
   private MemberTls tls;
@@ -131,6 +130,9 @@ public final class Member {
 
   /** Before anything else: a member that cannot listen must not touch files of another one. */
   private Future<Void> takeAddresses() {
+    if (!((VertxInternal) vertx).closeFuture().add(vertxCloses)) {
+      return Future.failedFuture(vertxClosed(config));
+    }
     PassThroughCodec.register(vertx);
     List<Endpoint> urls =
         Stream.of(
@@ -142,33 +144,38 @@ public final class Member {
     String owner = Text.format("member %s (data directory %s)", config.name(), config.dataDir());
     return vertx
         .executeBlocking(() -> ListenAddresses.take(owner, urls))
-        .map(
-            taken -> {
-              listening = taken;
-              ((VertxInternal) vertx).addCloseHook(vertxCloses);
-              return null;
-            });
+        .onSuccess(taken -> listening = taken)
+        .onFailure(failure -> ((VertxInternal) vertx).removeCloseHook(vertxCloses))
+        .mapEmpty();
   }
 
   private void vertxCloses(Completable<Void> done) {
-    // Other code of the process may use the addresses after that, even if nobody stops this member.
-    listening.close();
+    aborted.tryFail(vertxClosed(config));
     if (verticles != null) {
       verticles.vertxCloses();
     }
-    // Once Vert.x is closed, a start that waits could neither fail nor release its data directory.
-    Future<Void> released =
-        othersAnswered.isComplete() ? Future.succeededFuture() : started.future();
-    aborted.tryFail(
-        new IllegalStateException(
-            "Vert.x was closed before member " + config.name() + " had started"));
-    released.onComplete(done);
+    // Once Vert.x is closed, a start could neither fail nor release its addresses and its
+    // directory.
+    started
+        .future()
+        .onComplete(
+            over -> {
+              if (listening != null) { // Even if nobody stops this member.
+                listening.close();
+              }
+              done.succeed();
+            });
+  }
+
+  /** The failure of a start that the closing of Vert.x has overtaken. */
+  public static IllegalStateException vertxClosed(MemberConfig config) {
+    return new IllegalStateException(
+        "Vert.x was closed before member " + config.name() + " had started");
   }
 
   /** Waits for an answer of other members, which may take for ever, unless the start is aborted. */
   private <T> Future<T> awaitOthers(Future<T> answer) {
     Promise<T> first = Promise.promise();
-    othersAnswered = first.future();
     answer.onComplete(first::tryComplete, first::tryFail);
     aborted.future().onFailure(first::tryFail);
     return first.future();
@@ -365,6 +372,9 @@ public final class Member {
   // ---- Verticles
 
   private Future<Void> deploy(Data data) {
+    if (aborted.future().failed()) {
+      return aborted.future();
+    }
     Identity identity = data.store().identity();
     addresses = Addresses.of(identity.memberId());
     String other = runningHere().putIfAbsent(addresses.prefix(), config.dataDir().toString());

@@ -184,13 +184,10 @@ public final class StandardClient implements BalsaClient {
           watch.cut();
           done.succeed();
         };
-    if (context.isDeployment()) { // Its timers end with the verticle, so it could not resume.
-      try {
-        context.closeFuture().add(hook);
-      } catch (IllegalStateException undeployed) {
-        placed.fail(ClientErrors.streamClosed());
-        return placed.future();
-      }
+    // Its timers end with the verticle, so it could not resume.
+    if (context.isDeployment() && !context.closeFuture().add(hook)) {
+      placed.fail(ClientErrors.streamClosed());
+      return placed.future();
     }
     watches.put(watch, hook);
     if (context.isRunningOnContext()) {
