@@ -1,5 +1,6 @@
 package io.balsa;
 
+import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -23,6 +24,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.Timer;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -337,6 +339,26 @@ class LayeringTest {
         .resideInAnyPackage("io.vertx..", "io.netty..")
         .allowEmptyShould(true)
         .check(BALSA);
+  }
+
+  @Test
+  void theJdkApiExposesOnlyTypesOfTheJdkAndItsOwn() {
+    assertThat(
+            BALSA.stream()
+                .filter(type -> matches(type, "jdk") && type.getModifiers().contains(PUBLIC))
+                .flatMap(type -> type.getMembers().stream())
+                .filter(member -> member.getModifiers().contains(PUBLIC))
+                .flatMap(member -> member.getAllInvolvedRawTypes().stream())
+                .filter(type -> !type.isPrimitive())
+                .map(JavaClass::getName))
+        .contains(CompletionStage.class.getName())
+        .allMatch(name -> name.matches("java\\..*|io\\.balsa\\.(jdk\\..*|client\\.\\w+Exception)"));
+  }
+
+  /** Its API differs between the versions that applications choose. */
+  @Test
+  void nothingUsesThePrometheusClient() {
+    noClasses().should().dependOnClassesThat().resideInAPackage("io.prometheus..").check(BALSA);
   }
 
   @Test

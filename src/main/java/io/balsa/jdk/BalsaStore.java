@@ -7,10 +7,12 @@ import io.balsa.client.DeleteResult;
 import io.balsa.client.GetOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
+import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.recipe.StandardClient;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -256,7 +258,8 @@ public class BalsaStore implements AutoCloseable {
             client
                 .watch(options)
                 .map(
-                    stream ->
+                    // Declared, so that this class links without Vert.x and can report its absence.
+                    (ReadStream<WatchEvent> stream) ->
                         Delivery.start(loop, stream, event -> listener.accept(Event.of(event))))
                 .map(Subscription::new),
         Subscription::close);

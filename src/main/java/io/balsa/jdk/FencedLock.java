@@ -105,9 +105,8 @@ public class FencedLock implements Lock {
     ThreadHolds.Counted current = current();
     holds.set(name, current.hold(), current.count() - 1);
     if (current.count() == 1) {
-      try (Hold hold = current.hold()) {
-        checkNotLost(hold);
-      }
+      current.hold().close();
+      checkNotLost(current.hold());
     }
   }
 
@@ -141,7 +140,7 @@ public class FencedLock implements Lock {
 
   /**
    * Completes with the reason, on another thread, when the current thread's hold is lost or may be.
-   * Never completes after the last {@link #unlock}.
+   * It does not complete if the lock is released in time.
    *
    * @throws IllegalMonitorStateException if the current thread has not locked it
    */

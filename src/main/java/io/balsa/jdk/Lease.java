@@ -26,8 +26,8 @@ public class Lease implements AutoCloseable {
 
   /**
    * Completes with the reason when the lease has ended or may have: no renewal succeeded within the
-   * TTL, it was revoked by someone else, or its client was closed. Never completes after {@link
-   * #close}.
+   * TTL, it was revoked by someone else, or its client was closed. It does not complete if the
+   * lease is closed in time.
    */
   public CompletionStage<BalsaException> lost() {
     return tenure.lost();

@@ -9,6 +9,9 @@ import java.util.function.Supplier;
 
 /** The lifetime of a lease, lock or leadership: it ends by a release or by a loss. */
 final class Tenure {
+  // A release that follows a long pause may be the first to notice this.
+  private static final String EXPIRED = "lease-lost";
+
   private final Loop loop;
   private final Supplier<Future<Void>> revoke;
   private final CompletableFuture<BalsaException> lost = new CompletableFuture<>();
@@ -26,8 +29,9 @@ final class Tenure {
   /** An end without a failure and without a release means that the client was closed. */
   private void end(Throwable failure) {
     loop.removeCloseHook(closeHook);
-    if (!isReleased) {
-      lost.complete(failure instanceof BalsaException cause ? cause : loop.closedError());
+    BalsaException cause = failure instanceof BalsaException known ? known : loop.closedError();
+    if (!isReleased || cause.kind().equals(EXPIRED)) {
+      lost.complete(cause);
     }
   }
 
@@ -56,6 +60,7 @@ final class Tenure {
   }
 
   private CompletableFuture<Void> requestRelease() {
+    loss().ifPresent(lost::complete);
     isReleased = true;
     return loop.release(revoke);
   }

@@ -193,6 +193,9 @@ final class KeptLease implements Lease {
 
   /** Revokes the lease, with retries until it has expired. On the client context. */
   Future<Void> end() {
+    if (!isOver() && remainingMillis() <= 0) { // After a pause, the deadline's timer is overdue.
+      expire();
+    }
     if (revoked == null) {
       revoked = ended.future().isComplete() ? Future.succeededFuture() : requestEnd();
     }
