@@ -84,8 +84,11 @@ public sealed interface RaftInput {
   /** Asks for a read index; answered with the same context. */
   record ReadIndex(long context) implements RaftInput {}
 
-  /** Hands leadership over; 0 chooses the voter with the longest log. */
+  /** Hands leadership over, for an operator or after {@link Stopping}; 0 chooses the best voter. */
   record TransferLeader(long member) implements RaftInput {}
+
+  /** This member has begun to stop: it should not be handed leadership for its priority. */
+  record Stopping() implements RaftInput {}
 
   /**
    * The disk was measured.

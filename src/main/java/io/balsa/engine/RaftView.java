@@ -1,8 +1,12 @@
 package io.balsa.engine;
 
+import io.balsa.data.LeaderPriority;
 import io.balsa.engine.request.Reply;
 import io.balsa.storage.DiskUse;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The state of consensus as the raft loop last saw it.
@@ -11,6 +15,7 @@ import java.util.List;
  * @param commitAtStart what was committed when this member came, {@link #UNKNOWN} until a leader
  *     has said so
  * @param progress on the leader only
+ * @param priorities the leader priority of this member, and of each voter that has reported one
  * @param lastSnapshot the index of the newest durable snapshot
  * @param logBytesSinceSnapshot how much log a restart would replay
  * @param snapshotNeeded a member lags that the newest snapshot does not know: take a newer one
@@ -27,6 +32,7 @@ public record RaftView(
     boolean isVoter,
     boolean transferring,
     List<Reply.Progress> progress,
+    Map<Long, Integer> priorities,
     DiskUse diskUse,
     long lastSnapshot,
     long logBytesSinceSnapshot,
@@ -40,5 +46,11 @@ public record RaftView(
   public RaftView {
     trouble = List.copyOf(trouble);
     progress = List.copyOf(progress);
+    priorities = Collections.unmodifiableMap(new TreeMap<>(priorities));
+  }
+
+  /** The leader priority of a member; the default unless it has reported another. */
+  public int priority(long member) {
+    return priorities.getOrDefault(member, LeaderPriority.DEFAULT);
   }
 }

@@ -21,6 +21,7 @@ public final class StatusJson {
     json.id("peerClusterId", status.peerClusterId());
     member(json, "self", status.self());
     member(json, "leader", status.leader());
+    json.number("leaderPriority", status.leaderPriority());
     json.number("term", status.term());
     json.number("commitIndex", status.commitIndex());
     json.number("appliedIndex", status.appliedIndex());

@@ -4,6 +4,7 @@ import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
 import io.balsa.data.Endpoint;
 import io.balsa.engine.Outbox;
+import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
@@ -220,6 +221,7 @@ public final class MemberVerticles {
 
   /** Undeploys all, one after the other, the last deployed first. */
   public synchronized Future<Void> undeploy() {
+    out.toRaft(new RaftInput.Stopping()); // The raft loop stops only after the APIs have drained.
     Future<Void> undeployed = Future.succeededFuture();
     for (String deployment : deployments) {
       undeployed = undeployed.eventually(() -> vertx.undeploy(deployment));

@@ -53,6 +53,7 @@ final class RaftVerticle extends VerticleBase {
   @Override
   public Future<?> stop() {
     Promise<Void> handedOver = Promise.promise();
+    turns.take(() -> raft.handle(new RaftInput.Stopping())); // Vert.x may close by itself.
     turns.takeNow(() -> raft.handle(new RaftInput.TransferLeader(Message.NOBODY)));
     vertx.runOnContext(none -> awaitHandOver(handedOver));
     return handedOver.future().onComplete(done -> turns.end());

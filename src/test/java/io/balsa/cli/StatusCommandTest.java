@@ -50,10 +50,10 @@ class StatusCommandTest {
             "cluster c1",
             "NAME  ID  CLIENT URL"
                 + " ".repeat(url.length() - "CLIENT URL".length())
-                + "  ROLE    TERM  COMMIT  APPLIED  REVISION  KEYS  BYTES  IN USE  INDEX  VERSION",
+                + "  ROLE    PRIORITY  TERM  COMMIT  APPLIED  REVISION  KEYS  BYTES  IN USE  INDEX  VERSION",
             "n1    a1  "
                 + url
-                + "  leader  7     42      41       12        3     900 B  700 B   -      0.2.0");
+                + "  leader  -         7     42      41       12        3     900 B  700 B   -      0.2.0");
     assertThat(console.err()).isEmpty();
     assertThat(console.exitCode()).isZero();
   }

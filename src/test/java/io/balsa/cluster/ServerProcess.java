@@ -50,7 +50,7 @@ public final class ServerProcess implements AutoCloseable {
     this.place = place;
     this.directory = directory;
     this.jvmOptions = List.copyOf(jvmOptions);
-    this.options = List.copyOf(options);
+    this.options = new ArrayList<>(options);
   }
 
   String name() {
@@ -100,6 +100,11 @@ public final class ServerProcess implements AutoCloseable {
    */
   void setDiscovery(List<String> discovery) {
     membership = List.copyOf(discovery);
+  }
+
+  /** From the next start on it has this flag too. */
+  void addOption(String option) {
+    options.add(option);
   }
 
   /** From the next start on it is to be found elsewhere. */

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Whole engines that talk over a network in memory, in one thread and one order that a seed
@@ -37,6 +38,8 @@ final class EngineCluster {
 
   final Random random;
   final TreeMap<Long, EngineMember> members = new TreeMap<>();
+  final Map<Long, Integer> priorities = new TreeMap<>(); // Read when a member starts.
+  Predicate<Message> loses = message -> false;
   long catchUpEntries = 20;
   long catchUpBytes = 1 << 20;
   long snapshotEntries = 1_000_000;
@@ -163,6 +166,7 @@ final class EngineCluster {
     EngineMember receiver = members.get(sent.message().to());
     if (receiver != null
         && receiver.alive
+        && !loses.test(sent.message())
         && !cutOff.contains(sent.from())
         && !cutOff.contains(receiver.id)) {
       receiver.deliver(sent.message(), sender);

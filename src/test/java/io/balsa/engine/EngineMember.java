@@ -1,6 +1,7 @@
 package io.balsa.engine;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.LeaderPriority;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
@@ -53,6 +54,7 @@ final class EngineMember implements Outbox {
   MemberStore store;
   boolean alive;
   boolean removed;
+  Part stalled; // Takes no inputs; null for none.
   RaftView view;
   PeerInput.Members told;
   SnapshotIo snapshotAnswer; // The last one for the transport.
@@ -92,13 +94,14 @@ final class EngineMember implements Outbox {
     raft =
         new RaftLoop(
             new RaftLoopOptions(
-                id,
-                ELECTION_TICKS,
-                10,
-                2 << 20,
-                cluster.catchUpEntries,
-                cluster.catchUpBytes,
-                true),
+                    id,
+                    ELECTION_TICKS,
+                    10,
+                    2 << 20,
+                    cluster.catchUpEntries,
+                    cluster.catchUpBytes,
+                    true)
+                .withLeaderPriority(cluster.priorities.getOrDefault(id, LeaderPriority.DEFAULT)),
             recovery.recovered(),
             recovery.replayed(),
             random,
@@ -119,7 +122,7 @@ final class EngineMember implements Outbox {
   }
 
   boolean isIdle(Part part) {
-    return queues.get(part).isEmpty();
+    return queues.get(part).isEmpty() || part == stalled;
   }
 
   void step(Part part) throws StorageException {

@@ -258,13 +258,14 @@ final class SimMember implements Outbox {
     raft =
         new RaftLoop(
             new RaftLoopOptions(
-                id,
-                ELECTION_TICKS,
-                10,
-                world.options.messageBytes(),
-                world.options.catchUpEntries(),
-                100 * world.options.catchUpEntries(), // Who lags needs a snapshot soon.
-                true),
+                    id,
+                    ELECTION_TICKS,
+                    10,
+                    world.options.messageBytes(),
+                    world.options.catchUpEntries(),
+                    100 * world.options.catchUpEntries(), // Who lags needs a snapshot soon.
+                    true)
+                .withLeaderPriority(world.preference.drawAtStart(this)),
             recovered,
             recovery.replayed(),
             engineRandom,

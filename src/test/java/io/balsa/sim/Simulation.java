@@ -41,6 +41,7 @@ final class Simulation {
   final Flaw flaw;
   final Oracle oracle;
   final Divergence divergence;
+  final Preference preference;
   final SimNetwork network;
   final List<Operator> operators = new ArrayList<>();
   private final Random random;
@@ -94,6 +95,7 @@ final class Simulation {
     if (flaw == Flaw.NONE && variety.nextInt(4) == 0) {
       divergence.plan();
     }
+    this.preference = new Preference(this, mix(seed ^ CLUSTER), flaw == Flaw.NONE);
     KeyRange all = KeyRange.ALL;
     KeyRange one = KeyRange.of(Bytes.utf8("k/0"));
     watchers.add(new WatchClient(this, "watch all", random.nextLong(), all, false));
@@ -134,6 +136,7 @@ final class Simulation {
     timeline.runUntil(timeline.now() + CALM_NANOS);
     over = true;
     settle();
+    preference.judge();
     probe();
     settle(); // Nothing that is under way, such as the end of a lease, shall make a difference.
     judgeTheEnd();

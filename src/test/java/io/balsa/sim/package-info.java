@@ -14,8 +14,8 @@
  * compact, watch, hold leases, and take hashes and backups. Members differ in their memory budget,
  * their cache of values (from none to ample) and the effort of a step in applying entries ({@link
  * io.balsa.sim.Resources}). In half of the runs a client fills the index, and in a quarter the hash
- * of one member's state is changed behind its back. Then the faults stop, and all must be well
- * again in bounded time.
+ * of one member's state is changed behind its back. In a third, members have leader priorities.
+ * Then the faults stop, and all must be well again in bounded time.
  *
  * <h2>What is judged</h2>
  *
@@ -56,6 +56,9 @@
  * voters work; it does not serve again with that state once it has read so in its log; no other
  * member is named</td><td>{@link io.balsa.sim.Divergence}</td>
  * <td>{@code engine.DivergedLeaderTest}</td></tr>
+ * <tr><td>when faults stop, leadership settles on a voter of the highest priority and stays</td>
+ * <td>{@link io.balsa.sim.Preference}</td>
+ * <td>{@code engine.LeaderPriorityTest}, {@code cluster.FavouriteLeaderTest}</td></tr>
  * <tr><td>when faults stop: one leader, equal members that answer, watches that have all</td>
  * <td>{@link io.balsa.sim.Simulation}, {@link io.balsa.sim.Probe}</td>
  * <td>{@code cluster.ChaosTest}</td></tr>

@@ -34,6 +34,12 @@ final class Activity {
     return member == self || (at != null && ticks - at <= electionTicks);
   }
 
+  /** Whether the member has ceased to be active with this tick. */
+  boolean hasFallenSilent(long member) {
+    Long at = heardAt.get(member);
+    return member != self && at != null && ticks - at == electionTicks + 1;
+  }
+
   /** The progress of all members for clients; empty unless this member leads. */
   List<Reply.Progress> progress(Status status) {
     List<Reply.Progress> progress = new ArrayList<>();

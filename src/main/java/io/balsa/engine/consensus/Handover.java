@@ -1,102 +1,270 @@
 package io.balsa.engine.consensus;
 
+import io.balsa.data.LeaderPriority;
+import io.balsa.data.Text;
+import io.balsa.raft.RawNode;
 import io.balsa.raft.Status;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.tracker.Progress;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.slf4j.Logger;
 
 /**
- * Chooses the voter that a leader hands leadership to.
+ * Decides when a leader hands leadership over, and begins every handover. {@link Successors} ranks
+ * the voters.
  *
  * <p>A leader that is unfit (its disk is full or stalled, or its state has diverged) offers
  * leadership to the other voters in turn. A voter that is unfit too ignores the offer. If all of
  * them do, leadership stays, and the offers start again after a pause.
+ *
+ * <p>A leader that is fit hands over to a voter of higher priority, unless an operator has made it
+ * the leader a short time ago. It learns that from its predecessor, by a {@link
+ * Message.ProposeRefused} without proposals.
  */
 final class Handover {
+  private static final String MOVED = "LEADER_MOVED";
   private static final long PAUSE_ELECTION_TIMEOUTS = 10;
+  private static final long HOLD_ELECTION_TIMEOUTS = 300;
 
   private final long self;
-  private final long pauseTicks;
-  private final LongPredicate isActive;
+  private final long electionTicks;
+  private final RawNode node;
+  private final Priorities priorities;
+  private final Backoff backoff;
+  private final Successors successors;
+  private final Consumer<Message> toPeers;
+  private final Logger logger;
+  private long ticks;
+  private boolean isStopping;
   // Members already offered leadership because this member is unfit.
   private final Set<Long> offered = new TreeSet<>();
   private long offeredAt;
   // Members chosen as successors in this term. None has taken over, or there would be a new term.
   private final Set<Long> chosen = new TreeSet<>();
   private long chosenTerm;
+  // Offered leadership for its priority, while the outcome is open.
+  private long favourite = Message.NOBODY;
+  // The leader from which an operator moved leadership here, while that holds.
+  private long movedFrom = Message.NOBODY;
+  private long movedTerm; // In which this member leads because of it.
+  private long movedAt;
 
   /**
    * No offers yet.
    *
    * @param isActive whether a message from the member came within an election timeout
+   * @param isFull whether the member has reported its disk full
    */
-  Handover(long self, int electionTicks, LongPredicate isActive) {
-    this.self = self;
-    this.pauseTicks = PAUSE_ELECTION_TIMEOUTS * electionTicks;
-    this.isActive = isActive;
+  Handover(
+      RaftLoopOptions options,
+      RawNode node,
+      Priorities priorities,
+      LongPredicate isActive,
+      LongPredicate isFull,
+      Consumer<Message> toPeers,
+      Logger logger) {
+    this.self = options.memberId();
+    this.electionTicks = options.electionTicks();
+    this.node = node;
+    this.priorities = priorities;
+    this.backoff = new Backoff(options.electionTicks());
+    this.successors = new Successors(options, priorities, backoff, isActive, isFull);
+    this.toPeers = toPeers;
+    this.logger = logger;
+  }
+
+  /** A tick has passed; {@link #consider} must follow. */
+  void tick() {
+    ticks++;
+    Status status = node.status();
+    backoff.tick(status.leader(), priorities.of(status.leader()));
+    successors.tick(status, node.lastIndex());
+    if (favourite != Message.NOBODY
+        && status.transferee() != favourite
+        && status.leader() != Message.NOBODY) {
+      if (status.leader() != favourite) {
+        backoff.failed(favourite);
+        successors.forget(favourite);
+        logger.warn(
+            "leadership transfer failed, backing off to={} heartbeats={}",
+            hex(favourite),
+            backoff.ticks(favourite));
+      }
+      favourite = Message.NOBODY;
+    }
   }
 
   /**
-   * The voter to offer leadership to now, or {@link Message#NOBODY}.
+   * Begins a handover if this member leads and should not.
    *
-   * @param isUnfit whether a member is known to ignore offers, each of which holds up proposals
+   * @param unfit why this member is no good as a leader; null if it is fit
    */
-  long next(Status leader, long ticks, LongPredicate isUnfit) {
-    long target = furthestVoter(leader, isUnfit.or(offered::contains));
+  void consider(String unfit) {
+    if (!node.isLeader() || unfit == null) {
+      offered.clear();
+    }
+    if (!node.isLeader() || isUnderWay()) {
+      return;
+    }
+    if (unfit != null) {
+      offerToNext(unfit);
+    } else if (!isHeld()) {
+      long target = successors.favourite();
+      if (target != Message.NOBODY) {
+        begin(target, "a voter has a higher priority", logger::info);
+        favourite = target;
+      }
+    }
+  }
+
+  /** Whether this member leads, and is handing leadership over. */
+  boolean isUnderWay() {
+    return node.status().transferee() != Message.NOBODY;
+  }
+
+  // ---- An unfit leader
+
+  private void offerToNext(String reason) {
+    // Each offer that is ignored holds up proposals.
+    long target =
+        successors.best(node.status(), id -> successors.isUnfit(id) || offered.contains(id));
     if (target != Message.NOBODY) {
       offered.add(target);
       offeredAt = ticks;
-    } else if (ticks - offeredAt >= pauseTicks) {
+      begin(target, reason, logger::warn);
+    } else if (ticks - offeredAt >= PAUSE_ELECTION_TIMEOUTS * electionTicks) {
       offered.clear();
     }
-    return target;
   }
 
-  /** Whether leadership was offered and neither taken nor kept for good. */
-  boolean isUnderWay() {
-    return !offered.isEmpty();
+  /** Withdraws an offer that was made because this member was unfit. */
+  void withdraw() {
+    if (!offered.isEmpty() && isUnderWay()) {
+      node.transferLeader(self);
+    }
   }
 
-  /** This member is fit again, or does not lead any more. */
-  void end() {
-    offered.clear();
+  // ---- Shutdown and removal
+
+  /** From now on, a handover without a target is for this member's shutdown. */
+  void stopping() {
+    isStopping = true;
+    priorities.stopping();
+  }
+
+  /** Hands over because this leader is to be removed; false if no voter can take over. */
+  boolean beforeRemoval() {
+    long target = successor(id -> false);
+    if (target != Message.NOBODY) {
+      priorities.beingRemoved();
+      begin(target, "being removed", logger::info);
+    }
+    return target != Message.NOBODY;
   }
 
   /**
    * The voter to hand over to when any will do, or {@link Message#NOBODY}. An unfit one ignores the
    * offer, so a request that is repeated goes to the next.
    */
-  long successor(Status leader) {
-    if (leader.transferee() != Message.NOBODY) {
-      return leader.transferee();
+  private long successor(LongPredicate isExcepted) {
+    Status status = node.status();
+    if (status.transferee() != Message.NOBODY) {
+      return status.transferee();
     }
-    if (chosenTerm != leader.term() || furthestVoter(leader, chosen::contains) == Message.NOBODY) {
+    LongPredicate isPassedOver = isExcepted.or(chosen::contains);
+    if (chosenTerm != status.term() || successors.best(status, isPassedOver) == Message.NOBODY) {
       chosen.clear();
-      chosenTerm = leader.term();
+      chosenTerm = status.term();
     }
-    long target = furthestVoter(leader, chosen::contains);
+    long target = successors.best(status, isPassedOver);
     chosen.add(target);
     return target;
   }
 
-  /** The active voter with the longest log, without this member and those excepted. */
-  private long furthestVoter(Status leader, LongPredicate isExcepted) {
-    long furthest = Message.NOBODY;
-    long match = -1;
-    for (Map.Entry<Long, Progress> peer : leader.progress().entrySet()) {
-      long id = peer.getKey();
-      if (id != self
-          && !isExcepted.test(id)
-          && leader.configuration().voters().contains(id)
-          && isActive.test(id)
-          && peer.getValue().match() > match) {
-        furthest = id;
-        match = peer.getValue().match();
-      }
+  // ---- Operators
+
+  /**
+   * An operator, or this member's shutdown, asks for a handover.
+   *
+   * @param member {@link Message#NOBODY} for the best voter
+   */
+  void request(long member) {
+    if (member == Message.NOBODY && isStopping) {
+      begin(successor(id -> false), "stopping", logger::info);
+    } else if (node.isLeader()) {
+      move(member == Message.NOBODY ? successor(this::mustNotLead) : member);
+    } else if (member != Message.NOBODY) {
+      node.transferLeader(member); // Forwards it to the leader.
     }
-    return furthest;
+  }
+
+  private void move(long target) {
+    if (target == self) {
+      favourite = Message.NOBODY;
+      node.transferLeader(self); // Ends a handover that is under way.
+    } else if (mustNotLead(target)) { // The member that was asked has an earlier release.
+      logger.warn("leadership transfer refused: the leader priority is 0 to={}", hex(target));
+    } else if (node.status().isVoter(target)) {
+      if (priorities.areInUse()) {
+        toPeers.accept(new Message.ProposeRefused(self, target, node.term(), List.of(), MOVED, ""));
+      }
+      begin(target, "requested by an operator", logger::info);
+    }
+  }
+
+  private boolean mustNotLead(long member) {
+    return priorities.of(member) == LeaderPriority.NEVER;
+  }
+
+  /** Takes the message if it says that an operator moves leadership to this member. */
+  boolean takeNotice(Message.ProposeRefused message) {
+    if (!message.code().equals(MOVED)) {
+      return false;
+    }
+    movedFrom = message.from();
+    movedTerm = message.term() + 1;
+    movedAt = ticks;
+    return true;
+  }
+
+  /** This member has won an election. */
+  void elected() {
+    if (ticks - movedAt > 2 * electionTicks) {
+      movedFrom = Message.NOBODY; // The move has failed, and this is another election.
+    }
+  }
+
+  private boolean isHeld() {
+    return movedFrom != Message.NOBODY
+        && node.term() == movedTerm
+        && ticks - movedAt < HOLD_ELECTION_TIMEOUTS * electionTicks
+        && !mustNotLead(self);
+  }
+
+  /** The process of another member has ended. */
+  void gone(long member) {
+    successors.forget(member);
+    if (member == movedFrom) {
+      movedFrom = Message.NOBODY; // Leadership was moved away for this restart.
+    }
+  }
+
+  private void begin(long target, String reason, Consumer<String> log) {
+    if (target == Message.NOBODY || target == node.status().transferee()) {
+      return;
+    }
+    favourite = Message.NOBODY;
+    log.accept(
+        Text.format(
+            "%s, transferring leadership to=%x priority=%d ownPriority=%d",
+            reason, target, priorities.of(target), priorities.of(self)));
+    node.transferLeader(target);
+  }
+
+  private static String hex(long id) {
+    return Long.toHexString(id);
   }
 }

@@ -232,13 +232,11 @@ final class ProposalIntake {
       throw new InvariantException("raft loop: proposed change cannot be read: " + e.getMessage());
     }
     Result.Refused refusal = ChangeGuard.judge(node.status(), isActive, change, asked);
-    if (refusal == null && change.operations().stream().anyMatch(this::removesSelf)) {
-      long successor = handover.successor(node.status());
-      if (successor != Message.NOBODY) {
-        node.transferLeader(successor);
-        return new Result.Refused(
-            Refusal.NO_LEADER, "the leader transfers leadership before it is removed");
-      }
+    if (refusal == null
+        && change.operations().stream().anyMatch(this::removesSelf)
+        && handover.beforeRemoval()) {
+      return new Result.Refused(
+          Refusal.NO_LEADER, "the leader transfers leadership before it is removed");
     }
     return refusal;
   }

@@ -53,6 +53,8 @@ public final class RaftLoop {
   private final CommitAtStart commitAtStart;
   private final StorageQueue storage;
   private final ProposalIntake intake;
+  private final Priorities priorities;
+  private final Precedence precedence;
   private final Handover handover;
   private final CatchUp catchUp;
   private final Activity activity;
@@ -100,7 +102,6 @@ public final class RaftLoop {
     this.log = new MemberLog(recovered, replayed, options, catchUp);
     this.storage = new StorageQueue(options.memberId());
     this.activity = new Activity(options.memberId(), options.electionTicks());
-    this.handover = new Handover(options.memberId(), options.electionTicks(), activity::isActive);
     this.node =
         new RawNode(
             options
@@ -108,8 +109,14 @@ public final class RaftLoop {
                 .applied(replayed.state().last().index())
                 .observer(new Observer())
                 .build());
-    this.succession = new Succession(options.memberId(), options.electionTicks(), node.term());
+    this.priorities = new Priorities(options, node, outgoing::add);
+    this.precedence = new Precedence(options, node, priorities);
+    this.succession =
+        new Succession(options.memberId(), options.electionTicks(), priorities, node.term());
     this.disks = new FullDisks(options, node, activity::isActive, outgoing::add);
+    this.handover =
+        new Handover(
+            options, node, priorities, activity::isActive, disks::isFull, outgoing::add, logger);
     this.intake =
         new ProposalIntake(
             options, node, handover, disks, activity::isActive, out, outgoing::add, logger);
@@ -155,19 +162,14 @@ public final class RaftLoop {
         out.toReplica(new ReplicaInput.SnapshotLost());
       }
     } else if (input instanceof RaftInput.TransferLeader transfer) {
-      long target =
-          transfer.member() == Message.NOBODY
-              ? handover.successor(node.status())
-              : transfer.member();
-      if (target != Message.NOBODY) {
-        node.transferLeader(target);
-      }
+      handover.request(transfer.member());
+    } else if (input instanceof RaftInput.Stopping) {
+      handover.stopping();
     } else if (input instanceof RaftInput.DiskSpace space) {
       diskSpace(space);
     } else if (input instanceof RaftInput.Diverged) {
       diverged = true;
-
-      maybeMoveLeadership();
+      handover.consider(unfitToLead());
     } else if (input instanceof RaftInput.DiskReport report) {
       diskUse = report.use();
     } else if (input instanceof RaftInput.Removed && removedAt < 0) {
@@ -194,7 +196,13 @@ public final class RaftLoop {
     if (ticks == 1 || ticks % options.ticksPerSecond() == 0) { // The disk may be full at the start.
       out.toDisk(new DiskInput.Report());
     }
-    maybeMoveLeadership();
+    priorities.tick(unfitToLead() != null);
+    precedence.tick();
+    handover.tick();
+    handover.consider(unfitToLead());
+    if (priorities.areInUse()) {
+      replaceSilentLeader();
+    }
     if (succession.isTurn(node.status(), ticks) && unfitToLead() == null) {
       node.campaign();
     }
@@ -223,24 +231,17 @@ public final class RaftLoop {
     return isStalled() ? "disk stalled" : null;
   }
 
-  /** Offers leadership to another voter while this leader is unfit. */
-  private void maybeMoveLeadership() {
-    if (!node.isLeader() || unfitToLead() == null) {
-      handover.end();
-    } else if (!isHandingOver()) {
-      long target = handover.next(node.status(), ticks, disks::isFull);
-      if (target != Message.NOBODY) {
-        logger.warn(
-            "{}, transferring leadership ticks={} to={}",
-            unfitToLead(),
-            stalledTicks(),
-            hex(target));
-        node.transferLeader(target);
-      }
+  /** Begins the turns after the shortest election timeout: random timeouts ignore priorities. */
+  private void replaceSilentLeader() {
+    long leader = precedence.lastLeader();
+    if (activity.hasFallenSilent(leader) && node.status().isVoter(options.memberId())) {
+      node.forgetLeader();
+      succession.begin(leader, node.term(), ticks - 1); // The first turn is now.
     }
   }
 
   private void gone(long member) {
+    handover.gone(member);
     if (!node.isLeader() && member == node.leader()) {
       logger.info("the leader's process has exited leader={}", hex(member));
       node.forgetLeader();
@@ -251,11 +252,23 @@ public final class RaftLoop {
   // ---- From peers
 
   private void fromPeer(Message message) {
+    if (priorities.take(message)) {
+      return; // No sign of activity: the sender may not hear this member.
+    }
     activity.heard(message.from());
+    if (message instanceof Message.VoteRequest request) {
+      precedence.requested(request);
+    }
     if (message instanceof Message.Propose forwarded) {
       intake.takeForwarded(forwarded);
+    } else if (message instanceof Message.VoteResponse answer && precedence.defers(answer)) {
+      succession.prolong(node.term());
+    } else if (message instanceof Message.TransferLeader transfer
+        && node.isLeader()
+        && transfer.term() == node.term()) {
+      handover.request(transfer.from()); // Names the target, not the sender.
     } else if (message instanceof Message.ProposeRefused refused) {
-      if (!disks.takeReport(refused)) {
+      if (!disks.takeReport(refused) && !handover.takeNotice(refused)) {
         out.toReplica(
             new ReplicaInput.Refused(refused.proposals(), refused.code(), refused.detail()));
       }
@@ -366,11 +379,11 @@ public final class RaftLoop {
             "disk full: puts and lease grants are refused; delete keys and compact, or enlarge the disk");
       } else {
         logger.info("disk has space again: accepting writes");
-        if (handover.isUnderWay() && isHandingOver() && !diverged) {
-          node.transferLeader(options.memberId()); // Withdraws the offer.
+        if (!diverged) {
+          handover.withdraw();
         }
       }
-      maybeMoveLeadership();
+      handover.consider(unfitToLead());
     }
   }
 
@@ -437,6 +450,9 @@ public final class RaftLoop {
         // A vote request names a term and a log position that must survive a crash.
         withheld = withheld.isEmpty() ? new ArrayList<>() : withheld;
         withheld.add(vote);
+      } else if (message instanceof Message.VoteRequest preVote) {
+        precedence.requested(preVote);
+        outgoing.add(preVote);
       } else if (message instanceof Message.InstallSnapshot install) {
         if (!diverged && log.claimSnapshot()) {
           catchUp.sendingSnapshot(install.to(), install.snapshot().last().index());
@@ -464,7 +480,7 @@ public final class RaftLoop {
 
   /** Whether this member leads, and is handing leadership over. */
   public boolean isHandingOver() {
-    return node.status().transferee() != Message.NOBODY;
+    return handover.isUnderWay();
   }
 
   private RaftView view() {
@@ -483,6 +499,7 @@ public final class RaftLoop {
         status.isVoter(options.memberId()),
         status.transferee() != Message.NOBODY,
         activity.progress(status),
+        priorities.known(),
         diskUse,
         log.newestSnapshot().last().index(),
         log.bytesSinceSnapshot(),
@@ -503,6 +520,9 @@ public final class RaftLoop {
       boolean leads = role == Role.LEADER;
       if (leads != leading) {
         leading = leads;
+        if (leads) {
+          handover.elected();
+        }
         String event = leads ? "became leader" : "no longer leader";
         logger.info("{} member={} term={}", event, hex(options.memberId()), term);
       } else if (leader != Message.NOBODY && !leads) {

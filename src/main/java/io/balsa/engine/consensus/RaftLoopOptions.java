@@ -62,11 +62,24 @@ public record RaftLoopOptions(
         LeaderPriority.DEFAULT);
   }
 
+  /** The same with another leader priority. */
+  public RaftLoopOptions withLeaderPriority(int priority) {
+    return new RaftLoopOptions(
+        memberId,
+        electionTicks,
+        ticksPerSecond,
+        messageBytesMax,
+        catchUpEntries,
+        memory,
+        preVote,
+        priority);
+  }
+
   RaftConfig.Builder core(LogStorage log, RandomGenerator random) {
     return RaftConfig.builder(memberId, log, random)
         .electionTicks(electionTicks)
         .asyncStorageWrites(true)
-        .preVote(preVote)
+        .preVote(preVote || leaderPriority == LeaderPriority.NEVER) // See Precedence.
         .maxMessageBytes(messageBytesMax)
         .maxInflightMessages(INFLIGHT_MESSAGES_MAX)
         .maxInflightBytes(Math.max(memory.inflightBytes(), messageBytesMax))

@@ -6,6 +6,11 @@
  * and calls {@code flush} after one or several of them. It must deliver what the loop puts into the
  * {@link io.balsa.engine.Outbox} in order, and may not do so before the call has returned.
  *
+ * <p>The core knows nothing of leader priorities. {@link io.balsa.engine.consensus.Priorities}
+ * exchanges them, {@link io.balsa.engine.consensus.Handover} acts on them while there is a leader,
+ * and {@link io.balsa.engine.consensus.Succession} and {@link io.balsa.engine.consensus.Precedence}
+ * while there is none.
+ *
  * <p>Start with {@link io.balsa.engine.consensus.RaftLoop}.
  */
 package io.balsa.engine.consensus;

@@ -186,6 +186,7 @@ public sealed interface Reply {
    * @param peerClusterId by which members know each other, and in their directories; differs in a
    *     restored cluster
    * @param leader null for none known
+   * @param leaderPriority of this member
    * @param progress by member, on the leader only
    * @param warnings problems that need an operator, though the member may still serve
    * @param live empty, or why this member should be restarted
@@ -196,6 +197,7 @@ public sealed interface Reply {
       long peerClusterId,
       Member self,
       Member leader,
+      int leaderPriority,
       long term,
       long commitIndex,
       long appliedIndex,

@@ -133,7 +133,8 @@ class HttpApiTest {
     assertThat(client.send("GET", "/v1/status").text())
         .isEqualTo(
             "{\"clusterId\":\"c1\",\"peerClusterId\":\"c1\",\"self\":{\"id\":\"a1\",\"name\":\"n1\"},"
-                + "\"leader\":{\"id\":\"a1\",\"name\":\"n1\"},\"term\":3,\"commitIndex\":41,"
+                + "\"leader\":{\"id\":\"a1\",\"name\":\"n1\"},\"leaderPriority\":50,"
+                + "\"term\":3,\"commitIndex\":41,"
                 + "\"appliedIndex\":40,\"revision\":1,\"compactRevision\":0,"
                 + "\"stateHash\":\"0000000000000abc\",\"clusterVersion\":3,"
                 + "\"hashes\":{\"agreedIndex\":38,\"diverged\":[],\"undecided\":false},"

@@ -27,6 +27,7 @@ public final class SampleStatus {
             0xc1,
             SELF,
             SELF,
+            50,
             3,
             41,
             40,

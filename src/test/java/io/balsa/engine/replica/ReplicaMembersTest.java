@@ -24,6 +24,7 @@ import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Snapshot;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Members change by the log; who is asked and who is concerned hears of it. */
@@ -264,8 +265,29 @@ class ReplicaMembersTest {
 
     askConfirmed(new Request.TransferLeader(""));
     assertThat(solo.take(solo.raft, RaftInput.TransferLeader.class))
-        .as("a follower can only offer itself")
+        .as("a follower offers itself")
         .containsExactly(new RaftInput.TransferLeader(1));
+  }
+
+  @Test
+  void aFollowerAsksForTheHighestPriorityWhenNobodyIsNamed() {
+    solo.priorities = Map.of(1L, 0, 2L, 100, 3L, 10);
+    solo.leader(2, 1);
+
+    askConfirmed(new Request.TransferLeader(""));
+
+    assertThat(solo.take(solo.raft, RaftInput.TransferLeader.class))
+        .containsExactly(new RaftInput.TransferLeader(3));
+  }
+
+  @Test
+  void leadershipDoesNotGoToAMemberThatMustNotLead() {
+    solo.priorities = Map.of(1L, 0, 3L, 0);
+    solo.leader(2, 1);
+
+    solo.assertRefused(askConfirmed(new Request.TransferLeader("m3")), Refusal.CONFLICT, false);
+    solo.assertRefused(askConfirmed(new Request.TransferLeader("")), Refusal.CONFLICT, false);
+    assertThat(solo.take(solo.raft, RaftInput.TransferLeader.class)).isEmpty();
   }
 
   @Test

@@ -85,6 +85,7 @@ public final class SoloReplica implements Outbox {
   boolean snapshotNeeded;
   boolean diskFull;
   List<String> trouble = List.of();
+  Map<Long, Integer> priorities = Map.of();
   private long call;
 
   public SoloReplica() {
@@ -241,6 +242,7 @@ public final class SoloReplica implements Outbox {
         voter,
         transferring,
         List.of(),
+        priorities,
         new DiskUse(3_000, 200, 1 << 30),
         lastSnapshot,
         logBytesSinceSnapshot,

@@ -10,6 +10,7 @@ import io.balsa.mvcc.auth.Auth;
 import io.balsa.raft.message.EntryId;
 import io.balsa.storage.DiskUse;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What all parts of a replica see: the state machine, the latest view of consensus, and the time.
@@ -41,6 +42,7 @@ public final class ReplicaState {
             false,
             false,
             List.of(),
+            Map.of(),
             DiskUse.UNKNOWN,
             machine.applied().index(),
             0,

@@ -94,6 +94,7 @@ public final class StatusReport {
         state.options().clusterId,
         membership.toReply(about),
         leader == null ? null : membership.toReply(leader),
+        view.priority(state.self()),
         view.term(),
         Math.max(view.commitIndex(), applied),
         applied,

@@ -104,12 +104,13 @@ function totals({ own, members, reports }) {
 }
 
 function memberTable(cluster) {
-  const titles = ["Name", "State", "Term", "Entries behind", "Revision", "Watches", "Failed requests", "Free disk", "Version", "Client URL"];
+  const titles = ["Name", "State", "Leader priority", "Term", "Entries behind", "Revision", "Watches", "Failed requests", "Free disk", "Version", "Client URL"];
   return table("Members", titles, cluster.members.map((member) => {
     const { status } = member;
     return [
       element("strong", { class: "name" }, member.name),
       element("span", { class: `dot ${status && !member.hasDiverged ? "good" : "bad"}` }, stateOf(member, cluster)),
+      status?.leaderPriority ?? "–",
       status?.term ?? "–",
       entriesBehind(member, cluster.leader) ?? "–",
       status?.revision ?? "–",
