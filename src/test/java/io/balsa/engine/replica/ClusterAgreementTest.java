@@ -77,6 +77,19 @@ class ClusterAgreementTest {
   }
 
   @Test
+  void whileTheVersionWaitsTheLeaderRepeatsItsReleaseOnceForAMemberThatReportsLater() {
+    start(1);
+    pass(50);
+
+    solo.commitNotice(2, new Envelope.Release(3));
+    long reported = solo.index;
+    pass(50);
+
+    assertThat(solo.index).isEqualTo(reported + 1);
+    assertThat(agreement().clusterVersion()).isEqualTo(2);
+  }
+
+  @Test
   void theLeaderChecksUntilThereIsAVerdictAndThenGoesQuiet() {
     startAtLatest(1);
     pass(30);

@@ -28,6 +28,7 @@ public final class ClusterDuties {
   private final Resend upgrade = new Resend();
   private final Resend share = new Resend();
   private final Resend history = new Resend();
+  private long lastReporter;
 
   public ClusterDuties(ReplicaState state, RandomGenerator random) {
     this.state = state;
@@ -38,6 +39,7 @@ public final class ClusterDuties {
   public void applied(long origin, long term, Envelope.Notice notice) {
     if (notice instanceof Envelope.Release reported) {
       releases.put(origin, new Reported(reported.version(), term));
+      lastReporter = origin;
     } else if (notice instanceof Envelope.Upgrade) {
       LOG.info("cluster version agreed version={}", state.cluster().version());
     }
@@ -50,7 +52,11 @@ public final class ClusterDuties {
     if (!state.membership().members().containsKey(self)) {
       return;
     }
-    if (versionOf(self) < state.options().release && release.isDue(state)) {
+    // A member that has reported since may have begun with a snapshot, and its Promotion needs the
+    // leader's release.
+    boolean mayBeUnknown = state.view().isLeader() && lastReporter != self;
+    int known = mayBeUnknown ? cluster.version() : versionOf(self);
+    if (known < state.options().release && release.isDue(state)) {
       proposals.accept(new Envelope.Release(state.options().release));
     }
     long indexBytes = state.options().budget.indexBytes();
