@@ -1,0 +1,117 @@
+package io.balsa;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.FencedLock;
+import io.balsa.jdk.MemberSettings;
+import io.balsa.junit5.BalsaExtension;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.CompletionException;
+
+/** The applications of {@link GuestTest}. They use nothing of the tests' libraries. */
+final class GuestPrograms {
+  private GuestPrograms() {}
+
+  /** Calls the entry points that its arguments name, and prints how each one fails. */
+  static final class EntryPoints {
+    private static Vertx vertx;
+
+    public static void main(String[] names) {
+      for (String name : names) {
+        try {
+          call(name);
+          System.out.println(name + ": accepted");
+        } catch (CompletionException e) {
+          System.out.println(name + ": " + e.getCause());
+        } catch (RuntimeException | LinkageError e) {
+          System.out.println(name + ": " + e);
+        }
+      }
+      System.exit(0);
+    }
+
+    private static void call(String name) {
+      switch (name) {
+        case "start" -> join(Balsa.start(vertx(), new BalsaOptions()));
+        case "verticle" -> join(vertx().deployVerticle("io.balsa.BalsaVerticle"));
+        case "rxStart" ->
+            io.balsa.rxjava3.Balsa.rxStart(
+                    io.vertx.rxjava3.core.Vertx.newInstance(vertx()), new BalsaOptions())
+                .blockingGet();
+        case "extension" -> new BalsaExtension().resolveParameter(null, null);
+        case "jdkStart" -> BalsaMember.start();
+        case "create" -> BalsaClient.create(vertx(), new BalsaClientOptions());
+        case "onEventBus" -> BalsaClient.onEventBus(vertx(), 1_000);
+        case "jdkConnect" -> BalsaStore.connect();
+        default -> throw new IllegalArgumentException(name);
+      }
+    }
+
+    private static Vertx vertx() {
+      if (vertx == null) {
+        vertx = Vertx.vertx();
+      }
+      return vertx;
+    }
+
+    private static void join(Future<?> future) {
+      future.toCompletionStage().toCompletableFuture().join();
+    }
+  }
+
+  /** Uses the member at a URL. */
+  static final class Client {
+    public static void main(String[] arguments) {
+      try (BalsaStore store = BalsaStore.connect(arguments[0])) {
+        use(store);
+      }
+    }
+
+    private static void use(BalsaStore store) {
+      FencedLock lock = store.lock("guest");
+      lock.lock();
+      store.put("guest", "welcome");
+      lock.unlock();
+      System.out.println("read " + store.get("guest").orElseThrow().text());
+    }
+  }
+
+  /** Runs a member with a data directory, a client URL and a peer URL, and prints its metrics. */
+  static final class Member {
+    public static void main(String[] arguments) throws IOException {
+      MemberSettings settings =
+          new MemberSettings()
+              .dataDir(Path.of(arguments[0]))
+              .listenClientUrls(arguments[1])
+              .listenPeerUrl(arguments[2])
+              .set("heartbeatInterval", 20);
+      try (BalsaMember member = BalsaMember.start(settings)) {
+        Client.use(member);
+        System.out.println(fetch(arguments[1] + "/v3/kv/range", "{\"key\":\"Z3Vlc3Q=\"}"));
+        fetch(arguments[1] + "/page/uplot.css", null);
+        System.out.print(fetch(arguments[1] + "/metrics", null));
+      }
+    }
+
+    /** Posts if there is a body. */
+    private static String fetch(String url, String body) throws IOException {
+      URLConnection connection = URI.create(url).toURL().openConnection();
+      if (body != null) {
+        connection.setDoOutput(true);
+        connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+      }
+      try (InputStream response = connection.getInputStream()) {
+        return new String(response.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    }
+  }
+}

@@ -1,0 +1,248 @@
+package io.balsa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import io.balsa.GuestPrograms.Client;
+import io.balsa.GuestPrograms.EntryPoints;
+import io.balsa.GuestPrograms.Member;
+import io.balsa.kit.Ports;
+import io.balsa.kit.Subprocess;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TestMember;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Balsa in JVMs whose libraries an application has chosen: older ones, fewer, or as modules. The
+ * build copies the older jars to {@code target/old-libraries}.
+ */
+class GuestTest {
+  // The artifacts that are needed at run time: docs/compatibility.md lets users exclude the others.
+  private static final String CLIENT =
+      "vertx-core(-logging)?|netty-(?!.*epoll).*|jackson-core|slf4j-api";
+  private static final String MEMBER =
+      CLIENT
+          + "|vertx-(web|web-common|auth-common|(eventbus-)?bridge-common|grpc-.*)"
+          + "|protobuf-java(-util)?|guava|failureaccess|gson|bcrypt|bytes|jose4j|HdrHistogram|uplot"
+          + "|micrometer-.*|prometheus-metrics-(?!exposition-formats).*";
+  private static final String JUNIT = "|junit-jupiter-api|junit-platform-commons";
+  private static final String RX = "|rxjava|reactive-streams|vertx-rx-.*";
+
+  private static final String CURE =
+      ", or use io.balsa:balsa-shaded, which brings its own libraries";
+
+  @TempDir Path directory;
+
+  @Test
+  void aMemberRunsWithoutOptionalLibrariesAndWithTheMetricsLibrariesOfSpringBoot3()
+      throws IOException {
+    List<Path> libraries = older("(micrometer|prometheus)-.*", libraries(MEMBER));
+
+    assertServes(run(classPath(libraries), Member.class, memberArguments()));
+  }
+
+  @Test
+  void vertx4IsRefusedAtEveryEntryPoint() throws IOException {
+    List<Path> libraries = older("vertx-core-4.*", libraries(CLIENT + JUNIT));
+    String member =
+        refusal("member needs Vert.x 5.1 or later, found 4.5.27: upgrade to Vert.x 5.2");
+    String client =
+        refusal("client needs Vert.x 5.0 or later, found 4.5.27: upgrade to Vert.x 5.2");
+
+    assertThat(
+            call(
+                classPath(libraries),
+                "start",
+                "extension",
+                "jdkStart",
+                "create",
+                "onEventBus",
+                "jdkConnect"))
+        .containsExactly(
+            "start: " + member,
+            "extension: " + member,
+            "jdkStart: " + member,
+            "create: " + client,
+            "onEventBus: " + client,
+            "jdkConnect: " + client);
+  }
+
+  @Test
+  void vertx50IsRefusedForMembersOnly() throws IOException {
+    List<Path> libraries = older("vertx-core-5.0.*", libraries(CLIENT + JUNIT + RX));
+    String member = refusal("member needs Vert.x 5.1 or later, found 5.0.7: upgrade to Vert.x 5.2");
+
+    assertThat(
+            call(
+                classPath(libraries),
+                "start",
+                "verticle",
+                "rxStart",
+                "extension",
+                "jdkStart",
+                "create",
+                "onEventBus"))
+        .containsExactly(
+            "start: " + member,
+            "verticle: " + member,
+            "rxStart: " + member,
+            "extension: " + member,
+            "jdkStart: " + member,
+            "create: accepted",
+            "onEventBus: accepted");
+  }
+
+  /** An application that creates Vert.x itself fails before it calls Balsa. */
+  @Test
+  void netty41IsRefusedWhereBalsaCreatesVertx() throws IOException {
+    List<Path> libraries = older("netty-.*", libraries(CLIENT + JUNIT));
+    String needs = " needs Netty 4.2 or later, found 4.1.135.Final: upgrade to Netty 4.2";
+
+    assertThat(call(classPath(libraries), "extension", "jdkStart", "jdkConnect"))
+        .containsExactly(
+            "extension: " + refusal("member" + needs),
+            "jdkStart: " + refusal("member" + needs),
+            "jdkConnect: " + refusal("client" + needs));
+  }
+
+  @Test
+  void onTheModulePathAMemberRunsWithTheOptionsThatItsRefusalNames() throws IOException {
+    // An empty automatic module, patched with the classes, stands for the jar.
+    Path balsa = directory.resolve("io.balsa.jar");
+    new JarOutputStream(Files.newOutputStream(balsa), new Manifest()).close();
+    List<Path> libraries = libraries(MEMBER + "|vertx-codegen-.*|jspecify");
+    List<String> options = new ArrayList<>();
+    options.add("--module-path=" + joined(Stream.concat(Stream.of(balsa), libraries.stream())));
+    options.add("--patch-module=io.balsa=" + joined(classes()));
+    options.add("--add-modules=io.balsa,io.vertx.core");
+
+    String refusal = call(options, "start").get(0);
+
+    assertThat(refusal)
+        .contains(
+            "a Balsa member cannot access", "use io.balsa:balsa-shaded", "start the JVM with --");
+    options.addAll(List.of(refusal.substring(refusal.indexOf("--")).split(" ")));
+    assertServes(run(options, Member.class, memberArguments()));
+  }
+
+  /** On the module path, Vert.x is not resolved for an application that requires only Balsa. */
+  @Test
+  void theJdkEntryPointsLinkWithoutVertx() throws IOException {
+    URL[] balsa = {folderOf(Balsa.class).toUri().toURL()};
+    try (URLClassLoader alone = new URLClassLoader(balsa, ClassLoader.getPlatformClassLoader())) {
+      assertThat(List.of("BalsaMember", "BalsaStore", "MemberSettings", "ClientSettings"))
+          .allSatisfy(
+              name ->
+                  assertThatNoException()
+                      .isThrownBy(() -> Class.forName("io.balsa.jdk." + name, true, alone)));
+    }
+  }
+
+  @Nested
+  class WithACluster {
+    @TempMember TestMember member;
+
+    @Test
+    void aClientRunsOnTheCoreOfVertx50Alone() throws IOException {
+      List<Path> libraries = older("vertx-core-5.0.*", libraries(CLIENT));
+
+      assertThat(run(classPath(libraries), Client.class, member.url()))
+          .containsExactly("read welcome");
+    }
+  }
+
+  private static void assertServes(List<String> printed) {
+    assertThat(printed)
+        .contains(
+            "read welcome",
+            // Names that older Prometheus clients reject for a gauge.
+            "# TYPE balsa_info gauge",
+            "# TYPE etcd_server_proposals_committed_total gauge",
+            // From Micrometer.
+            "balsa_store_quota_bytes 2.147483648E9",
+            "# TYPE balsa_http_requests_seconds histogram",
+            "# TYPE etcd_network_client_grpc_sent_bytes_total counter")
+        .anyMatch(line -> line.contains("\"value\":\"d2VsY29tZQ==\""));
+  }
+
+  private String[] memberArguments() {
+    return new String[] {directory.resolve("data").toString(), Ports.freeUrl(), Ports.freeUrl()};
+  }
+
+  private static String refusal(String text) {
+    return "java.lang.IllegalStateException: a Balsa " + text + CURE;
+  }
+
+  private List<String> call(List<String> options, String... entryPoints) {
+    return run(options, EntryPoints.class, entryPoints);
+  }
+
+  private List<String> run(List<String> options, Class<?> program, String... arguments) {
+    ProcessBuilder java =
+        new ProcessBuilder(
+            System.getProperty("java.home") + "/bin/java",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-Djava.io.tmpdir=" + directory);
+    java.command().addAll(options);
+    java.command().add(program.getName());
+    java.command().addAll(List.of(arguments));
+    return Subprocess.run(java.directory(directory.toFile())).ok().lines().toList();
+  }
+
+  private static List<String> classPath(List<Path> libraries) {
+    return List.of("-cp", joined(Stream.concat(classes(), libraries.stream())));
+  }
+
+  private static Stream<Path> classes() {
+    return Stream.of(folderOf(Balsa.class), folderOf(GuestPrograms.class));
+  }
+
+  private static Path folderOf(Class<?> type) {
+    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
+  }
+
+  private static String joined(Stream<Path> paths) {
+    return paths.map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+  }
+
+  /** The jars of this JVM whose artifact id matches. */
+  private static List<Path> libraries(String artifacts) {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .map(Path::of)
+        .filter(path -> path.toString().endsWith(".jar") && artifact(path).matches(artifacts))
+        .toList();
+  }
+
+  /** Replaces libraries by the older jars whose file name matches. */
+  private static List<Path> older(String files, List<Path> libraries) throws IOException {
+    List<Path> replaced = new ArrayList<>(libraries);
+    try (Stream<Path> all =
+        Files.list(folderOf(GuestPrograms.class).resolveSibling("old-libraries"))) {
+      for (Path jar : all.filter(path -> path.getFileName().toString().matches(files)).toList()) {
+        replaced.replaceAll(current -> artifact(current).equals(artifact(jar)) ? jar : current);
+      }
+    }
+    assertThat(replaced).as("libraries after " + files).isNotEqualTo(libraries);
+    return replaced;
+  }
+
+  private static String artifact(Path jar) {
+    return jar.getFileName().toString().replaceFirst("-\\d.*", "");
+  }
+}
