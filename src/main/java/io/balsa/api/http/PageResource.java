@@ -83,7 +83,11 @@ final class PageResource {
   }
 
   private static Buffer read(String resource) throws IOException {
-    try (InputStream file = PageResource.class.getResourceAsStream(resource)) {
+    // On the module path a class finds only the files of its own jar.
+    try (InputStream file =
+        resource.startsWith(CHARTS)
+            ? PageResource.class.getClassLoader().getResourceAsStream(resource.substring(1))
+            : PageResource.class.getResourceAsStream(resource)) {
       Checks.invariant(file != null, "the build left out " + resource);
       return Buffer.buffer(file.readAllBytes());
     }
