@@ -1,141 +1,115 @@
 package io.balsa.cluster;
 
-import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cluster.MavenProject.Program;
 import io.balsa.kit.Ports;
 import io.balsa.manual.Block;
 import io.balsa.manual.Page;
 import io.balsa.manual.Step;
 import io.vertx.core.json.JsonObject;
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A small Maven project of its own, {@code src/test/application}, that depends on the jar as any
- * application would.
+ * The two walk-throughs of {@code docs/embed.md}: Maven projects of their own that depend on the
+ * jars as any application would. They run by the page's commands, but on other ports.
  */
 class EmbeddedApplicationTest {
-  private static final Path APPLICATION = Path.of("src", "test", "application");
-  private static final int LINES_MAX = 25;
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Path PLAIN = Path.of("src/test/applications/plain");
+  private static final Path VERTX = Path.of("src/test/application");
+  private static final String RUN_PLAIN = "mvn -q compile exec:java";
+  private static final String RUN_VERTX = "mvn -B -ntp compile exec:java";
+  private static final String READ = "curl http://127.0.0.1:2379/v1/kv/greeting";
 
-  @RegisterExtension final Servers servers = new Servers();
+  @RegisterExtension static final Servers servers = new Servers();
 
-  @Test
-  void startsAMemberTakesALockAndWatchesAKeyInTwentyFiveLines() throws Exception {
-    Path project = servers.directory().resolve("application");
-    Servers.copyAll(APPLICATION, project);
-    Path repository = repositoryWithBalsa(System.getProperty("balsa.version"));
+  private static MavenRepository repository;
 
-    String output =
-        run(
-            project,
-            "mvn",
-            "-B",
-            "-ntp",
-            "-Dmaven.repo.local=" + repository,
-            "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dclient.port="
-                + Ports.free()
-                + " -Dpeer.port="
-                + Ports.free(),
-            "test");
-
-    assertThat(output).contains("seen hello").contains("BUILD SUCCESS");
-    runsByTheCommandOfThePage(project, repository);
-    try (Stream<String> lines = Files.lines(APPLICATION.resolve("src/main/java/app/App.java"))) {
-      assertThat(lines.filter(line -> !line.isBlank()).count()).isLessThanOrEqualTo(LINES_MAX);
-    }
+  @BeforeAll
+  static void install() throws IOException {
+    repository = MavenRepository.withBuiltArtifacts(servers.directory());
   }
 
-  /** As {@code docs/embed.md} says, but for the ports. */
-  private void runsByTheCommandOfThePage(Path project, Path repository) throws Exception {
-    List<Step> steps =
-        Page.of("docs/embed.md").blocks().stream()
-            .filter(Block::isRun)
-            .flatMap(block -> block.steps().stream())
-            .toList();
-    assertThat(steps).extracting(Step::command).first().asString().startsWith("mvn ");
+  @Test
+  void thePageHasNoOtherCommands() {
+    assertThat(steps())
+        .extracting(Step::command)
+        .containsExactlyInAnyOrder(RUN_PLAIN, RUN_VERTX, READ);
+  }
+
+  @Test
+  void aPlainMainTakesALockWithOneDependencyInTenLines() throws IOException {
+    MavenProject project = copy(PLAIN);
+    Path source = project.directory().resolve("src/main/java/App.java");
+    assertThat(lines(source)).isLessThanOrEqualTo(10);
+    // The default ports may be in use, and only settings can change them.
+    String withFreePorts =
+        "start(new io.balsa.jdk.MemberSettings().listenClientUrls(\"%s\").listenPeerUrl(\"%s\"))"
+            .formatted(Ports.freeUrl(), Ports.freeUrl());
+    assertThat(source).content().contains("BalsaMember.start()");
+    Files.writeString(source, Files.readString(source).replace("start()", withFreePorts));
+
+    try (Program application = project.startMaven(RUN_PLAIN)) {
+      assertThat(application.output(0)).matches(step(RUN_PLAIN)::prints, "what the page shows");
+    }
+    assertThat(MavenProject.names(project.classPath()))
+        .map(name -> name.replaceFirst("-\\d.*", ""))
+        .containsExactly("classes", "balsa-shaded", "slf4j-api");
+  }
+
+  @Test
+  void aVerticleStartsAMemberTakesALockAndWatchesAKeyInTwentyFiveLines() throws IOException {
+    MavenProject project = copy(VERTX);
+    assertThat(lines(VERTX.resolve("src/main/java/app/App.java"))).isLessThanOrEqualTo(25);
+
+    String testOptions =
+        "-DargLine=%s -Dclient.port=%d -Dpeer.port=%d"
+            .formatted(String.join(" ", MavenProject.QUICK_JVM), Ports.free(), Ports.free());
+    assertThat(project.maven(testOptions, "test")).contains("seen hello", "BUILD SUCCESS");
+
     ClientPort port = ClientPort.ofPort(Ports.free());
     JsonObject options =
         new JsonObject()
             .put("listenClientUrls", port.base().toString())
             .put("listenPeerUrls", Ports.freeUrl());
-    Files.writeString(project.resolve("options.json"), options.encode());
-    List<String> words = new ArrayList<>(List.of(steps.get(0).command().split(" ")));
-    words.add("-Dmaven.repo.local=" + repository);
-    words.add("-Dexec.args=app.App -conf options.json");
-    Path log = project.resolve("run.log");
-    Process application =
-        new ProcessBuilder(words)
-            .directory(project.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    servers.closeLater(application::destroyForcibly);
-    until(
-        "the application prints what the page shows, in " + log,
-        LIMIT,
-        () -> steps.get(0).beginsWith(text(log)));
-
-    assertThat(steps.get(1).command()).isEqualTo("curl http://127.0.0.1:2379/v1/kv/greeting");
-    assertThat(steps.get(1).prints(port.get("/v1/kv/greeting").text())).isTrue();
-  }
-
-  private static String text(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    Files.writeString(project.directory().resolve("options.json"), options.encode());
+    try (Program application =
+        project.startMaven(RUN_VERTX, "-Dexec.args=app.App -conf options.json")) {
+      application.awaitOutput(step(RUN_VERTX)::beginsWith);
+      assertThat(port.get("/v1/kv/greeting").text()).matches(step(READ)::prints);
     }
   }
 
-  /**
-   * All that this build has resolved, and the jar: this machine's own repository stays as it is.
-   */
-  private Path repositoryWithBalsa(String version) throws Exception {
-    Path repository = servers.directory().resolve("repository");
-    // Links take no time and no space; where the two are on different disks, a copy.
-    String own = System.getProperty("maven.repository");
-    run(
-        servers.directory(),
-        "sh",
-        "-c",
-        "cp -al \"$0\" \"$1\" 2>/dev/null || { rm -rf \"$1\"; cp -a \"$0\" \"$1\"; }",
-        own,
-        repository.toString());
-    Path balsa = repository.resolve("io/balsa/balsa");
-    run(servers.directory(), "rm", "-rf", balsa.toString());
-    Path installed = Files.createDirectories(balsa.resolve(version));
-    String name = "balsa-" + version;
-    Files.copy(Path.of("target", name + ".jar"), installed.resolve(name + ".jar"));
-    Files.copy(Path.of("pom.xml"), installed.resolve(name + ".pom"));
-    return repository;
+  private static MavenProject copy(Path application) {
+    Path directory = servers.directory().resolve(application.getFileName());
+    Servers.copyAll(application, directory);
+    return new MavenProject(directory, repository);
   }
 
-  private static String run(Path directory, String... command) throws Exception {
-    List<String> words = new ArrayList<>(List.of(command));
-    File output = directory.resolve("output-" + words.get(0) + ".txt").toFile();
-    ProcessBuilder program =
-        new ProcessBuilder(words)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output);
-    program.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-    Process process = program.start();
-    int code = Signals.awaitExit(process, LIMIT);
-    String text = Files.readString(output.toPath(), StandardCharsets.UTF_8);
-    assertThat(code).as(text).isZero();
-    return text;
+  private static long lines(Path source) throws IOException {
+    try (Stream<String> lines = Files.lines(source)) {
+      return lines.filter(line -> !line.isBlank()).count();
+    }
+  }
+
+  private static Step step(String command) {
+    return steps().stream()
+        .filter(step -> step.command().equals(command))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("docs/embed.md does not run " + command));
+  }
+
+  private static List<Step> steps() {
+    return Page.of("docs/embed.md").blocks().stream()
+        .filter(Block::isRun)
+        .flatMap(block -> block.steps().stream())
+        .toList();
   }
 }

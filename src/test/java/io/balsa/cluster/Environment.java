@@ -107,7 +107,8 @@ enum Environment {
     return Optional.empty();
   }
 
-  private static Optional<Path> newJava() {
+  /** The home of a JDK 25. */
+  static Optional<Path> newJava() {
     String named = System.getProperty("java25.home");
     if (named != null) {
       return Optional.of(Path.of(named));

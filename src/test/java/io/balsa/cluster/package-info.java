@@ -16,6 +16,9 @@
  * by the checkers of {@link io.balsa.history}. {@link io.balsa.cluster.JetcdTest} has a client of
  * etcd, of which {@link io.balsa.jetcd} tells more.
  *
+ * <p>Applications that embed a member are each a {@link io.balsa.cluster.MavenProject}, built with
+ * a {@link io.balsa.cluster.MavenRepository} of the test's own.
+ *
  * <p>The seed also decides how many {@link io.balsa.cluster.Processors} the servers of a test see.
  * Claims about time go through {@link io.balsa.cluster.TimeLimits}.
  *

@@ -81,6 +81,7 @@ class ManualTest {
     for (String folder :
         List.of(
             "src/test/application",
+            "src/test/applications",
             "src/test/java/io/balsa/examples",
             "src/test/resources/io/balsa/examples")) {
       try (Stream<Path> files = Files.walk(Path.of(folder))) {
@@ -99,6 +100,20 @@ class ManualTest {
         }
       }
     }
+  }
+
+  @Test
+  void tableOfFrameworksHasTheVersionsThatApplicationsTestRuns() throws IOException {
+    String page = Page.of("docs/embed.md").prose();
+
+    assertThat(find(Pattern.compile("(?m)^\\| ([A-Za-z][^|]* \\d+\\.\\d+\\.\\d+)\\b"), page))
+        .containsExactly(
+            "Spring Boot " + version("spring-boot-3", "spring-boot-starter-parent"),
+            "Spring Boot " + version("spring-boot-4", "spring-boot-starter-parent"),
+            "Quarkus " + version("quarkus", "quarkus-bom"),
+            "Vert.x " + version("vertx-4", "vertx-stack-depchain"),
+            "grpc-java " + version("grpc-java", "grpc-bom"),
+            "Hazelcast " + version("hazelcast", "hazelcast"));
   }
 
   @Test
@@ -147,6 +162,11 @@ class ManualTest {
       String ours = OTHER_COMMAND.matcher(page.text()).replaceAll("");
       assertThat(known).as("flags in " + page).containsAll(find(FLAG, ours));
     }
+  }
+
+  private static String version(String application, String artifact) throws IOException {
+    String pom = Files.readString(Path.of("src/test/applications", application, "pom.xml"));
+    return find(Pattern.compile(">" + artifact + "</artifactId>\\s*<version>(.*)<"), pom).get(0);
   }
 
   private static Path resolve(Page page, String file) {
