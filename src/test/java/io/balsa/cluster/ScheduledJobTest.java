@@ -8,6 +8,7 @@ import io.balsa.cluster.FencedArchive.Access;
 import io.balsa.cluster.FencedArchive.Caught;
 import io.balsa.examples.ReportApplication;
 import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.ClientSettings;
 import io.balsa.kit.Await;
 import io.balsa.kit.Ports;
 import io.balsa.kit.Seed;
@@ -259,7 +260,8 @@ class ScheduledJobTest {
     }
 
     boolean isLeader() {
-      try (BalsaStore balsa = BalsaStore.connect(clientUrl)) {
+      ClientSettings settings = new ClientSettings().endpoints(clientUrl).requestTimeout(LIMIT);
+      try (BalsaStore balsa = BalsaStore.connect(settings)) {
         return balsa.status().isLeader();
       }
     }
