@@ -217,7 +217,7 @@ class AdaptersTest {
   void leadershipIsRevokedWhenItsLockIsLostAndReleasedOnShutdown() {
     try (BalsaStore other = BalsaStore.connect(server.url())) {
       Contexts.client(server.url())
-          .withPropertyValues("balsa.lock.ttl=2s")
+          .withPropertyValues("balsa.lock.ttl=3s")
           .withUserConfiguration(LeaderConfiguration.class)
           .withBean(Terms.class)
           .run(
@@ -226,7 +226,7 @@ class AdaptersTest {
                 until(() -> !events.isEmpty());
                 Item holder = other.list("balsa/lock/importer/").get(0);
                 String lease = "/v1/leases/" + holder.leaseId().orElseThrow();
-                assertThat(Http.get(server.port(), lease).body()).contains("\"ttlSeconds\":2,");
+                assertThat(Http.get(server.port(), lease).body()).contains("\"ttlSeconds\":3,");
 
                 Http.send("DELETE", server.url() + lease, "");
 
