@@ -44,6 +44,7 @@
     <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
+    <shaded.api>io/balsa/jdk/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java</shaded.api>
     <!-- The repository that mvn deploy writes both artifacts to, and its id in settings.xml. -->
     <deploy.url>${project.baseUri}target/repository</deploy.url>
     <deploy.id>balsa</deploy.id>
@@ -734,6 +735,8 @@
             <configuration>
               <file>${shaded.name}.jar</file>
               <pomFile>${shaded.directory}/pom.xml</pomFile>
+              <sources>${shaded.name}-sources.jar</sources>
+              <javadoc>${shaded.name}-javadoc.jar</javadoc>
             </configuration>
           </execution>
         </executions>
@@ -742,6 +745,29 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>
         <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>default-deploy</id>
+            <configuration>
+              <altDeploymentRepository>${deploy.id}::${deploy.url}</altDeploymentRepository>
+            </configuration>
+          </execution>
+          <execution>
+            <id>shaded</id>
+            <phase>deploy</phase>
+            <goals>
+              <goal>deploy-file</goal>
+            </goals>
+            <configuration>
+              <file>${shaded.name}.jar</file>
+              <pomFile>${shaded.directory}/pom.xml</pomFile>
+              <sources>${shaded.name}-sources.jar</sources>
+              <javadoc>${shaded.name}-javadoc.jar</javadoc>
+              <url>${deploy.url}</url>
+              <repositoryId>${deploy.id}</repositoryId>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -810,6 +836,105 @@
             </manifestEntries>
           </archive>
         </configuration>
+      </plugin>
+      <plugin>
+        <!-- Sources and Javadoc: after the phase package, which stays quick, and before signing. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.4.0</version>
+        <executions>
+          <execution>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+          <execution>
+            <!-- The other classes of the shaded jar have other names than their sources. -->
+            <id>shaded</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <configuration>
+              <includes>${shaded.api}</includes>
+              <excludes>**/version.txt</excludes>
+              <archive>
+                <addMavenDescriptor>false</addMavenDescriptor>
+              </archive>
+              <outputDirectory>${shaded.directory}</outputDirectory>
+              <finalName>balsa-shaded-${project.version}</finalName>
+              <attach>false</attach>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The public API, as docs/compatibility.md and ApiTest have it. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.12.0</version>
+        <configuration>
+          <!-- A parameter or result that the first sentence explains gets no tag. -->
+          <doclint>all,-missing</doclint>
+          <failOnWarnings>true</failOnWarnings>
+          <quiet>true</quiet>
+          <notimestamp>true</notimestamp>
+          <legacyMode>true</legacyMode>
+          <detectOfflineLinks>false</detectOfflineLinks>
+          <additionalJOptions>-J-XX:+UseSerialGC,-J-XX:TieredStopAtLevel=1</additionalJOptions>
+          <use>false</use>
+          <additionalDependencies>
+            <additionalDependency>
+              <!-- For the internal classes, which the public ones import. -->
+              <groupId>${project.groupId}</groupId>
+              <artifactId>${project.artifactId}</artifactId>
+              <version>${project.version}</version>
+            </additionalDependency>
+          </additionalDependencies>
+        </configuration>
+        <executions>
+          <execution>
+            <id>plain</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <sourceFileIncludes>
+                <include>io/balsa/*.java</include>
+                <include>io/balsa/client/*.java</include>
+                <include>io/balsa/jdk/*.java</include>
+                <include>io/balsa/spring/*.java</include>
+                <include>io/balsa/junit5/*.java</include>
+                <include>io/balsa/rxjava3/**/*.java</include>
+                <include>io/balsa/raft/*.java</include>
+                <include>io/balsa/raft/log/*.java</include>
+                <include>io/balsa/raft/message/*.java</include>
+                <include>io/balsa/raft/tracker/Progress.java</include>
+                <include>io/balsa/raft/tracker/ProgressState.java</include>
+                <include>io/balsa/raft/tracker/Inflights.java</include>
+                <include>io/balsa/data/Bytes.java</include>
+                <include>io/balsa/data/MalformedException.java</include>
+              </sourceFileIncludes>
+              <sourceFileExcludes>io/balsa/Main.java</sourceFileExcludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>shaded</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <sourceFileIncludes>${shaded.api}</sourceFileIncludes>
+              <outputDirectory>${shaded.directory}</outputDirectory>
+              <jarOutputDirectory>${shaded.directory}</jarOutputDirectory>
+              <finalName>balsa-shaded-${project.version}</finalName>
+              <attach>false</attach>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <!-- Not bound to a phase. -->
@@ -1125,6 +1250,103 @@
                     <echo level="info">skipped: io.balsa.raft.conformance, no ../shared/conformance (-Dconformance.dir=DIR)</echo>
                   </target>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Signs both artifacts, and writes the values that Maven Central requires into their POMs. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireReleaseVersion/>
+                    <requireProperty>
+                      <property>release.url</property>
+                      <regex>https?://.+</regex>
+                      <regexMessage>pass -Drelease.url=URL, the project's home page</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>release.scm</property>
+                      <regex>scm:.+</regex>
+                      <regexMessage>pass -Drelease.scm=scm:git:URL, the repository</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>release.developer</property>
+                      <regex>[^&lt;&amp;]+</regex>
+                      <regexMessage>pass -Drelease.developer=NAME, without &lt; or &amp;</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <version>1.8.0</version>
+            <executions>
+              <execution>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+                <configuration>
+                  <flattenMode>ossrh</flattenMode>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>plain</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+              <execution>
+                <!-- In place of the unsigned execution below. -->
+                <id>shaded</id>
+                <phase>deploy</phase>
+                <goals>
+                  <goal>sign-and-deploy-file</goal>
+                </goals>
+                <configuration>
+                  <file>${shaded.name}.jar</file>
+                  <pomFile>${shaded.directory}/pom.xml</pomFile>
+                  <sources>${shaded.name}-sources.jar</sources>
+                  <javadoc>${shaded.name}-javadoc.jar</javadoc>
+                  <url>${deploy.url}</url>
+                  <repositoryId>${deploy.id}</repositoryId>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>shaded</id>
+                <phase>none</phase>
               </execution>
             </executions>
           </plugin>
