@@ -41,11 +41,13 @@ public class BalsaStore implements AutoCloseable {
   private final StandardClient client;
   private final Supplier<CompletableFuture<Void>> closer;
   private final ThreadHolds holds = new ThreadHolds();
+  private final LocalQueues queues;
 
   BalsaStore(Loop loop, BalsaClient client, Supplier<CompletableFuture<Void>> closer) {
     this.loop = loop;
     this.client = (StandardClient) client;
     this.closer = closer;
+    this.queues = new LocalQueues(loop);
   }
 
   /**
@@ -318,7 +320,7 @@ public class BalsaStore implements AutoCloseable {
    *     election timeouts
    */
   public FencedLock lock(String name, Duration ttl) {
-    return new FencedLock(loop, client, holds, name, Ttl.seconds(ttl));
+    return new FencedLock(loop, client, holds, queues, name, Ttl.seconds(ttl));
   }
 
   /** Returns the election with this name, in which candidates have a TTL of 10 s. */

@@ -9,6 +9,9 @@ import java.util.function.Function;
 
 /** Queues for a lock or a leadership, and queues again if its place is lost, as after a pause. */
 final class Contender<T extends Hold> {
+  static final String BUSY = "lock-timeout";
+  private static final String PLACE_LOST = "lock-lost";
+
   private final Loop loop;
   private final Function<Future<?>, Future<T>> enqueue;
 
@@ -35,7 +38,7 @@ final class Contender<T extends Hold> {
               .map(Optional::of)
               .recover(
                   failure ->
-                      is(failure, "lock-timeout") || is(failure, "lock-lost")
+                      isContention(failure)
                           ? Future.succeededFuture(Optional.empty())
                           : Future.failedFuture(failure));
         },
@@ -47,9 +50,14 @@ final class Contender<T extends Hold> {
         .apply(giveUp)
         .recover(
             failure ->
-                is(failure, "lock-lost") && !giveUp.isComplete()
+                is(failure, PLACE_LOST) && !giveUp.isComplete()
                     ? attempt(giveUp)
                     : Future.failedFuture(failure));
+  }
+
+  /** Whether a request failed for a reason of its own, and not because of the cluster. */
+  static boolean isContention(Throwable failure) {
+    return is(failure, BUSY) || is(failure, PLACE_LOST);
   }
 
   private static boolean is(Throwable failure, String kind) {

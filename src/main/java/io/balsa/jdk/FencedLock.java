@@ -16,6 +16,8 @@ import java.util.concurrent.locks.Lock;
  * every other Balsa client that uses its name. Reentrancy spans all objects that one {@link
  * BalsaStore} has returned for that name, so they need not be kept.
  *
+ * <p>The threads of one store get the lock in the order of their requests, and stores take turns.
+ *
  * <pre>{@code
  * FencedLock lock = balsa.lock("report");
  * lock.lock();
@@ -39,13 +41,23 @@ public class FencedLock implements Lock {
   private final String name;
   private final Contender<Hold> contender;
 
-  FencedLock(Loop loop, StandardClient client, ThreadHolds holds, String name, long ttlSeconds) {
+  FencedLock(
+      Loop loop,
+      StandardClient client,
+      ThreadHolds holds,
+      LocalQueues queues,
+      String name,
+      long ttlSeconds) {
     this.holds = holds;
     this.name = Objects.requireNonNull(name, "name");
     LockOptions options = new LockOptions().setTtlSeconds(ttlSeconds);
     this.contender =
         new Contender<>(
-            loop, giveUp -> client.lock(name, options, giveUp).map(lock -> hold(loop, lock)));
+            loop,
+            giveUp ->
+                queues
+                    .inTurn(name, giveUp, () -> client.lock(name, options, giveUp))
+                    .map(lock -> hold(loop, lock)));
   }
 
   private static Hold hold(Loop loop, BalsaLock lock) {

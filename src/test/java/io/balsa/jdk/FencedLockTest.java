@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -138,19 +139,39 @@ class FencedLockTest {
   void anInterruptedOrCancelledWaiterLeavesTheQueue() {
     Hold hold = done(member.lock(name).lockAsync());
     FencedLock lock = remote.lock(name);
-    Stores.Running<Throwable> plain = Stores.run(() -> catchThrowable(lock::lockInterruptibly));
-    Stores.Running<Boolean> timed = Stores.run(() -> lock.tryLock(1, TimeUnit.HOURS));
-    CompletionStage<Hold> async = lock.lockAsync();
-    awaitQueue(4);
+    Stores.Running<Throwable> inCluster = Stores.run(() -> catchThrowable(lock::lockInterruptibly));
+    awaitQueue(2);
+    Stores.Running<Boolean> behind = Stores.run(() -> lock.tryLock(1, TimeUnit.HOURS));
+    Await.until(() -> behind.thread().getState() == Thread.State.WAITING);
+    CompletionStage<Hold> last = lock.lockAsync();
 
-    plain.thread().interrupt();
-    timed.thread().interrupt();
-    async.toCompletableFuture().cancel(false);
+    behind.thread().interrupt();
+    inCluster.thread().interrupt();
+    assertThat(failure(behind.result())).isInstanceOf(InterruptedException.class);
+    assertThat(done(inCluster.result())).isInstanceOf(InterruptedException.class);
+    last.toCompletableFuture().cancel(false);
+    CompletionStage<Hold> patient = lock.lockAsync();
 
-    assertThat(done(plain.result())).isInstanceOf(InterruptedException.class);
-    assertThat(failure(timed.result())).isInstanceOf(InterruptedException.class);
-    awaitQueue(1);
     hold.close();
+    done(patient).close();
+    assertThat(queue()).isEmpty();
+  }
+
+  @Test
+  void theRequestsOfOneStoreWaitLocallyAndInOrder() {
+    Hold first = done(member.lock(name).lockAsync());
+    List<CompletionStage<Hold>> requests =
+        Stream.generate(remote.lock(name)::lockAsync).limit(20).toList();
+    awaitQueue(2);
+    assertThat(remote.lock(name).tryLock()).isFalse();
+
+    first.close();
+
+    for (CompletionStage<Hold> request : requests) {
+      Hold hold = done(request);
+      assertThat(queue()).hasSizeLessThanOrEqualTo(2);
+      hold.close();
+    }
   }
 
   @Test
@@ -269,6 +290,9 @@ class FencedLockTest {
     try (BalsaStore store = BalsaStore.connect(settings)) {
       assertThatThrownBy(store.lock(name)::tryLock).isInstanceOf(RefusedException.class);
       assertThatThrownBy(store.lock(name)::lock).isInstanceOf(RefusedException.class);
+      List<CompletionStage<Hold>> requests =
+          Stream.generate(store.lock(name)::lockAsync).limit(1_000).toList();
+      assertThat(requests).map(Stores::failure).hasOnlyElementsOfType(RefusedException.class);
       assertThatThrownBy(() -> store.mirror("p/")).isInstanceOf(RefusedException.class);
     }
   }
