@@ -96,6 +96,7 @@ final class GuestPrograms {
               .set("heartbeatInterval", 20);
       try (BalsaMember member = BalsaMember.start(settings)) {
         Client.use(member);
+        Client.main(new String[] {arguments[1]});
         System.out.println(fetch(arguments[1] + "/v3/kv/range", "{\"key\":\"Z3Vlc3Q=\"}"));
         fetch(arguments[1] + "/page/uplot.css", null);
         System.out.print(fetch(arguments[1] + "/metrics", null));

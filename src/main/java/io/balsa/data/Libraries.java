@@ -23,11 +23,14 @@ public final class Libraries {
 
   private static final Use VERTX = new Use("io.vertx.core", "io.vertx.core.Vertx");
   private static final Use SLF4J = new Use("org.slf4j", "org.slf4j.Logger");
-  private static final List<Use> OF_CLIENT = List.of(VERTX, SLF4J);
+  private static final Use JACKSON =
+      new Use("com.fasterxml.jackson.core", "com.fasterxml.jackson.core.JsonFactory");
+  private static final List<Use> OF_CLIENT = List.of(VERTX, SLF4J, JACKSON);
   private static final List<Use> OF_MEMBER =
       List.of(
           VERTX,
           SLF4J,
+          JACKSON,
           new Use("com.google.gson", "com.google.gson.Gson"),
           new Use("io.vertx.web", "io.vertx.ext.web.Router"),
           new Use("io.vertx.grpc.server", "io.vertx.grpc.server.GrpcServer"),
