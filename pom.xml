@@ -33,8 +33,9 @@
     <!-- The repository does not have the version of the stack. -->
     <vertx-grpc-plugin.version>5.0.7</vertx-grpc-plugin.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- Generated code runs on newer runtimes only, and grpc-java brings protobuf 3.25. -->
-    <protoc.version>3.25.8</protoc.version>
+    <!-- The protobuf of grpc-java. Code that is generated and compiled with it also runs with newer
+         ones, but not the other way round. -->
+    <protobuf.oldest>3.25.8</protobuf.oldest>
     <!-- The oldest of Spring Boot 4, so that io.balsa.spring uses nothing newer. -->
     <spring-boot.version>4.0.10</spring-boot.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -569,7 +570,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <version>3.10.3</version>
         <configuration>
-          <protocVersion>${protoc.version}</protocVersion>
+          <protocVersion>${protobuf.oldest}</protocVersion>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
           </sourceDirectories>
@@ -648,6 +649,11 @@
             <id>default-compile</id>
             <configuration>
               <proc>none</proc>
+              <compilerArgs combine.children="append">
+                <!-- Replaces Maven's class path, to put the oldest protobuf first. -->
+                <arg>-classpath</arg>
+                <arg>${project.build.outputDirectory}${path.separator}${project.build.directory}/oldest/protobuf-java-${protobuf.oldest}.jar${path.separator}${compile.classpath}</arg>
+              </compilerArgs>
             </configuration>
           </execution>
           <execution>
@@ -686,6 +692,32 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.11.0</version>
         <executions>
+          <execution>
+            <!-- This and the next are for the compiler. -->
+            <id>oldest-protobuf</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/oldest</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.oldest}</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>compile-classpath</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>compile</includeScope>
+              <outputProperty>compile.classpath</outputProperty>
+              <outputFile>${project.build.directory}/oldest/classpath.txt</outputFile>
+            </configuration>
+          </execution>
           <execution>
             <!-- For GuestTest: versions that the BOMs of applications choose. -->
             <id>old-libraries</id>
@@ -1112,9 +1144,6 @@
               <target>
                 <replaceregexp flags="gm" match="^(public class \w+GrpcService )" replace="@SuppressWarnings(&quot;unchecked&quot;) \1">
                   <fileset dir="${project.build.directory}/generated-sources/protobuf" includes="**/*GrpcService.java"/>
-                </replaceregexp>
-                <replaceregexp flags="gm" match="^(public final class )" replace="@SuppressWarnings(&quot;deprecation&quot;) \1">
-                  <fileset dir="${project.build.directory}/generated-sources/protobuf" includes="**/*.java"/>
                 </replaceregexp>
                 <replaceregexp flags="gm" match="^(public (class|interface) )" replace="@SuppressWarnings({&quot;cast&quot;, &quot;unchecked&quot;, &quot;rawtypes&quot;}) \1">
                   <fileset dir="${project.build.directory}/generated-sources/codegen" includes="**/rxjava3/**/*.java"/>
