@@ -203,6 +203,7 @@ class ShadedJarTest {
   }
 
   @Test
+  @Tag("slow")
   void membersRunOnTheModulePath() throws Exception {
     Output output = runAsModule("static", application());
 
