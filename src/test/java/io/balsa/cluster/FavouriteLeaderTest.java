@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +51,10 @@ class FavouriteLeaderTest {
         expected, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since), when);
   }
 
+  private static Answer moveLeader(ServerProcess asked, String to) {
+    return asked.endpoint().post("/v1/leader", "{\"member\":\"" + to + "\"}");
+  }
+
   private void finish(BackgroundWriter writer) {
     writer.awaitProgress(200);
     writer.finish();
@@ -61,7 +64,7 @@ class FavouriteLeaderTest {
   }
 
   @Test
-  void theFavouriteLeadsAgainWithin30SecondsOfItsStartAndNoWriteIsLost() {
+  void theFavouriteLeadsAgainWithin30SecondsOfItsReturnAndNoWriteIsLost() {
     prepare();
     cluster.start();
     awaitLeader(favourite, "after all are ready");
@@ -71,7 +74,8 @@ class FavouriteLeaderTest {
     awaitLeader(ordinary, "after the kill");
     writer.awaitProgress(200);
     favourite.start();
-    awaitLeader(favourite, "after its start");
+    favourite.awaitReady();
+    awaitLeader(favourite, "after its return");
 
     finish(writer);
     assertThat(ordinary.logText())
@@ -86,14 +90,13 @@ class FavouriteLeaderTest {
     BackgroundWriter writer = write();
     assertThat(far.endpoint().get("/v1/status").json().getInteger("leaderPriority")).isZero();
 
-    Answer refused = ordinary.endpoint().post("/v1/leader", "{\"member\":\"n1\"}");
-    assertThat(refused.json().getString("detail")).contains("n1 has leader priority 0");
-    assertThat(far.endpoint().post("/v1/leader", "{}").isApplied()).isTrue();
+    assertThat(moveLeader(ordinary, "n1").text()).contains("n1 has leader priority 0");
+    assertThat(moveLeader(far, "n2").isApplied()).isTrue();
     long term = ordinary.status().orElseThrow().term();
     for (int i = 0; i < 12; i++) {
       writer.awaitProgress(200); // A second or more each: longer than the favourite has to wait.
     }
-    assertThat(cluster.leaderNow()).isEqualTo(Optional.of(ordinary));
+    assertThat(cluster.leaderNow()).contains(ordinary);
     assertThat(ordinary.status().orElseThrow().term()).isEqualTo(term);
 
     assertThat(ordinary.terminate()).isZero();
@@ -117,7 +120,7 @@ class FavouriteLeaderTest {
     favourite.awaitReady();
     BackgroundWriter writer = write();
 
-    assertThat(ordinary.endpoint().post("/v1/leader", "{\"member\":\"n1\"}").isApplied()).isTrue();
+    assertThat(moveLeader(ordinary, "n1").isApplied()).isTrue();
     awaitLeader(favourite, "after the release has moved leadership to priority 0");
     writer.awaitProgress(400);
     assertThat(favourite.terminate()).isZero();

@@ -235,7 +235,7 @@ class LeaderPriorityTest {
 
   @Test
   void notToAStalledDisk() throws StorageException {
-    startStable(50, 50, 100);
+    start(50, 50, 100);
     member(3).stalled = EngineMember.Part.DISK;
     cluster.ask(member(3), PUT, 7_000);
     cluster.ticks(15);
@@ -246,7 +246,7 @@ class LeaderPriorityTest {
 
   @Test
   void notToAMemberThatHasDiverged() throws StorageException {
-    startStable(50, 50, 100);
+    start(50, 50, 100);
     member(3).toRaft(new RaftInput.Diverged());
     cluster.ticks(1);
 
@@ -256,7 +256,7 @@ class LeaderPriorityTest {
 
   @Test
   void notToAMemberThatIsStopping() throws StorageException {
-    startStable(50, 50, 100);
+    start(50, 50, 100);
     restart(3);
     cluster.ticks(40);
 
@@ -267,7 +267,7 @@ class LeaderPriorityTest {
 
   @Test
   void notToAMemberThatLacksEntries() throws StorageException {
-    startStable(50, 50, 100);
+    start(50, 50, 100);
     restart(3);
     cluster.ticks(10);
 
@@ -279,7 +279,7 @@ class LeaderPriorityTest {
 
   @Test
   void notToAMemberThatLagsInApplyingEntries() throws StorageException {
-    startStable(50, 50, 100);
+    start(50, 50, 100);
     restart(3);
     cluster.ticks(10);
 
@@ -496,6 +496,9 @@ class LeaderPriorityTest {
     sent.clear();
 
     member(2).start();
+    lose(message -> message instanceof Message.VoteRequest && message.from() == 2);
+    cluster.ticks(14); // It answers, and does not campaign yet.
+    lose(message -> false);
 
     assertThat(leader()).isEqualTo(2);
     assertThat(offers()).isEmpty();

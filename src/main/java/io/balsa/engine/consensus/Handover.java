@@ -33,7 +33,7 @@ final class Handover {
   private final long electionTicks;
   private final RawNode node;
   private final Priorities priorities;
-  private final Backoff backoff;
+  private final HandoverBackoff backoff;
   private final Successors successors;
   private final Consumer<Message> toPeers;
   private final Logger logger;
@@ -70,7 +70,7 @@ final class Handover {
     this.electionTicks = options.electionTicks();
     this.node = node;
     this.priorities = priorities;
-    this.backoff = new Backoff(options.electionTicks());
+    this.backoff = new HandoverBackoff(options.electionTicks());
     this.successors = new Successors(options, priorities, backoff, isActive, isFull);
     this.toPeers = toPeers;
     this.logger = logger;
@@ -157,7 +157,7 @@ final class Handover {
 
   /** Hands over because this leader is to be removed; false if no voter can take over. */
   boolean beforeRemoval() {
-    long target = successor(id -> false);
+    long target = successor();
     if (target != Message.NOBODY) {
       priorities.beingRemoved();
       begin(target, "being removed", logger::info);
@@ -169,17 +169,17 @@ final class Handover {
    * The voter to hand over to when any will do, or {@link Message#NOBODY}. An unfit one ignores the
    * offer, so a request that is repeated goes to the next.
    */
-  private long successor(LongPredicate isExcepted) {
+  private long successor() {
     Status status = node.status();
     if (status.transferee() != Message.NOBODY) {
       return status.transferee();
     }
-    LongPredicate isPassedOver = isExcepted.or(chosen::contains);
-    if (chosenTerm != status.term() || successors.best(status, isPassedOver) == Message.NOBODY) {
+    if (chosenTerm != status.term()
+        || successors.best(status, chosen::contains) == Message.NOBODY) {
       chosen.clear();
       chosenTerm = status.term();
     }
-    long target = successors.best(status, isPassedOver);
+    long target = successors.best(status, chosen::contains);
     chosen.add(target);
     return target;
   }
@@ -193,21 +193,21 @@ final class Handover {
    */
   void request(long member) {
     if (member == Message.NOBODY && isStopping) {
-      begin(successor(id -> false), "stopping", logger::info);
-    } else if (node.isLeader()) {
-      move(member == Message.NOBODY ? successor(this::mustNotLead) : member);
-    } else if (member != Message.NOBODY) {
-      node.transferLeader(member); // Forwards it to the leader.
+      begin(successor(), "stopping", logger::info);
+    } else if (member == Message.NOBODY) {
+      move(successor());
+    } else if (!node.isLeader() || member == self) {
+      favourite = Message.NOBODY;
+      node.transferLeader(member); // A follower forwards it; the leader ends a handover under way.
+    } else if (mustNotLead(member)) { // The member that was asked has an earlier release.
+      logger.warn("leadership transfer refused: the leader priority is 0 to={}", hex(member));
+    } else {
+      move(member);
     }
   }
 
   private void move(long target) {
-    if (target == self) {
-      favourite = Message.NOBODY;
-      node.transferLeader(self); // Ends a handover that is under way.
-    } else if (mustNotLead(target)) { // The member that was asked has an earlier release.
-      logger.warn("leadership transfer refused: the leader priority is 0 to={}", hex(target));
-    } else if (node.status().isVoter(target)) {
+    if (node.status().isVoter(target)) {
       if (priorities.areInUse()) {
         toPeers.accept(new Message.ProposeRefused(self, target, node.term(), List.of(), MOVED, ""));
       }

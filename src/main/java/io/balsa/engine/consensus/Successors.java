@@ -31,7 +31,7 @@ final class Successors {
   private final long self;
   private final int electionTicks;
   private final Priorities priorities;
-  private final Backoff backoff;
+  private final HandoverBackoff backoff;
   private final LongPredicate isActive;
   private final LongPredicate isFull;
   private final Map<Long, Voter> voters = new TreeMap<>();
@@ -46,7 +46,7 @@ final class Successors {
   Successors(
       RaftLoopOptions options,
       Priorities priorities,
-      Backoff backoff,
+      HandoverBackoff backoff,
       LongPredicate isActive,
       LongPredicate isFull) {
     this.self = options.memberId();

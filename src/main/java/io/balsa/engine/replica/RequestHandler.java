@@ -4,7 +4,6 @@ import io.balsa.data.LeaderPriority;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.replication.Caller;
@@ -36,7 +35,6 @@ import io.balsa.mvcc.command.Ops;
 import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.raft.message.Message;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -374,6 +372,7 @@ final class RequestHandler {
   /** Asks the leader to hand over; returns null, or the answer if there is nothing to wait for. */
   private Reply transfer(ClientRequest asked, String named) {
     Membership membership = state.membership();
+    long self = state.self();
     long leader = state.view().leader();
     long target = Message.NOBODY;
     if (!named.isEmpty()) {
@@ -391,10 +390,8 @@ final class RequestHandler {
       }
     } else if (membership.confState().voters().size() == 1) {
       return new Reply.Refused(Refusal.CONFLICT, "there is no other voter");
-    } else if (state.view().priority(likelySuccessor()) == LeaderPriority.NEVER) {
-      return new Reply.Refused(Refusal.CONFLICT, "every other voter has leader priority 0");
-    } else if (!state.view().isLeader()) {
-      target = likelySuccessor(); // The leader knows better, but can only be asked for a member.
+    } else if (!state.view().isLeader() && membership.isVoter(self)) {
+      target = self; // Only the leader knows whose log is longest; this member at least is alive.
     }
     if (target != Message.NOBODY && target == leader) {
       return reader.members(leader);
@@ -405,21 +402,6 @@ final class RequestHandler {
     }
     transfers.add(asked.caller(), asked.deadlineNanos(), target, leader);
     return null;
-  }
-
-  /**
-   * The voter other than the leader with the highest priority. Of equal ones it prefers those known
-   * to be alive: this member, and those that report their priority.
-   */
-  private long likelySuccessor() {
-    RaftView view = state.view();
-    return state.membership().confState().voters().stream()
-        .filter(voter -> voter != view.leader())
-        .max(
-            Comparator.<Long>comparingInt(view::priority)
-                .thenComparing(voter -> voter == state.self())
-                .thenComparing(view.priorities()::containsKey))
-        .orElseThrow();
   }
 
   List<Long> transfersToAsk(long term) {

@@ -265,28 +265,16 @@ class ReplicaMembersTest {
 
     askConfirmed(new Request.TransferLeader(""));
     assertThat(solo.take(solo.raft, RaftInput.TransferLeader.class))
-        .as("a follower offers itself")
+        .as("a follower can only offer itself")
         .containsExactly(new RaftInput.TransferLeader(1));
   }
 
   @Test
-  void aFollowerAsksForTheHighestPriorityWhenNobodyIsNamed() {
-    solo.priorities = Map.of(1L, 0, 2L, 100, 3L, 10);
-    solo.leader(2, 1);
-
-    askConfirmed(new Request.TransferLeader(""));
-
-    assertThat(solo.take(solo.raft, RaftInput.TransferLeader.class))
-        .containsExactly(new RaftInput.TransferLeader(3));
-  }
-
-  @Test
   void leadershipDoesNotGoToAMemberThatMustNotLead() {
-    solo.priorities = Map.of(1L, 0, 3L, 0);
+    solo.priorities = Map.of(3L, 0);
     solo.leader(2, 1);
 
     solo.assertRefused(askConfirmed(new Request.TransferLeader("m3")), Refusal.CONFLICT, false);
-    solo.assertRefused(askConfirmed(new Request.TransferLeader("")), Refusal.CONFLICT, false);
     assertThat(solo.take(solo.raft, RaftInput.TransferLeader.class)).isEmpty();
   }
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * time doubles with each failure: the voter did not take over, or soon lost leadership to a lower
  * priority. Every member watches the leaders for itself, because any may be the next to decide.
  */
-final class Backoff {
+final class HandoverBackoff {
   private static final int WAIT_ELECTION_TIMEOUTS = 5;
   private static final int DOUBLINGS_MAX = 5;
   // A leader that lasts for this long has no failures any more.
@@ -26,7 +26,7 @@ final class Backoff {
   private long ledTicks;
   private long ticks;
 
-  Backoff(int electionTicks) {
+  HandoverBackoff(int electionTicks) {
     this.electionTicks = electionTicks;
   }
 
