@@ -42,7 +42,7 @@
     <junit.version>5.14.5</junit.version>
     <kubernetes-model.version>7.4.0</kubernetes-model.version>
     <jmh.version>1.37</jmh.version>
-    <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/build. -->
+    <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/main/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
     <shaded.api>io/balsa/jdk/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java</shaded.api>
@@ -543,7 +543,7 @@
         <configuration>
           <java>
             <includes>
-              <include>src/build/java/**/*.java</include>
+              <include>src/main/build/java/**/*.java</include>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
             </includes>
@@ -1179,7 +1179,7 @@
             <configuration>
               <target>
                 <mkdir dir="${shaded.directory}/classes"/>
-                <javac srcdir="src/build/java" destdir="${shaded.directory}/classes" classpathref="maven.plugin.classpath" release="${maven.compiler.release}" includeantruntime="false">
+                <javac srcdir="src/main/build/java" destdir="${shaded.directory}/classes" classpathref="maven.plugin.classpath" release="${maven.compiler.release}" includeantruntime="false">
                   <compilerarg line="-proc:none -Xlint:all,-path -Werror"/>
                 </javac>
                 <java classname="io.balsa.build.ShadedJar" classpath="${shaded.directory}/classes" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
@@ -1191,7 +1191,7 @@
                   <arg file="${project.build.directory}/${project.build.finalName}.jar"/>
                   <arg pathref="maven.runtime.classpath"/>
                 </java>
-                <copy file="src/build/shaded-pom.xml" tofile="${shaded.directory}/pom.xml" encoding="UTF-8" overwrite="true">
+                <copy file="src/main/build/shaded-pom.xml" tofile="${shaded.directory}/pom.xml" encoding="UTF-8" overwrite="true">
                   <filterchain>
                     <expandproperties/>
                   </filterchain>
@@ -1219,7 +1219,7 @@
         </executions>
         <dependencies>
           <dependency>
-            <!-- For src/build/java. -->
+            <!-- For src/main/build/java. -->
             <groupId>org.ow2.asm</groupId>
             <artifactId>asm-commons</artifactId>
             <version>9.11.1</version>

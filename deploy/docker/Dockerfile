@@ -3,7 +3,6 @@ FROM maven:3.9.9-eclipse-temurin-17 AS build
 WORKDIR /build
 COPY pom.xml LICENSE ./
 COPY .mvn .mvn
-COPY src/build src/build
 COPY src/main src/main
 COPY deploy/docker deploy/docker
 RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -Dmaven.test.skip=true package \
