@@ -23,9 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Builds the applications in {@code src/test/applications} from what {@code mvn install} installs,
- * and runs them. Each has its framework's own BOM, without exclusions or version overrides, and
- * checks itself with {@code Checks.java}. {@code ManualTest} compares their versions with the
- * manual's table.
+ * and runs them. Each that should work has its framework's own BOM, without exclusions or version
+ * overrides, and checks itself with {@code Checks.java}. {@code ManualTest} compares their versions
+ * with the manual's table.
  */
 @Tag("slow")
 class ApplicationsTest {
