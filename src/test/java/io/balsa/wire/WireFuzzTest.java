@@ -28,7 +28,7 @@ class WireFuzzTest {
   }
 
   @Test
-  void unknownFieldsAreSkippedWithoutAllocation() {
+  void unknownFieldsAreSkippedAndNotKept() {
     byte[] unknown = HexFormat.of().parseHex("c80a08c8b380010a".repeat(10_000));
     ByteBuffer hello = new ProtoWriter(unknown.length).raw(unknown).message(1, 0).toBuffer();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -37,7 +37,9 @@ class WireFuzzTest {
     long before = threads.getCurrentThreadAllocatedBytes();
     catchThrowable(() -> Wire.decode(hello));
 
-    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(unknown.length);
+    // Keeping them takes 100 times their size. On code that was generated for protobuf 3, the
+    // runtime of protobuf 4 allocates 16 bytes of garbage for each field that it skips.
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(5L * unknown.length);
   }
 
   private static byte[] sample(Random random) {
