@@ -37,7 +37,7 @@ class WireFuzzTest {
     long before = threads.getCurrentThreadAllocatedBytes();
     catchThrowable(() -> Wire.decode(hello));
 
-    // Keeping them takes 100 times their size. On code that was generated for protobuf 3, the
+    // Keeping these takes 17 times their size. On code that was generated for protobuf 3, the
     // runtime of protobuf 4 allocates 16 bytes of garbage for each field that it skips.
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(5L * unknown.length);
   }
