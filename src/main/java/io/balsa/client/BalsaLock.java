@@ -11,6 +11,9 @@ import io.vertx.core.Future;
  * another holds the lock now. What the lock protects must therefore check: a store of another kind
  * by refusing a {@link #fencingToken} lower than one it has seen; this one by {@link #held} as a
  * condition of each transaction.
+ *
+ * <p>The locks and leaderships of a client that have the same time to live share a lease, and are
+ * lost together if it expires or is revoked.
  */
 @VertxGen
 public interface BalsaLock {

@@ -230,7 +230,7 @@ class LivePageTest {
       String lease = grant(member);
       member.send(
           "PUT",
-          "/v1/kv/balsa/lock/nightly/" + lease + "?lease=" + lease,
+          "/v1/kv/balsa/lock/nightly/" + lease + "-1?lease=" + lease,
           holder.getBytes(StandardCharsets.UTF_8));
     }
     browser.go(member.base() + "/#/leases");

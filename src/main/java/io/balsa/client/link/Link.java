@@ -83,6 +83,17 @@ public interface Link {
         .map(TxnResult::new);
   }
 
+  /** Sends a transaction that writes. The caller repeats it if its outcome is unknown. */
+  default Future<TxnResult> txnAttempt(Txn txn, OnceKey once) {
+    return call(RequestKind.TXN, txn.toJson(), Effect.WRITE, once).map(TxnResult::new);
+  }
+
+  /** Deletes a key that nobody writes again, so that the request is safe to repeat. */
+  default Future<Void> deleteForGood(Buffer key) {
+    return call(RequestKind.DELETE, new JsonObject().put("key", key), Effect.LEASE, null)
+        .mapEmpty();
+  }
+
   /** Makes a lease. */
   default Future<LeaseInfo> grantLease(long ttlSeconds) {
     JsonObject document = new JsonObject().put("ttlSeconds", ttlSeconds);

@@ -4,6 +4,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.data.Text;
+import java.util.Set;
 
 /** The errors that a client makes itself, and how it classifies those of the cluster. */
 final class ClientErrors {
@@ -13,6 +14,7 @@ final class ClientErrors {
   private static final String TOO_LARGE_KIND = "too-large";
   private static final String INVALID_KIND = "invalid";
   private static final String FUTURE_REVISION = "future-revision";
+  private static final Set<String> USED_UP = Set.of("answer-forgotten", "answer-lost", "idempotency-key-reused");
   private static final String RESTORED = "Was it restored?";
 
   private static final int INVALID = 400;
@@ -25,6 +27,7 @@ final class ClientErrors {
   private static final int LOCKED = 423;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERROR = 500;
+  private static final int TIMEOUT = 504;
 
   private ClientErrors() {}
 
@@ -99,6 +102,13 @@ final class ClientErrors {
         CONFLICT, "lock-lost", "lost while waiting: the lease or the key of this waiter is gone");
   }
 
+  static OutcomeUnknownException notReleased(String key, long seconds) {
+    return new OutcomeUnknownException(
+        TIMEOUT,
+        "timeout",
+        Text.format("%s was not deleted within %d s: the client keeps trying", key, seconds));
+  }
+
   static RefusedException leadershipLost(String key) {
     return new RefusedException(
         PRECONDITION_FAILED, "precondition-failed", "the leadership of " + key + " is lost");
@@ -118,6 +128,11 @@ final class ClientErrors {
 
   static boolean isLeaseNotFound(Throwable failure) {
     return failure instanceof RefusedException refused && refused.kind().equals(LEASE_NOT_FOUND);
+  }
+
+  /** Whether nothing more will be applied under the idempotency key of the write that failed. */
+  static boolean isUsedUp(Throwable failure) {
+    return failure instanceof BalsaException known && USED_UP.contains(known.kind());
   }
 
   static boolean isDenied(Throwable failure) {

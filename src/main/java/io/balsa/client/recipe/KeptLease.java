@@ -106,6 +106,11 @@ final class KeptLease implements Lease {
     return revoked != null || ended.future().isComplete();
   }
 
+  /** Whether more than half of its time to live is left, as it is while renewals succeed. */
+  boolean isFresh() {
+    return !isOver() && System.nanoTime() - askedNanos < ttlNanos / 2;
+  }
+
   private void schedule(long millis, Runnable next) {
     clientContext.cancel(renewal);
     renewal = clientContext.after(millis, next);
@@ -176,6 +181,13 @@ final class KeptLease implements Lease {
     }
   }
 
+  /** After a pause, the timer of the deadline may not have fired yet. */
+  void expireIfOverdue() {
+    if (!isOver() && remainingMillis() <= 0) {
+      expire();
+    }
+  }
+
   /** Ends the lease here without asking the cluster. */
   void lose(Throwable failure) {
     if (!isOver()) {
@@ -193,9 +205,7 @@ final class KeptLease implements Lease {
 
   /** Revokes the lease, with retries until it has expired. On the client context. */
   Future<Void> end() {
-    if (!isOver() && remainingMillis() <= 0) { // After a pause, the deadline's timer is overdue.
-      expire();
-    }
+    expireIfOverdue();
     if (revoked == null) {
       revoked = ended.future().isComplete() ? Future.succeededFuture() : requestEnd();
     }

@@ -4,19 +4,16 @@ import io.balsa.client.BalsaLock;
 import io.balsa.client.Condition;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Leadership;
-import io.balsa.client.Lease;
 import io.balsa.client.LockOptions;
 import io.balsa.client.Operation;
-import io.balsa.client.OperationResult;
 import io.balsa.client.Txn;
-import io.balsa.client.TxnResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 
 /**
  * A lock or a leadership, from its request to its release, as in etcd's v3lock and v3election: a
- * key with a lease of its own in a queue. The key with the lowest create revision holds the lock. A
+ * {@link QueueKey} in a queue. The key with the lowest create revision holds the lock. A
  * waiter watches only the key directly before its own, so that a release wakes one waiter.
  *
  * <p>Confined to the client context, except for the methods of the interfaces.
@@ -26,20 +23,21 @@ final class QueuedLock implements BalsaLock, Leadership {
   private final ClientContext clientContext;
   private final String prefix;
   private final Buffer value;
+  private final long ttlSeconds;
   private final Promise<QueuedLock> acquired = Promise.promise();
   private long timer = -1;
   private DeletionWatch predecessor; // Null until one is found.
   private boolean mayWait = true;
   private boolean isGivenUp;
-  private Lease lease; // Null until it is granted.
-  private String key;
+  private QueueKey key;
   private long createRevision;
 
-  private QueuedLock(StandardClient client, String prefix, Buffer value) {
+  private QueuedLock(StandardClient client, String prefix, Buffer value, long ttlSeconds) {
     this.client = client;
     this.clientContext = client.context();
     this.prefix = prefix;
     this.value = value;
+    this.ttlSeconds = ttlSeconds;
   }
 
   /**
@@ -54,20 +52,20 @@ final class QueuedLock implements BalsaLock, Leadership {
       return Future.failedFuture(
           ClientErrors.invalid("waitMillis: found " + waitMillis + ", expected 0 or more"));
     }
-    QueuedLock lock = new QueuedLock(client, prefix, value);
+    QueuedLock lock = new QueuedLock(client, prefix, value, options.getTtlSeconds());
     if (waitMillis > 0) {
       lock.timer =
           lock.clientContext.after(
               waitMillis, () -> lock.giveUp(ClientErrors.lockTimeout(waitMillis)));
     }
     stop.onComplete(none -> lock.clientContext.run(lock::stopWaiting));
-    client.lease(options.getTtlSeconds()).onSuccess(lock::enqueue).onFailure(lock::giveUp);
+    lock.enqueue(true);
     return lock.acquired.future();
   }
 
   @Override
   public String key() {
-    return key;
+    return key.name();
   }
 
   @Override
@@ -77,33 +75,35 @@ final class QueuedLock implements BalsaLock, Leadership {
 
   @Override
   public Condition held() {
-    return Condition.createRevisionIs(key, createRevision);
+    return Condition.createRevisionIs(key(), createRevision);
   }
 
   @Override
   public Future<Void> ended() {
-    return lease.ended();
+    return ClientContext.toCaller(key.ended());
   }
 
   @Override
   public Future<Void> unlock() {
-    return lease.revoke();
+    Promise<Void> promise = ClientContext.promise();
+    clientContext.run(() -> key.delete().onComplete(promise));
+    return CallSite.mark(promise.future());
   }
 
   @Override
   public Future<Void> resign() {
-    return lease.revoke();
+    return unlock();
   }
 
   @Override
   public Future<Void> proclaim(Buffer other) {
     return client
-        .txn(new Txn().when(held()).then(Operation.put(key, other, lease.id())))
+        .txn(new Txn().when(held()).then(Operation.put(key(), other, key.leaseId())))
         .compose(
             done ->
                 done.succeeded()
                     ? Future.succeededFuture()
-                    : Future.failedFuture(ClientErrors.leadershipLost(key)));
+                    : Future.failedFuture(ClientErrors.leadershipLost(key())));
   }
 
   private boolean isWaiting() {
@@ -117,40 +117,39 @@ final class QueuedLock implements BalsaLock, Leadership {
     }
   }
 
-  private void enqueue(Lease granted) {
-    if (isGivenUp) {
-      granted.revoke();
-      return;
-    }
-    lease = granted;
-    key = prefix + lease.id();
-    lease
-        .ended()
-        .onComplete(
-            none ->
-                giveUp(
-                    clientContext.isClosed()
-                        ? clientContext.closedError()
-                        : ClientErrors.lockLost()));
-    Txn create =
-        new Txn()
-            .when(Condition.missing(key))
-            .then(Operation.put(key, value, lease.id()))
-            .otherwise(Operation.get(key));
-    // Safe to repeat: nobody else uses this key.
-    clientContext
-        .retry(() -> client.txn(create), this::isWaiting)
-        .onSuccess(
-            created -> {
-              createRevision = createRevision(created);
-              readQueue();
-            })
-        .onFailure(this::failed);
+  /** A lease that was kept from earlier locks may be gone, or unusable because of their keys. */
+  private void enqueue(boolean mayChangeLease) {
+    key = new QueueKey(client, prefix, ttlSeconds);
+    key.create(value)
+        .onSuccess(this::enqueued)
+        .onFailure(
+            failure -> {
+              if (mayChangeLease && key.isLeaseReused() && isWaiting()) {
+                key.retireLease();
+                key.delete();
+                enqueue(false);
+              } else {
+                failed(failure);
+              }
+            });
   }
 
-  private static long createRevision(TxnResult created) {
-    OperationResult result = created.results().get(0);
-    return created.succeeded() ? result.revision() : result.items().get(0).createRevision();
+  private void enqueued(QueueKey.Created created) {
+    createRevision = created.revision();
+    key.ended().onComplete(none -> lost());
+    if (!isWaiting()) {
+      return;
+    }
+    if (created.keys() == 1) {
+      hold();
+    } else {
+      readQueue();
+    }
+  }
+
+  private void hold() {
+    clientContext.cancel(timer);
+    acquired.complete(this);
   }
 
   private void readQueue() {
@@ -165,13 +164,12 @@ final class QueuedLock implements BalsaLock, Leadership {
       return;
     }
     if (!queue.has(createRevision)) {
-      giveUp(ClientErrors.lockLost());
+      lost();
       return;
     }
     KeyValue before = queue.before(createRevision).orElse(null);
     if (before == null) {
-      clientContext.cancel(timer);
-      acquired.complete(this);
+      hold();
       return;
     }
     if (!mayWait) {
@@ -190,8 +188,18 @@ final class QueuedLock implements BalsaLock, Leadership {
         .onFailure(this::failed);
   }
 
+  private void lost() {
+    if (isWaiting()) {
+      failed(ClientErrors.lockLost());
+    }
+  }
+
   private void failed(Throwable failure) {
-    giveUp(ClientErrors.isLeaseNotFound(failure) ? ClientErrors.lockLost() : failure);
+    if (clientContext.isClosed()) {
+      giveUp(clientContext.closedError());
+    } else {
+      giveUp(ClientErrors.isLeaseNotFound(failure) ? ClientErrors.lockLost() : failure);
+    }
   }
 
   /**
@@ -206,7 +214,6 @@ final class QueuedLock implements BalsaLock, Leadership {
     if (predecessor != null) {
       predecessor.cancel();
     }
-    Future<Void> revoked = lease == null ? Future.succeededFuture() : lease.revoke();
-    revoked.onComplete(none -> acquired.fail(failure));
+    key.delete().onComplete(none -> acquired.fail(failure));
   }
 }

@@ -51,8 +51,8 @@ import java.util.function.Supplier;
  * A client over a link. It passes requests on, and owns the watches, leases and sessions until it
  * is closed.
  *
- * <p>Locks, elections, counters and latches use only the public methods of this class. So those of
- * a client with a session send their writes in this session.
+ * <p>Counters and latches use only the public methods of this class. So those of a client with a
+ * session send their writes in this session. Locks and elections have leases of that client.
  */
 public final class StandardClient implements BalsaClient {
   private final ClientContext clientContext;
@@ -66,6 +66,7 @@ public final class StandardClient implements BalsaClient {
   private final Set<StandardClient> sessions = new LinkedHashSet<>();
   private final Set<Future<?>> granting = new LinkedHashSet<>();
   private final Map<String, AdditionBatcher> additions = new HashMap<>();
+  private final Map<Long, SharedLease> sharedLeases = new HashMap<>(); // By time to live.
   private Future<Void> closed; // Null while it is open.
 
   private StandardClient(
@@ -154,7 +155,8 @@ public final class StandardClient implements BalsaClient {
     return CallSite.mark(clientContext.isClosed() ? refusedAsClosed() : request.get());
   }
 
-  private <T> Future<T> write(Function<OnceKey, Future<T>> request) {
+  /** Sends a write, in the session if there is one. */
+  <T> Future<T> write(Function<OnceKey, Future<T>> request) {
     return CallSite.mark(clientContext.isClosed() ? refusedAsClosed() : writer.send(request));
   }
 
@@ -245,6 +247,26 @@ public final class StandardClient implements BalsaClient {
 
   Future<KeptLease> keptLease(long ttlSeconds) {
     return clientContext.call(() -> grant(clientContext, ttlSeconds));
+  }
+
+  /** The lease for another key of a lock. On the client context. */
+  SharedLease sharedLease(long ttlSeconds) {
+    SharedLease lease = sharedLeases.get(ttlSeconds);
+    if (lease != null && lease.takesKeys()) {
+      return lease;
+    }
+    if (lease != null) {
+      lease.retire();
+    }
+    lease =
+        new SharedLease(
+            clientContext,
+            keptLease(ttlSeconds),
+            retired -> sharedLeases.remove(ttlSeconds, retired));
+    if (lease.takesKeys()) { // Or it was refused at once.
+      sharedLeases.put(ttlSeconds, lease);
+    }
+    return lease;
   }
 
   /** Grants a lease to this client or to one of its sessions. */

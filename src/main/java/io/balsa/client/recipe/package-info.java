@@ -11,6 +11,7 @@
  * when their verticle or Vert.x ends.
  *
  * <p>Start with {@link io.balsa.client.recipe.StandardClient}; then {@code ResumingWatch}, {@code
- * KeptLease} and {@code Session}, on which {@code QueuedLock} and the others build.
+ * KeptLease} and {@code Session}, on which the others build. A {@code QueuedLock} has a {@code
+ * QueueKey}, which is attached to a {@code SharedLease}.
  */
 package io.balsa.client.recipe;

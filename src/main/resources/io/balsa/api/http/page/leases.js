@@ -33,10 +33,11 @@ export function show({ view, signal, report }) {
     }
   });
 
-  /** A lock is a queue: keys NAME/LEASE, each attached to its lease. The oldest key holds it. */
+  /** A lock is a queue: keys NAME/LEASE or NAME/LEASE-NUMBER, each attached to its lease. The oldest holds it. */
   async function lockTable(shown) {
     const names = new Set(shown.flatMap((lease) =>
-      lease.keys.filter((key) => key.endsWith(`/${lease.id}`)).map((key) => key.slice(0, -lease.id.length))));
+      lease.keys.filter((key) => key.replace(/-\d+$/, "").endsWith(`/${lease.id}`))
+        .map((key) => key.slice(0, key.lastIndexOf("/") + 1))));
     const left = new Map(shown.map((lease) => [lease.id, lease.remainingSeconds]));
     const rows = await Promise.all([...names].sort().map(async (name) => {
       const prefix = escaped(new TextEncoder().encode(name));
