@@ -307,6 +307,7 @@ class FencedLockTest {
     Leadership first = member.election(name).campaign("a");
     assertThat(next(leaders)).isEqualTo("a");
     CompletionStage<Leadership> second = election.campaignAsync("b");
+    Await.until(() -> member.list("balsa/election/" + name + "/").size() == 2);
     first.proclaim("a2");
     assertThat(next(leaders)).isEqualTo("a2");
     first.close();

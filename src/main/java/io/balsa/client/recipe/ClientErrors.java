@@ -14,7 +14,8 @@ final class ClientErrors {
   private static final String TOO_LARGE_KIND = "too-large";
   private static final String INVALID_KIND = "invalid";
   private static final String FUTURE_REVISION = "future-revision";
-  private static final Set<String> USED_UP = Set.of("answer-forgotten", "answer-lost", "idempotency-key-reused");
+  private static final Set<String> USED_UP =
+      Set.of("answer-forgotten", "answer-lost", "idempotency-key-reused");
   private static final String RESTORED = "Was it restored?";
 
   private static final int INVALID = 400;

@@ -70,8 +70,9 @@ final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyVa
   }
 
   private void report(KeyValue leader) {
-    // After a compaction the same leader may be found again.
-    if (leader.modRevision() > reportedRevision) {
+    // After a compaction the same leader may be found again. A successor's key may be older than
+    // the last proclamation.
+    if (leader.modRevision() != reportedRevision) {
       reportedRevision = leader.modRevision();
       clear();
       add(leader);

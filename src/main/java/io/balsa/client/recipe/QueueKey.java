@@ -91,7 +91,8 @@ final class QueueKey {
     Txn txn =
         new Txn()
             .when(Condition.missing(name))
-            .then(Operation.put(name, value, lease.id())).then(Operation.getPrefix(prefix, 1))
+            .then(Operation.put(name, value, lease.id()))
+            .then(Operation.getPrefix(prefix, 1))
             .otherwise(Operation.get(name));
     // A session orders the write and may refuse it, but the idempotency key is the lease's.
     return clientContext

@@ -13,8 +13,8 @@ import io.vertx.core.buffer.Buffer;
 
 /**
  * A lock or a leadership, from its request to its release, as in etcd's v3lock and v3election: a
- * {@link QueueKey} in a queue. The key with the lowest create revision holds the lock. A
- * waiter watches only the key directly before its own, so that a release wakes one waiter.
+ * {@link QueueKey} in a queue. The key with the lowest create revision holds the lock. A waiter
+ * watches only the key directly before its own, so that a release wakes one waiter.
  *
  * <p>Confined to the client context, except for the methods of the interfaces.
  */

@@ -118,7 +118,8 @@ class LockTest {
       }
       Future<Void> loss = Future.succeededFuture();
       if (random.nextInt(12) == 0) {
-        String lease = lock.key().substring(lock.key().lastIndexOf('/') + 1, lock.key().lastIndexOf('-'));
+        String lease =
+            lock.key().substring(lock.key().lastIndexOf('/') + 1, lock.key().lastIndexOf('-'));
         loss = link.expire(lease).otherwiseEmpty();
       }
       Buffer token = Buffer.buffer(Long.toString(lock.fencingToken()));
