@@ -42,12 +42,12 @@ public record RangePage(Bytes prefix, PageToken after, long revision) {
   }
 
   /** The revision that all pages show. */
-  long revision(Reply.Done read) {
+  public long revision(Reply.Done read) {
     return revision > 0 ? revision : read.revision();
   }
 
   /** The count of the whole range. */
-  long count(OpResult.Ranged page) {
+  public long count(OpResult.Ranged page) {
     return after == null ? page.count() : after.count();
   }
 }

@@ -4,9 +4,21 @@ import io.balsa.bus.Addresses;
 import io.balsa.bus.CollectedWatch;
 import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
+import io.balsa.client.DeleteOptions;
+import io.balsa.client.DeleteResult;
+import io.balsa.client.GetOptions;
+import io.balsa.client.KeyValue;
+import io.balsa.client.LeaseInfo;
 import io.balsa.client.Membership;
+import io.balsa.client.PutOptions;
+import io.balsa.client.PutResult;
+import io.balsa.client.RangeOptions;
+import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
+import io.balsa.client.Txn;
+import io.balsa.client.TxnResult;
 import io.balsa.client.WatchOptions;
+import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyRange;
@@ -14,35 +26,43 @@ import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.HexId;
-import io.balsa.protocol.ItemJson;
 import io.balsa.protocol.JsonTree;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
+import io.balsa.protocol.RangePage;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
  * A member in the same Vert.x: requests go to its replica over the local event bus, all of one turn
- * of the event loop in one message. Documents stay objects, and bytes stay bytes.
+ * of the event loop in one message. Keys, transactions, leases and events go between the client's
+ * types and the engine's as {@link LocalFields} and {@link LocalResults}; other requests as
+ * documents.
  */
 public final class LocalLink implements Link {
   private final Context home; // The replica's client is confined to it.
+  private final HandOver toHome;
   private final ReplicaClient replica;
   private final Collector collector;
   private final long requestTimeoutMillis;
   private final Requests.Limits limits;
+  private HandOver toCaller; // At home: to the context that was answered last.
 
   private LocalLink(
       Context home, ReplicaClient replica, long requestTimeoutMillis, Requests.Limits limits) {
     this.home = home;
+    this.toHome = new HandOver(home);
+    this.toCaller = toHome;
     this.replica = replica;
     this.collector = new Collector(home, replica, Collector.Limit.inProcess());
     this.requestTimeoutMillis = requestTimeoutMillis;
@@ -73,7 +93,64 @@ public final class LocalLink implements Link {
   @Override
   public Future<JsonObject> call(
       RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
-    return call(document, fields -> Requests.read(kind, fields, name(once), limits));
+    return call(document, reader(kind, once));
+  }
+
+  @Override
+  public Future<PutResult> put(Buffer key, Buffer value, PutOptions options, OnceKey once) {
+    return ask(RequestKind.PUT, LocalFields.put(key, value, options), once, LocalResults::put);
+  }
+
+  @Override
+  public Future<KeyValue> get(Buffer key, GetOptions options) {
+    return ask(RequestKind.GET, LocalFields.get(key, options), null, LocalResults::found);
+  }
+
+  @Override
+  public Future<DeleteResult> delete(Buffer key, DeleteOptions options, OnceKey once) {
+    return ask(RequestKind.DELETE, LocalFields.delete(key, options), once, LocalResults::deleted);
+  }
+
+  @Override
+  public Future<DeleteResult> deletePrefix(Buffer prefix, OnceKey once) {
+    Fields fields = LocalFields.of("prefix", prefix);
+    return ask(RequestKind.DELETE_PREFIX, fields, once, LocalResults::deleted);
+  }
+
+  @Override
+  public Future<RangeResult> range(RangeOptions options) {
+    Bytes prefix = Bytes.wrap(options.getPrefix().getBytes());
+    String after = options.getAfter();
+    long revision = options.getRevision();
+    boolean keysOnly = options.isKeysOnly();
+    return ask(
+        RequestKind.RANGE,
+        LocalFields.range(prefix, options),
+        null,
+        reply -> LocalResults.page(reply, RangePage.of(prefix, after, revision), keysOnly));
+  }
+
+  @Override
+  public Future<TxnResult> txn(Txn txn, OnceKey once) {
+    return ask(
+        RequestKind.TXN, LocalFields.txn(txn), txn.isReadOnly() ? null : once, LocalResults::txn);
+  }
+
+  @Override
+  public Future<LeaseInfo> grantLease(long ttlSeconds) {
+    Fields fields = LocalFields.of("ttlSeconds", ttlSeconds);
+    return ask(RequestKind.LEASE_GRANT, fields, null, LocalResults::lease);
+  }
+
+  @Override
+  public Future<LeaseInfo> keepAlive(String leaseId) {
+    Fields fields = LocalFields.of("id", leaseId);
+    return ask(RequestKind.LEASE_KEEP_ALIVE, fields, null, LocalResults::lease);
+  }
+
+  @Override
+  public Future<Void> revokeLease(String leaseId) {
+    return ask(RequestKind.LEASE_REVOKE, LocalFields.of("id", leaseId), null, reply -> null);
   }
 
   @Override
@@ -90,24 +167,38 @@ public final class LocalLink implements Link {
   private Future<Reply> ask(Request request) {
     Context caller = Vertx.currentContext();
     Promise<Reply> promise = Promise.promise();
-    home.runOnContext(none -> send(request, Function.identity(), caller, promise));
+    toHome.execute(() -> send(request, Function.identity(), caller, promise));
     return promise.future();
   }
 
+  private Function<Fields, Requests.Asked> reader(RequestKind kind, OnceKey once) {
+    return fields -> Requests.read(kind, fields, name(once), limits);
+  }
+
+  private <T> Future<T> ask(
+      RequestKind kind, Fields fields, OnceKey once, Function<Reply, T> result) {
+    return ask(fields, reader(kind, once), (asked, reply) -> result.apply(reply));
+  }
+
   private Future<JsonObject> call(JsonObject document, Function<Fields, Requests.Asked> reader) {
+    return ask(
+        Fields.local(document),
+        reader,
+        (asked, reply) -> JsonTree.local(json -> asked.write(reply, json)));
+  }
+
+  private <T> Future<T> ask(
+      Fields fields,
+      Function<Fields, Requests.Asked> reader,
+      BiFunction<Requests.Asked, Reply, T> result) {
     Context caller = Vertx.currentContext();
-    Promise<JsonObject> promise = Promise.promise();
-    home.runOnContext(
-        none -> {
+    Promise<T> promise = Promise.promise();
+    toHome.execute(
+        () -> {
           try {
-            Fields fields = Fields.local(document);
             Requests.Asked asked = reader.apply(fields);
             fields.end();
-            send(
-                asked.request(),
-                reply -> JsonTree.local(json -> asked.write(reply, json)),
-                caller,
-                promise);
+            send(asked.request(), reply -> result.apply(asked, reply), caller, promise);
           } catch (ProblemException e) {
             on(caller, () -> promise.fail(Fault.of(e.problem()).asException()));
           } catch (RuntimeException | Error e) {
@@ -138,11 +229,15 @@ public final class LocalLink implements Link {
         });
   }
 
+  /** Called at home. Only the newest hand-over takes actions, which keeps them in order. */
   private void on(Context context, Runnable action) {
     if (context == null || context == home) {
       action.run();
     } else {
-      context.runOnContext(none -> action.run());
+      if (!toCaller.leadsTo(context)) {
+        toCaller = new HandOver(context);
+      }
+      toCaller.execute(action);
     }
   }
 
@@ -159,7 +254,7 @@ public final class LocalLink implements Link {
       return Future.failedFuture(Fault.of(e.problem()).asException());
     }
     Watch watch = new Watch(caller, options.getFrom(), sink, opened);
-    home.runOnContext(none -> watch.open(keys, options.isPrevious()));
+    toHome.execute(() -> watch.open(keys, options.isPrevious()));
     return opened.future();
   }
 
@@ -172,8 +267,8 @@ public final class LocalLink implements Link {
   @Override
   public Future<Void> close() {
     Promise<Void> closed = Promise.promise();
-    home.runOnContext(
-        none -> {
+    toHome.execute(
+        () -> {
           collector.close();
           replica.close().onComplete(closed);
         });
@@ -221,9 +316,7 @@ public final class LocalLink implements Link {
       }
       opened.tryComplete(this); // The first event says that the watch is in place.
       if (event instanceof WatchEvent.Changed changed) {
-        JsonObject document =
-            JsonTree.local(json -> ItemJson.write(json, changed.revision(), changed.changes()));
-        sink.changed(new io.balsa.client.WatchEvent(document), changed.bytes());
+        sink.changed(LocalResults.event(changed), changed.bytes());
       } else if (event instanceof WatchEvent.Progress progress) {
         if (progress.complete()) {
           sink.progress(progress.revision());
@@ -254,13 +347,13 @@ public final class LocalLink implements Link {
 
     @Override
     public void credit(long bytes) {
-      home.runOnContext(none -> watch.credit(bytes));
+      toHome.execute(() -> watch.credit(bytes));
     }
 
     @Override
     public void close() {
       closed = true;
-      home.runOnContext(none -> watch.close());
+      toHome.execute(() -> watch.close());
     }
   }
 }

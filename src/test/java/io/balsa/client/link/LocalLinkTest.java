@@ -3,21 +3,33 @@ package io.balsa.client.link;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.Condition;
+import io.balsa.client.Consistency;
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.GetOptions;
 import io.balsa.client.LeaseInfo;
 import io.balsa.client.Operation;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
+import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
+import io.balsa.client.WatchOptions;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
+import io.balsa.protocol.RequestKind;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -90,6 +102,116 @@ class LocalLinkTest {
         link.txn(new Txn().then(Operation.nested(put)).then(Operation.nested(delete)), null),
         400,
         "duplicate-key");
+  }
+
+  @Test
+  void readsEqualThoseThatGoAsDocuments() {
+    Buffer binary = Buffer.buffer("same/").appendByte((byte) 0xff);
+    PutOptions leased = new PutOptions().setLeaseId(await(link.grantLease(60)).id());
+    long first = await(link.put(binary, VALUE, new PutOptions(), null)).revision();
+    await(link.put(binary, binary, leased, null));
+    await(link.put(Buffer.buffer("same/a"), VALUE, new PutOptions(), null));
+    RangeOptions page = new RangeOptions().setPrefix(Buffer.buffer("same/")).setLimit(1);
+    String next = await(link.range(page)).next();
+    Txn nested = new Txn().when(Condition.missing("same/a")).otherwise(Operation.get("same/a"));
+    Txn txn =
+        new Txn()
+            .when(Condition.valueIs("same/a", VALUE))
+            .when(new Condition(binary, "lease", "=", Buffer.buffer(leased.getLeaseId())))
+            .then(Operation.getPrefix("same/", 1))
+            .then(Operation.nested(nested));
+
+    Stream.<Function<Link, Future<?>>>of(
+            way -> way.get(binary, new GetOptions().setConsistency(Consistency.SERIALIZABLE)),
+            way -> way.get(binary, new GetOptions().setRevision(first)),
+            way -> way.range(page),
+            way -> way.range(new RangeOptions(page).setAfter(next)),
+            way -> way.range(new RangeOptions(page).setKeysOnly(true).setRevision(first)),
+            way -> way.txn(txn, null))
+        .forEach(
+            read ->
+                assertThat((Object) await(read.apply(link)))
+                    .isNotNull()
+                    .isEqualTo(await(read.apply(new AsDocuments()))));
+  }
+
+  @Test
+  void refusalsHaveTheTextsOfThoseThatGoAsDocuments() {
+    Stream<Function<Link, Future<?>>> transactions =
+        Stream.of(
+                new Txn().when(new Condition(VALUE, "size", "=", 1L)),
+                new Txn().when(Condition.exists("k")).when(Condition.versionIs("k", -1)),
+                new Txn().then(new Operation("swap", VALUE, null, null, null, 0, null)),
+                new Txn().then(new Operation("delete", VALUE, null, VALUE, null, 0, null)),
+                new Txn().then(Operation.put("k", (Buffer) null)),
+                new Txn().then(Operation.deletePrefix("")),
+                new Txn().otherwise(Operation.nested(new Txn().then(Operation.getPrefix("k", 0)))))
+            .map(txn -> way -> way.txn(txn, null));
+    Stream<Function<Link, Future<?>>> others =
+        Stream.of(
+            way -> way.put(VALUE, null, new PutOptions(), null),
+            way -> way.put(VALUE, VALUE, new PutOptions().setLeaseId("0"), null),
+            way -> way.delete(VALUE, new DeleteOptions().setIfModRevision(-1L), null),
+            way -> way.get(VALUE, new GetOptions().setRevision(-1)),
+            way -> way.range(new RangeOptions().setAfter("nowhere")),
+            way -> way.revokeLease(null));
+
+    Stream.concat(transactions, others)
+        .forEach(
+            call ->
+                assertThat(Await.failure(call.apply(link)))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessage(Await.failure(call.apply(new AsDocuments())).getMessage()));
+  }
+
+  @Test
+  void theCallerMayReuseItsBufferAsSoonAsTheCallReturns() {
+    Buffer key = Buffer.buffer("reused-buffer");
+    Buffer value = Buffer.buffer("before");
+
+    Future<PutResult> put = link.put(key, value, new PutOptions(), null);
+    value.setString(0, "after!");
+
+    await(put);
+    assertThat(await(link.get(key, new GetOptions())).text()).isEqualTo("before");
+  }
+
+  @Test
+  void callsOfOneTurnCompleteInOrderOnTheirContext() {
+    Context caller = ((VertxInternal) vertx).createEventLoopContext();
+    List<Object> seen = new CopyOnWriteArrayList<>();
+
+    caller.runOnContext(
+        none -> {
+          for (int i = 0; i < 3; i++) {
+            link.put(Buffer.buffer("turn"), VALUE, new PutOptions(), null)
+                .onSuccess(
+                    put ->
+                        seen.add(Vertx.currentContext() == caller ? put.version() : "elsewhere"));
+          }
+        });
+
+    Await.until(() -> seen.size() == 3);
+    assertThat(seen).containsExactly(1L, 2L, 3L);
+  }
+
+  /** The same link with the default methods, which build and read documents. */
+  private static final class AsDocuments implements Link {
+    @Override
+    public Future<JsonObject> call(
+        RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
+      return link.call(kind, document, effect, once);
+    }
+
+    @Override
+    public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
+      return link.watch(options, sink);
+    }
+
+    @Override
+    public Future<Void> close() {
+      return link.close();
+    }
   }
 
   private static void assertRefused(Future<?> future, int status, String kind) {

@@ -1,0 +1,117 @@
+package io.balsa.client.link;
+
+import io.balsa.client.Change;
+import io.balsa.client.DeleteResult;
+import io.balsa.client.KeyValue;
+import io.balsa.client.LeaseInfo;
+import io.balsa.client.OperationResult;
+import io.balsa.client.PutResult;
+import io.balsa.client.RangeResult;
+import io.balsa.client.TxnResult;
+import io.balsa.client.WatchEvent;
+import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.command.OpResult;
+import io.balsa.mvcc.command.WatchEvent.Changed;
+import io.balsa.protocol.HexId;
+import io.balsa.protocol.PageToken;
+import io.balsa.protocol.RangePage;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/** The engine's replies and events as the client's values, equal to those that other links read. */
+final class LocalResults {
+  private LocalResults() {}
+
+  static PutResult put(Reply reply) {
+    OpResult.Put put = (OpResult.Put) ((Reply.Done) reply).result();
+    return new PutResult(put.revision(), put.version());
+  }
+
+  /** Null if the key does not exist. */
+  static KeyValue found(Reply reply) {
+    OpResult.Ranged ranged = (OpResult.Ranged) ((Reply.Done) reply).result();
+    return ranged.items().isEmpty() ? null : item(ranged.items().get(0), false);
+  }
+
+  static DeleteResult deleted(Reply reply) {
+    Reply.Done done = (Reply.Done) reply;
+    return new DeleteResult(done.revision(), ((OpResult.Deleted) done.result()).deleted());
+  }
+
+  static RangeResult page(Reply reply, RangePage page, boolean keysOnly) {
+    Reply.Done done = (Reply.Done) reply;
+    OpResult.Ranged ranged = (OpResult.Ranged) done.result();
+    long revision = page.revision(done);
+    long count = page.count(ranged);
+    int last = ranged.items().size() - 1;
+    String next =
+        ranged.more()
+            ? new PageToken(revision, count, page.prefix(), ranged.items().get(last).key()).encode()
+            : null;
+    return new RangeResult(revision, count, items(ranged, keysOnly), next);
+  }
+
+  static TxnResult txn(Reply reply) {
+    Reply.Done done = (Reply.Done) reply;
+    OpResult.Txn txn = (OpResult.Txn) done.result();
+    return new TxnResult(done.revision(), txn.succeeded(), results(txn));
+  }
+
+  static LeaseInfo lease(Reply reply) {
+    Reply.LeaseState lease = ((Reply.Lease) reply).lease();
+    return new LeaseInfo(HexId.format(lease.id()), lease.ttlSeconds(), lease.remainingSeconds());
+  }
+
+  static WatchEvent event(Changed changed) {
+    return new WatchEvent(
+        changed.revision(), changed.changes().stream().map(LocalResults::change).toList());
+  }
+
+  private static Change change(io.balsa.mvcc.command.Change change) {
+    io.balsa.mvcc.command.KeyValue item = change.item();
+    return new Change(
+        change.deletion(),
+        change.deletion()
+            ? new KeyValue(
+                Buffer.buffer(item.key().toArray()),
+                Buffer.buffer(),
+                0,
+                item.modRevision(),
+                0,
+                null)
+            : item(item, false),
+        change.previous() == null ? null : item(change.previous(), false));
+  }
+
+  private static List<OperationResult> results(OpResult.Txn txn) {
+    return txn.results().stream().map(LocalResults::result).toList();
+  }
+
+  private static OperationResult result(OpResult result) {
+    if (result instanceof OpResult.Put put) {
+      return OperationResult.put(put.revision());
+    }
+    if (result instanceof OpResult.Deleted deleted) {
+      return OperationResult.delete(deleted.deleted());
+    }
+    if (result instanceof OpResult.Ranged ranged) {
+      return OperationResult.get(ranged.count(), items(ranged, false));
+    }
+    OpResult.Txn txn = (OpResult.Txn) result;
+    return OperationResult.txn(txn.succeeded(), results(txn));
+  }
+
+  private static List<KeyValue> items(OpResult.Ranged ranged, boolean keysOnly) {
+    return ranged.items().stream().map(item -> item(item, keysOnly)).toList();
+  }
+
+  private static KeyValue item(io.balsa.mvcc.command.KeyValue item, boolean keysOnly) {
+    return new KeyValue(
+        Buffer.buffer(item.key().toArray()),
+        keysOnly ? Buffer.buffer() : Buffer.buffer(item.value().toArray()),
+        item.createRevision(),
+        item.modRevision(),
+        item.version(),
+        item.lease() == 0 ? null : HexId.format(item.lease()));
+  }
+}
