@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * Lets one request of a store at a time wait for a lock in the cluster; the others wait here, in
- * order. Each waiter in the cluster costs a lease, a watch and reads of the whole queue, so a
- * thousand threads would starve the holder's lease renewals. Used on the loop only.
+ * order. So stores take turns, and any number of threads can wait: a member holds only so many
+ * waiters. Used on the loop only.
  */
 final class LocalQueues {
   private static final int LOCKED = 423;

@@ -7,6 +7,7 @@ import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Writes the answer to each {@link RequestKind}. A document is a list of pieces. */
@@ -29,6 +30,15 @@ public final class ReplyJson {
         json -> {
           json.number("revision", done.revision());
           json.number("deleted", ((OpResult.Deleted) done.result()).deleted());
+        });
+  }
+
+  static List<Consumer<JsonWriter>> lockPlace(Reply reply) {
+    Reply.LockPlace place = (Reply.LockPlace) reply;
+    return one(
+        json -> {
+          json.number("revision", place.revision());
+          json.text("state", place.state().name().toLowerCase(Locale.ROOT));
         });
   }
 

@@ -6,10 +6,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The kinds of requests of {@code /v1} about keys, leases, the caller and the members. {@link
- * Requests} reads what each asks and {@link ReplyJson} writes what it answers, over HTTP and the
- * event bus alike. The event bus does not carry those about members, because any code in a Vert.x
- * can send on it.
+ * The kinds of requests of {@code /v1} about keys, leases, locks, the caller and the members.
+ * {@link Requests} reads what each asks and {@link ReplyJson} writes what it answers, over HTTP and
+ * the event bus alike. The event bus does not carry those about members, because any code in a
+ * Vert.x can send on it.
  *
  * <p>Over HTTP the fields of a request stand in the path where it names them, in the body, or else
  * in the query.
@@ -27,6 +27,7 @@ public enum RequestKind {
   LEASE_GET("leaseGet", "GET", "/v1/leases/{id}", Body.NONE),
   LEASE_KEEP_ALIVE("leaseKeepAlive", "POST", "/v1/leases/{id}/keepalive", Body.NONE),
   LEASE_REVOKE("leaseRevoke", "DELETE", "/v1/leases/{id}", Body.NONE),
+  LOCK_WAIT("lockWait", "POST", "/v1/locks/wait", Body.DOCUMENT),
   WHO_AM_I("whoAmI", "GET", "/v1/whoami", Body.NONE),
   MEMBERS(null, "GET", "/v1/members", Body.NONE),
   MEMBER_ADD(null, "POST", "/v1/members", Body.DOCUMENT),

@@ -109,6 +109,7 @@ public final class Requests {
       case LEASE_KEEP_ALIVE ->
           change(new Command.LeaseKeepAlive(fields.id("id")), ReplyJson::lease);
       case LEASE_REVOKE -> change(new Command.LeaseRevoke(fields.id("id")), ReplyJson::leaseEnded);
+      case LOCK_WAIT -> new Asked(lockWait(fields), ReplyJson::lockPlace);
       case WHO_AM_I -> new Asked(new Request.WhoAmI(), ReplyJson::identity);
       case MEMBERS -> new Asked(new Request.MemberList(), ReplyJson::members);
       case MEMBER_ADD ->
@@ -184,6 +185,19 @@ public final class Requests {
     return new Asked(
         new Request.Read(page.read(limit, keysOnly), isSerializable),
         reply -> ReplyJson.page((Reply.Done) reply, page, keysOnly));
+  }
+
+  private static Request lockWait(Fields fields) {
+    Bytes key = key(fields);
+    int end = key.length();
+    while (end > 0 && key.at(end - 1) != '/') {
+      end--;
+    }
+    if (end == 0) {
+      throw ProblemException.invalid("key: has no '/', expected the lock's name and a '/' first");
+    }
+    long createRevision = fields.number("createRevision", 1, Long.MAX_VALUE);
+    return new Request.LockWait(key.slice(0, end), key, createRevision, true);
   }
 
   private static KeyRange writablePrefix(Fields fields) {

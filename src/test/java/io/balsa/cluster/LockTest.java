@@ -3,6 +3,7 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
@@ -13,7 +14,9 @@ import io.balsa.kit.Seed;
 import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +95,48 @@ class LockTest {
     assertThat(waits).allMatch(seconds -> seconds <= TTL_SECONDS + 1.0);
   }
 
+  @Test
+  @Tag("slow")
+  void clientsOfAReleaseAndOfThisBuildTakeTurnsThroughARollingUpgrade() throws Exception {
+    String released = System.getProperty("upgrade.jar");
+    assumeTrue(released != null, "skipped: name the jar of a release with -Dupgrade.jar=");
+    Path jar = Path.of(released).toAbsolutePath();
+    TestCluster cluster =
+        servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), List.of()));
+    cluster.members().forEach(member -> member.start(jar));
+    cluster.members().forEach(ServerProcess::awaitReady);
+    List<String> endpoints =
+        cluster.endpoints().stream().map(port -> port.base().toString()).toList();
+    List<Record> records = new CopyOnWriteArrayList<>();
+    BalsaClient client =
+        BalsaClient.create(vertx, new BalsaClientOptions().setEndpoints(endpoints));
+    await(client.watch(WatchOptions.ofKey(LockContender.RECORD)))
+        .handler(event -> records.add(record(event)));
+    ProcessBuilder old = contenderCommand("old", 2, endpoints);
+    int classPath = old.command().indexOf("-cp") + 1;
+    Path tests =
+        Path.of(LockContender.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    old.command().set(classPath, jar + File.pathSeparator + tests);
+    List<Process> processes = List.of(old.start(), contender("new", 2, endpoints));
+    servers.closeLater(() -> processes.forEach(Process::destroyForcibly));
+
+    untilBothTakeTurns(records);
+    for (ServerProcess member : cluster.members()) {
+      member.kill();
+      member.start();
+      member.awaitReady();
+      untilBothTakeTurns(records);
+    }
+
+    assertTokensNeverGoBack(records);
+  }
+
+  private static void untilBothTakeTurns(List<Record> records) {
+    int seen = records.size();
+    until(
+        "both take turns", LIMIT, () -> records.size() > seen + 60 && holders(records, seen) == 2);
+  }
+
   private static void assertTokensNeverGoBack(List<Record> records) {
     Record before = records.get(0);
     for (Record record : records) {
@@ -121,6 +166,10 @@ class LockTest {
 
   private Process contender(String name, int contenders, List<String> endpoints)
       throws IOException {
+    return contenderCommand(name, contenders, endpoints).start();
+  }
+
+  private ProcessBuilder contenderCommand(String name, int contenders, List<String> endpoints) {
     return Subprocess.java(
             "-Xmx128m",
             "-XX:TieredStopAtLevel=1",
@@ -133,7 +182,6 @@ class LockTest {
         .redirectErrorStream(true)
         .redirectOutput(
             ProcessBuilder.Redirect.appendTo(
-                servers.directory().resolve("contender-" + name + ".log").toFile()))
-        .start();
+                servers.directory().resolve("contender-" + name + ".log").toFile()));
   }
 }

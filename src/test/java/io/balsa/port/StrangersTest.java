@@ -145,6 +145,7 @@ class StrangersTest {
       Map.of(
           "PUT /v1/kv/{key}", "v",
           "POST /v1/txn", "{\"then\":[{\"put\":{\"key\":\"x\",\"value\":\"v\"}}]}",
+          "POST /v1/locks/wait", "{\"key\":\"x/1\",\"createRevision\":1}",
           "POST /v1/compact", "{\"revision\":1}",
           "POST /v1/leases", "{\"ttlSeconds\":60}",
           "POST /v1/members", "{\"name\":\"m\",\"peerUrls\":[\"" + peerUrl + "\"]}",
@@ -163,6 +164,7 @@ class StrangersTest {
           Map.entry("leaseKeepAlive", "{\"id\":\"4d\"}"),
           Map.entry("leaseGet", "{\"id\":\"4d\"}"),
           Map.entry("leaseRevoke", "{\"id\":\"4d\"}"),
+          Map.entry("lockWait", "{\"key\":\"x/1\",\"createRevision\":1}"),
           Map.entry("open", "{\"address\":\"events\"}"),
           Map.entry("close", "{\"watch\":\"none\"}"));
 

@@ -4,6 +4,7 @@ import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
+import io.balsa.protocol.RequestKind;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -25,6 +26,10 @@ record BusRequest(Message<Object> message) {
       throw ProblemException.invalid("header op: missing");
     }
     return op;
+  }
+
+  boolean isLockWait() {
+    return RequestKind.LOCK_WAIT.busName().equals(message.headers().get(EventBusNames.OP));
   }
 
   /** How long the request waits; {@code most} if it does not say, or says more. */

@@ -19,7 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Requests about keys and leases: each is read, asked of the replica, and answered once. */
+/** Requests about keys, leases and locks: each is read, asked of the replica, and answered once. */
 final class KvRequests {
   private final EventBusOptions options;
   private final Collector collector;
@@ -53,7 +53,11 @@ final class KvRequests {
     if (stopping) {
       throw new ProblemException(Problem.stopping(false));
     }
-    admission.enterRequest(0, bytes); // All senders have the limit together.
+    if (request.isLockWait()) { // It leaves the places of requests to those that end soon.
+      admission.enterWatch(true, bytes);
+    } else {
+      admission.enterRequest(0, bytes); // All senders have the limit together.
+    }
     open.put(request, bytes);
   }
 
@@ -63,7 +67,11 @@ final class KvRequests {
     if (bytes == null) {
       return false;
     }
-    admission.leaveRequest(bytes);
+    if (request.isLockWait()) {
+      admission.leaveWatch(true, bytes);
+    } else {
+      admission.leaveRequest(bytes);
+    }
     if (stopping && open.isEmpty()) {
       idle.tryComplete();
     }
@@ -73,6 +81,10 @@ final class KvRequests {
   /** Takes no more requests. Completes when those in flight are answered. */
   Future<Void> drain() {
     stopping = true;
+    for (BusRequest wait : open.keySet().stream().filter(BusRequest::isLockWait).toList()) {
+      leave(wait);
+      wait.fail(Problem.stopping(false));
+    }
     if (open.isEmpty()) {
       idle.tryComplete();
     }

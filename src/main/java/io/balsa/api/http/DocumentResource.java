@@ -87,6 +87,9 @@ final class DocumentResource {
       callForItems(
           exchange, asked, ((Request.Write) asked.request()).with(SHORT_WRITE), timeoutMillis);
     } else {
+      if (kind == RequestKind.LOCK_WAIT) { // It leaves its place to requests that end soon.
+        exchange.enterWatch();
+      }
       exchange.call(
           asked.request(),
           timeoutMillis,

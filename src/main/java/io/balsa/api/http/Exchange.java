@@ -257,7 +257,11 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
 
   @Override
   protected void serverStops() {
-    onStop.run();
+    if (onStop == null) {
+      refuse(Problem.stopping(false));
+    } else {
+      onStop.run();
+    }
   }
 
   /** Sends JSON in chunks, unless the resource has set the length and type of the whole. */

@@ -17,6 +17,7 @@ enum Route {
   LEASES(RequestKind.LEASES),
   LEASE(RequestKind.LEASE_GET),
   LEASE_KEEPALIVE(RequestKind.LEASE_KEEP_ALIVE),
+  LOCK_WAIT(RequestKind.LOCK_WAIT),
   WHO_AM_I(RequestKind.WHO_AM_I),
   MEMBERS(RequestKind.MEMBERS),
   MEMBER(RequestKind.MEMBER_REMOVE),
@@ -63,7 +64,7 @@ enum Route {
   boolean isAdmitted() {
     return switch (this) {
       case KEY, KEYS, TXN, COMPACT, LEASES, LEASE, LEASE_KEEPALIVE, WHO_AM_I -> true;
-      case MEMBERS, MEMBER, MEMBER_PROMOTE, LEADER -> true;
+      case LOCK_WAIT, MEMBERS, MEMBER, MEMBER_PROMOTE, LEADER -> true;
       case LIVEZ, LIVEZ_CHECK, READYZ, READYZ_CHECK, HEALTH -> false;
       case WATCH, LOGGERS, LOGGER, STATUS, HISTORY, METRICS, VERSION -> false;
       case PAGE, PAGE_FILE, NONE -> false;

@@ -11,7 +11,9 @@ public enum Effect {
   /** What it changes is the same as if it were done once, or goes away by itself. */
   LEASE(true),
   /** As {@link #LEASE}, and a lease is lost if it is late: it waits behind no other request. */
-  RENEWAL(true);
+  RENEWAL(true),
+  /** It changes nothing, and the member holds it: one attempt has all the time. */
+  WAIT(false);
 
   private final boolean repeatable;
 

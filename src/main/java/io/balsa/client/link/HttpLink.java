@@ -88,8 +88,9 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
         effect,
         (endpoint, limitMillis) -> {
           String target = ask.target(memberMillis(limitMillis));
+          Traffic traffic = effect == Effect.WAIT ? Traffic.WATCH : Traffic.REQUEST;
           return attempt(endpoint, limitMillis, isPage, reader)
-              .start(request(Traffic.REQUEST, endpoint, ask, target, limitMillis), ask.body());
+              .start(request(traffic, endpoint, ask, target, limitMillis), ask.body());
         });
   }
 

@@ -94,6 +94,18 @@ public interface Link {
         .mapEmpty();
   }
 
+  /**
+   * Waits for some seconds until a key is the oldest of its lock. The caller repeats the request if
+   * its outcome is unknown. Members before 0.3.0 refuse it.
+   *
+   * @return {@code first}, {@code waiting} or {@code gone}
+   */
+  default Future<String> waitForLock(String key, long createRevision) {
+    JsonObject document = new JsonObject().put("key", key).put("createRevision", createRevision);
+    return call(RequestKind.LOCK_WAIT, document, Effect.WAIT, null)
+        .map(answer -> answer.getString("state"));
+  }
+
   /** Makes a lease. */
   default Future<LeaseInfo> grantLease(long ttlSeconds) {
     JsonObject document = new JsonObject().put("ttlSeconds", ttlSeconds);

@@ -40,8 +40,9 @@ abstract class RemoteLink implements Link {
         new RepeatedCall<>(
             vertx, context, new Repetition(effect, endpoints, renewsToken, deadlineNanos), starter);
     calls.add(call);
-    // A silent member may hold every place in flight. The number of leases bounds renewals.
-    boolean isCounted = effect != Effect.RENEWAL;
+    // A silent member may hold every place in flight. The number of leases bounds renewals,
+    // and the number of locks bounds waits.
+    boolean isCounted = effect != Effect.RENEWAL && effect != Effect.WAIT;
     if (!isCounted) {
       begin(call);
     } else if (!flight.enter(() -> begin(call))) {

@@ -136,6 +136,10 @@ final class ClientErrors {
     return failure instanceof BalsaException known && USED_UP.contains(known.kind());
   }
 
+  static boolean isOverload(Throwable failure) {
+    return failure instanceof RefusedException refused && refused.status() == TOO_MANY_REQUESTS;
+  }
+
   static boolean isDenied(Throwable failure) {
     return failure instanceof RefusedException refused && refused.status() == FORBIDDEN;
   }

@@ -65,6 +65,13 @@ final class QueueKey {
     return isLeaseReused;
   }
 
+  /** Notices a loss of the lease during a pause of this process. */
+  void expireIfOverdue() {
+    if (lease != null) {
+      lease.expireIfOverdue();
+    }
+  }
+
   /** Makes later keys use another lease. */
   void retireLease() {
     shared.retire();
@@ -145,9 +152,7 @@ final class QueueKey {
     if (deleted != null) {
       return deleted;
     }
-    if (lease != null) {
-      lease.expireIfOverdue();
-    }
+    expireIfOverdue();
     deleted = ended.future().isComplete() ? Future.succeededFuture() : ended.future();
     if (unrefused == 0) {
       end(Future.succeededFuture());

@@ -13,8 +13,10 @@ import io.vertx.core.buffer.Buffer;
 
 /**
  * A lock or a leadership, from its request to its release, as in etcd's v3lock and v3election: a
- * {@link QueueKey} in a queue. The key with the lowest create revision holds the lock. A waiter
- * watches only the key directly before its own, so that a release wakes one waiter.
+ * {@link QueueKey} in a queue. The key with the lowest create revision holds the lock.
+ *
+ * <p>A member holds the waiter and answers when its key is first. If the member refuses that, as
+ * those before 0.3.0 do, the waiter reads the queue and watches the key directly before its own.
  *
  * <p>Confined to the client context, except for the methods of the interfaces.
  */
@@ -28,6 +30,7 @@ final class QueuedLock implements BalsaLock, Leadership {
   private long timer = -1;
   private DeletionWatch predecessor; // Null until one is found.
   private boolean mayWait = true;
+  private boolean isBehind; // Another key was found ahead.
   private boolean isGivenUp;
   private QueueKey key;
   private long createRevision;
@@ -112,7 +115,7 @@ final class QueuedLock implements BalsaLock, Leadership {
 
   private void stopWaiting() {
     mayWait = false;
-    if (predecessor != null) {
+    if (isBehind) {
       giveUp(ClientErrors.lockBusy());
     }
   }
@@ -142,17 +145,64 @@ final class QueuedLock implements BalsaLock, Leadership {
     }
     if (created.keys() == 1) {
       hold();
-    } else {
+    } else if (created.keys() == 0) {
       readQueue();
+    } else if (staysBehind()) {
+      waitAtMember(Backoff.ofFailures());
     }
   }
 
+  /** Another key is ahead: gives up if the request may not wait. */
+  private boolean staysBehind() {
+    isBehind = true;
+    if (!mayWait) {
+      giveUp(ClientErrors.lockBusy());
+    }
+    return mayWait;
+  }
+
+  private void waitAtMember(Backoff backoff) {
+    if (!isWaiting()) {
+      return;
+    }
+    client
+        .link()
+        .waitForLock(key(), createRevision)
+        .onSuccess(
+            place -> {
+              switch (String.valueOf(place)) {
+                case "first" -> hold();
+                case "gone" -> lost();
+                case "waiting" -> waitAtMember(Backoff.ofFailures());
+                default -> readQueue();
+              }
+            })
+        .onFailure(
+            failure -> {
+              if (clientContext.isClosed()) {
+                lost();
+              } else if (ClientErrors.isTemporary(failure) && !ClientErrors.isOverload(failure)) {
+                clientContext.pause(backoff).onSuccess(none -> waitAtMember(backoff));
+              } else {
+                readQueue();
+              }
+            });
+  }
+
   private void hold() {
-    clientContext.cancel(timer);
-    acquired.complete(this);
+    key.expireIfOverdue();
+    if (clientContext.isClosed()) {
+      lost();
+    } else if (isWaiting()) {
+      clientContext.cancel(timer);
+      acquired.complete(this);
+    }
   }
 
   private void readQueue() {
+    if (!isWaiting()) {
+      return;
+    }
     clientContext
         .retry(() -> LockQueue.read(client, prefix, 0), this::isWaiting)
         .onSuccess(this::find)
@@ -172,20 +222,11 @@ final class QueuedLock implements BalsaLock, Leadership {
       hold();
       return;
     }
-    if (!mayWait) {
-      giveUp(ClientErrors.lockBusy());
+    if (!staysBehind()) {
       return;
     }
     predecessor = new DeletionWatch(client, before.key(), queue.revision() + 1);
-    predecessor
-        .deleted()
-        .onSuccess(
-            none -> {
-              if (isWaiting()) {
-                readQueue();
-              }
-            })
-        .onFailure(this::failed);
+    predecessor.deleted().onSuccess(none -> readQueue()).onFailure(this::failed);
   }
 
   private void lost() {

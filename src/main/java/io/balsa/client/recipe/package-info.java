@@ -1,7 +1,7 @@
 /**
  * The client on top of a {@link io.balsa.client.link.Link}: leases with renewal, watches that
  * resume, mirrors of ranges, sessions, locks, elections, counters, latches and services. Locks and
- * elections work as etcd's v3lock and v3election, with public operations only.
+ * elections work as etcd's v3lock and v3election.
  *
  * <p>The state of one client is confined to one Vert.x context, its {@code ClientContext}. Methods
  * of the public interfaces hop to it and complete on the context of the caller. Only streams live

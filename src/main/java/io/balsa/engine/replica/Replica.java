@@ -34,6 +34,7 @@ import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.Hashes;
 import io.balsa.engine.replica.store.IndexQuota;
 import io.balsa.engine.replica.store.LeaderDuties;
+import io.balsa.engine.replica.store.LockWaits;
 import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.replica.store.StateReader;
@@ -78,6 +79,7 @@ public final class Replica {
   private final Reads<ClientRequest> reads;
   private final LeaderContact contact;
   private final WatchDesk watches;
+  private final LockWaits lockWaits;
   private final LeaderDuties duties;
   private final StateReader reader;
   private final Applier applier;
@@ -134,6 +136,7 @@ public final class Replica {
     this.reads = new Reads<>(random.nextLong());
     this.contact = new LeaderContact(state);
     this.watches = new WatchDesk(state.store(), options, answers, contact);
+    this.lockWaits = new LockWaits(state, answers, contact);
     this.duties = new LeaderDuties(state, index, recovery.leases());
     this.reader = new StateReader(state, memory, duties::leases);
     Tokens tokens = new Tokens();
@@ -153,7 +156,8 @@ public final class Replica {
     this.files = new StateFiles(state, values, this::installed);
     this.status =
         new StatusReport(
-            state, proposals, answers, memory, watches, quota, index, checks, history, values);
+            state, proposals, answers, memory, watches, lockWaits, quota, index, checks, history,
+            values);
     this.backups = new Backups(state, index);
     this.requests =
         new RequestHandler(
@@ -166,6 +170,7 @@ public final class Replica {
             new Admission(state, quota, index, proposals, keptBytes, random),
             tokens,
             watches,
+            lockWaits,
             this::status,
             hashes,
             backups,
@@ -199,6 +204,7 @@ public final class Replica {
       state.setSurroundings(looked.surroundings());
     } else if (input instanceof ReplicaInput.ClientGone gone) {
       watches.closeAll(gone.answerTo());
+      lockWaits.forget(gone.answerTo());
       backups.closeAll(gone.answerTo());
       unanswered.forget(gone.answerTo());
       answers.forget(gone.answerTo());
@@ -228,6 +234,7 @@ public final class Replica {
     }
     sweeping = state.store().compactStep(SWEEP_VERSIONS);
     judgeWatches();
+    lockWaits.step();
     hashes.step();
 
     watches.poll(state.store().revision());
@@ -264,6 +271,7 @@ public final class Replica {
       requests.endReaders(
           new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again"));
       watches.moveTo(state.store());
+      lockWaits.restart();
       out.leadership(leadership());
     }
     followVerdict();
@@ -288,6 +296,7 @@ public final class Replica {
     if (authJudged != state.auth().stateHash()) {
       authJudged = state.auth().stateHash();
       watches.judge(state.machine().access());
+      lockWaits.judge();
     }
   }
 
@@ -302,6 +311,7 @@ public final class Replica {
     return sweeping
         || (hashes.hasWork() && (isHere || !hashes.isWaiting()))
         || (watches.hasWork() && (isHere || !watches.isWaiting()))
+        || lockWaits.hasWork()
         || unanswered.hasWork()
         || files.hasWork()
         || canApply();
@@ -409,6 +419,7 @@ public final class Replica {
     checks.restart();
     state.install(restored);
     watches.moveTo(restored.store());
+    lockWaits.restart();
     duties.restart(restored.store(), state.nowNanos());
     for (Proposals.Pending overtaken : proposals.overtaken(restored.lastNumber(self))) {
       counts.proposalsFailed++;
@@ -446,10 +457,11 @@ public final class Replica {
     }
     requests.tick(noLeader());
     slow.tick(now);
-    if (contact.tick(canApply(), watches.needsLeader()) && !stopped) {
+    if (contact.tick(canApply(), watches.needsLeader() || lockWaits.needsLeader()) && !stopped) {
       out.toRaft(new RaftInput.ReadIndex(reads.probe()));
     }
     watches.tick(now);
+    lockWaits.tick();
     if (!stopped) {
       for (Command command : duties.due(state.store(), now)) {
         proposeOwn(new Envelope.KeyValueCommand(command));

@@ -19,6 +19,7 @@ import io.balsa.engine.replica.store.AnswerQueue;
 import io.balsa.engine.replica.store.Backups;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.Hashes;
+import io.balsa.engine.replica.store.LockWaits;
 import io.balsa.engine.replica.store.RequestPolicy;
 import io.balsa.engine.replica.store.RequestPolicy.Path;
 import io.balsa.engine.replica.store.SlowRequests;
@@ -61,6 +62,7 @@ final class RequestHandler {
   private final Admission admission;
   private final Tokens tokens;
   private final WatchDesk watches;
+  private final LockWaits lockWaits;
   private final Supplier<Reply.MemberStatus> status;
   private final Hashes hashes;
   private final Backups backups;
@@ -81,6 +83,7 @@ final class RequestHandler {
       Admission admission,
       Tokens tokens,
       WatchDesk watches,
+      LockWaits lockWaits,
       Supplier<Reply.MemberStatus> status,
       Hashes hashes,
       Backups backups,
@@ -95,6 +98,7 @@ final class RequestHandler {
     this.admission = admission;
     this.tokens = tokens;
     this.watches = watches;
+    this.lockWaits = lockWaits;
     this.status = status;
     this.hashes = hashes;
     this.backups = backups;
@@ -114,7 +118,7 @@ final class RequestHandler {
       reads.takeIf(read -> read.opens(address, close.watch()));
       watches.close(address, close.watch());
     } else {
-      long wanted = request instanceof Request.WatchOpen ? WATCH_WAIT_MILLIS : call.timeoutMillis();
+      long wanted = wantedMillis(call);
       long timeoutMillis = Math.max(0, Math.min(wanted, TIMEOUT_MILLIS_MAX));
       long deadlineNanos = state.nowNanos() + timeoutMillis * NANOS_PER_MILLI;
       Caller caller = new Caller(new Client(address, call.client()), call.number());
@@ -131,6 +135,14 @@ final class RequestHandler {
         take(asked);
       }
     }
+  }
+
+  private static long wantedMillis(Call call) {
+    if (call.request() instanceof Request.LockWait) {
+      // Its usual end must arrive well before the caller takes this member for silent.
+      return call.timeoutMillis() / 2;
+    }
+    return call.request() instanceof Request.WatchOpen ? WATCH_WAIT_MILLIS : call.timeoutMillis();
   }
 
   Reply.Refused diverged() {
@@ -185,6 +197,8 @@ final class RequestHandler {
       }
     } else if (asked.request() instanceof Request.Read read) {
       read(asked, read.op(), read.serializable());
+    } else if (asked.request() instanceof Request.LockWait wait) {
+      waitForLock(asked, wait);
     } else {
       take(asked, RequestPolicy.of(asked.request()));
     }
@@ -251,6 +265,15 @@ final class RequestHandler {
   private boolean isOfOtherHistory(Request.WatchOpen watch) {
     return state.cluster().isRestored()
         && watch.startRevision() - state.store().revision() > OTHER_HISTORY_REVISIONS;
+  }
+
+  private void waitForLock(ClientRequest asked, Request.LockWait wait) {
+    Refusal denied = reader.check(wait, asked.by());
+    if (denied == null) {
+      lockWaits.add(asked, wait);
+    } else {
+      answers.answer(asked.caller(), new Reply.Refused(denied));
+    }
   }
 
   private void propose(ClientRequest asked) {
@@ -448,6 +471,7 @@ final class RequestHandler {
           new Reply.Refused(refused.refusal(), transfer.isAsked(), refused.detail()));
     }
     watches.endAll(refused.detail());
+    lockWaits.endAll(refused);
     endReaders(refused);
   }
 

@@ -115,6 +115,20 @@ public sealed interface Reply {
   /** The caller has the rights of root. */
   record Permitted() implements Reply {}
 
+  /**
+   * Where a key stands in the queue of a lock.
+   *
+   * @param revision of this member's store
+   */
+  record LockPlace(State state, long revision) implements Reply {
+    /** A key that is first stays so until it is deleted. */
+    public enum State {
+      FIRST,
+      WAITING,
+      GONE
+    }
+  }
+
   /** The state of this member. */
   record Status(MemberStatus status) implements Reply {}
 

@@ -1,5 +1,6 @@
 package io.balsa.engine.request;
 
+import io.balsa.data.Bytes;
 import io.balsa.mvcc.auth.AuthCommand;
 import io.balsa.mvcc.auth.AuthQuery;
 import io.balsa.mvcc.command.ChangeBytes;
@@ -91,6 +92,22 @@ public sealed interface Request {
    * member pick the id.
    */
   record Change(Command command) implements Request {}
+
+  /**
+   * Waits until a key is the oldest with its prefix, or is deleted; answered by {@link
+   * Reply.LockPlace}, at the latest after half of the call's time. It changes nothing.
+   *
+   * @param key begins with {@code prefix}
+   * @param needsLeader whether it is refused when the member is cut off from its cluster
+   */
+  record LockWait(Bytes prefix, Bytes key, long createRevision, boolean needsLeader)
+      implements Request {
+    public LockWait {
+      if (!key.startsWith(prefix)) {
+        throw new IllegalArgumentException("the key is not in its queue");
+      }
+    }
+  }
 
   /**
    * A linearizable look at one lease; answered by {@link Reply.Lease}.

@@ -225,7 +225,7 @@ class LockCallsTest {
     await(waiting).refused(GrpcStatus.UNAVAILABLE, "etcdserver: server stopped");
   }
 
-  /** Each wait costs two watches and no polling, and each departure wakes one. */
+  /** Each wait counts as a watch, and each departure wakes one. */
   @Test
   void manyWaitForOneLockAndEachDepartureWakesOne() throws Exception {
     int count = 100;
@@ -238,7 +238,7 @@ class LockCallsTest {
       waiting.add(etcd.start(LockGrpcClient.Lock, request("q", lease)).answer());
     }
     until("all to wait", () -> etcd.keys("q/").size() == count + 1);
-    until("all watches", () -> metric("balsa_watches") == 2 * count);
+    until("all watches", () -> metric("balsa_watches") == count);
     double readsBefore = metric("balsa_reads_total");
 
     ByteString owner = bytes("q/1");

@@ -61,6 +61,9 @@ final class FaultyLink implements Link {
 
   volatile boolean refusesWatches;
 
+  /** Refuses waits for locks, as a member before 0.3.0. */
+  volatile boolean isOld;
+
   /** Lets watches be in place and tell nothing, as at a member that is behind the others. */
   volatile boolean isBehind;
 
@@ -235,6 +238,10 @@ final class FaultyLink implements Link {
       }
       case LEASE_REVOKE ->
           meet(fault(), () -> request.get().onSuccess(none -> ended(document.getString("id"))));
+      case LOCK_WAIT ->
+          isOld
+              ? Future.failedFuture(new RefusedException(404, "route-not-found", "no such route"))
+              : request.get();
       case RANGE -> request.get().onSuccess(page -> pages.incrementAndGet());
       default -> request.get();
     };

@@ -251,8 +251,9 @@ class LockTest {
   }
 
   @Test
-  void waitsThroughTheEndsOfItsWatch() throws Exception {
+  void waitsAtAnOldMemberThroughTheEndsOfItsWatch() throws Exception {
     FaultyLink link = member.faultyLink();
+    link.isOld = true;
     BalsaClient waiter = member.client(link);
     BalsaLock first = await(client.lock("watch"));
     Future<BalsaLock> second = waiter.lock("watch");

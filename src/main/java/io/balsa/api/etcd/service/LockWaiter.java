@@ -3,7 +3,6 @@ package io.balsa.api.etcd.service;
 import io.balsa.api.etcd.transport.Errors;
 import io.balsa.api.etcd.transport.StatusException;
 import io.balsa.api.etcd.transport.UnaryCall;
-import io.balsa.bus.ReplicaClient;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -13,11 +12,8 @@ import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.port.EventLoopState;
-import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -25,8 +21,7 @@ import java.util.function.LongConsumer;
 /**
  * A call that waits for a lock or for leadership. As in etcd, the queue is a set of keys {@code
  * name/lease}, each attached to its lease, and the key with the lowest create revision is in front.
- * A waiter watches its own key and the one created just before it, so that each key that goes wakes
- * one waiter.
+ * The replica holds the waiter as a {@link Request.LockWait}.
  *
  * <pre>
  *   NEW      the key is being written          -> QUEUED, FRONT
@@ -39,7 +34,7 @@ import java.util.function.LongConsumer;
  */
 final class LockWaiter {
   private static final long OWN_LEASE_SECONDS = 60;
-  private static final long WATCH_BYTES = 1 << 10;
+  private static final long WAIT_MILLIS = 120_000; // Then it is asked again.
   private static final long NO_TIMER = -1;
 
   private enum State {
@@ -59,8 +54,6 @@ final class LockWaiter {
   private long created; // The key's create revision.
   private long enteredRevision;
   private long timer = NO_TIMER;
-  private LongConsumer then;
-  private final List<ReplicaClient.Watch> watches = new ArrayList<>(2);
 
   /**
    * A waiter that is not in the queue yet.
@@ -113,22 +106,18 @@ final class LockWaiter {
 
   /** Reads the key in front. */
   static Op.Range front(Bytes prefix) {
-    return oldest(prefix, Op.SortOrder.ASCEND, 0);
-  }
-
-  private static Op.Range oldest(Bytes prefix, Op.SortOrder order, long maxCreateRevision) {
     return new Op.Range(
         KeyRange.prefix(prefix),
         0,
         1,
-        order,
+        Op.SortOrder.ASCEND,
         Op.SortTarget.CREATE_REVISION,
         false,
         false,
         0,
         0,
         0,
-        maxCreateRevision);
+        0);
   }
 
   /** An operation for the case that the key was created at that revision. */
@@ -195,85 +184,44 @@ final class LockWaiter {
 
   /** Waits for the front; {@code inFront} is called with the store's revision when it is there. */
   void await(LongConsumer inFront) {
-    then = inFront;
     if (state == State.FRONT) {
-      then.accept(enteredRevision);
+      inFront.accept(enteredRevision);
     } else {
-      look();
-    }
-  }
-
-  private void look() {
-    Op.Range before = oldest(prefix, Op.SortOrder.DESCEND, created - 1);
-    ask(
-        call,
-        new Request.Read(ifCreated(key, created, before), false),
-        Reply.Done.class,
-        reply -> {
-          OpResult.Txn txn = (OpResult.Txn) reply.result();
-          if (!txn.succeeded()) {
-            throw lost;
-          }
-          List<KeyValue> last = items(txn.results().get(0));
-          if (last.isEmpty()) {
-            state = State.FRONT;
-            then.accept(reply.revision());
-          } else {
-            beginToWait();
-            watch(key, reply.revision());
-            watch(last.get(0).key(), reply.revision());
-          }
-        });
-  }
-
-  private void beginToWait() {
-    if (state == State.QUEUED) {
       call.enterWatch();
       state = State.WAITING;
+      waitAtReplica(inFront);
     }
   }
 
-  private void watch(Bytes watched, long seen) {
-    ReplicaClient.Watch[] watch = new ReplicaClient.Watch[1];
-    watch[0] =
-        call.loop()
-            .replica()
-            .watch(
-                KeyRange.of(watched),
-                seen + 1,
-                false,
-                WATCH_BYTES,
-                call.credentials(),
-                event -> call.run(() -> changed(watch[0], event)));
-    watches.add(watch[0]);
+  private void waitAtReplica(LongConsumer inFront) {
+    Request wait = new Request.LockWait(prefix, key, created, false);
+    call.loop()
+        .replica()
+        .call(wait, WAIT_MILLIS, call.credentials(), call.client().number())
+        .onSuccess(
+            reply -> {
+              if (!call.isClosed()) {
+                call.run(() -> waited(reply, inFront));
+              }
+            });
   }
 
-  private void changed(ReplicaClient.Watch watch, WatchEvent event) {
-    if (event instanceof WatchEvent.Changed changed) {
-      if (changed.changes().get(changed.changes().size() - 1).deletion()) {
-        lookAgain();
-      } else {
-        watch.credit(changed.bytes());
+  private void waited(Reply reply, LongConsumer inFront) {
+    if (reply instanceof Reply.Refused refused) {
+      throw Errors.of(refused);
+    }
+    Reply.LockPlace place = (Reply.LockPlace) reply;
+    switch (place.state()) {
+      case FIRST -> {
+        state = State.FRONT;
+        inFront.accept(place.revision());
       }
-    } else if (event instanceof WatchEvent.Ended ended) {
-      throw Errors.error(GrpcCode.UNAVAILABLE, ended.reason());
-    } else if (event.isLast()) {
-      lookAgain();
+      case WAITING -> waitAtReplica(inFront);
+      case GONE -> throw lost;
     }
-  }
-
-  private void lookAgain() {
-    closeWatches();
-    look();
-  }
-
-  private void closeWatches() {
-    watches.forEach(ReplicaClient.Watch::close);
-    watches.clear();
   }
 
   private void over() {
-    closeWatches();
     call.loop().vertx().cancelTimer(timer);
     if (state == State.QUEUED || state == State.WAITING) {
       leave();

@@ -12,6 +12,7 @@ import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.AnswerMemory;
 import io.balsa.engine.replica.store.IndexQuota;
+import io.balsa.engine.replica.store.LockWaits;
 import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.store.WatchDesk;
 import io.balsa.engine.request.Reply;
@@ -30,6 +31,7 @@ public final class StatusReport {
   private final AnswerBatches answers;
   private final AnswerMemory answerMemory;
   private final WatchDesk watches;
+  private final LockWaits lockWaits;
   private final Quota quota;
   private final IndexQuota index;
   private final HashChecks checks;
@@ -43,6 +45,7 @@ public final class StatusReport {
       AnswerBatches answers,
       AnswerMemory answerMemory,
       WatchDesk watches,
+      LockWaits lockWaits,
       Quota quota,
       IndexQuota index,
       HashChecks checks,
@@ -53,6 +56,7 @@ public final class StatusReport {
     this.answers = answers;
     this.answerMemory = answerMemory;
     this.watches = watches;
+    this.lockWaits = lockWaits;
     this.quota = quota;
     this.index = index;
     this.checks = checks;
@@ -114,7 +118,7 @@ public final class StatusReport {
             state.counts().proposalsFailed,
             state.counts().readsServed,
             answers.failures(),
-            watches.size(),
+            watches.size() + lockWaits.size(),
             watches.cutOff(),
             store.leaseCount(),
             state.counts().leasesExpired,

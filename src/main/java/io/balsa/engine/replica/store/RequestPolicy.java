@@ -63,6 +63,7 @@ public record RequestPolicy(Path path, Sender sender, boolean isDiagnostic) {
           Map.entry(Command.LeaseRevoke.class, USER_WRITE),
           Map.entry(Command.LeaseKeepAlive.class, USER_WRITE),
           Map.entry(Request.Read.class, USER_READ),
+          Map.entry(Request.LockWait.class, USER_READ),
           Map.entry(Request.LeaseGet.class, USER_READ),
           Map.entry(Request.LeaseList.class, USER_READ),
           Map.entry(Request.WhoAmI.class, USER_READ),

@@ -12,6 +12,7 @@ import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.auth.AuthQuery;
 import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.lease.Lease;
 import io.balsa.mvcc.lease.LeaseClock;
@@ -127,6 +128,9 @@ public final class StateReader {
     }
     if (request instanceof Request.Read ofKeys) {
       return state.machine().access().check(by, ofKeys.op());
+    }
+    if (request instanceof Request.LockWait wait) {
+      return state.machine().access().checkWatch(by, KeyRange.prefix(wait.prefix()));
     }
     return request instanceof Request.LeaseGet get && get.keys()
         ? state.machine().access().checkLook(by, get.id())

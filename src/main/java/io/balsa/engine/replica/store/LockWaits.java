@@ -1,0 +1,336 @@
+package io.balsa.engine.replica.store;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.replica.cluster.LeaderContact;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.mvcc.ChangeReader;
+import io.balsa.mvcc.Effort;
+import io.balsa.mvcc.OldestKeys;
+import io.balsa.mvcc.Store;
+import io.balsa.mvcc.command.KeyRange;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * The {@link Request.LockWait}s that this member holds, each until its key is first or gone.
+ *
+ * <p>No read index is needed: once the member has applied a key's creation, no key can get ahead of
+ * it. The waiters of a queue share one view of its {@link OldestKeys}, and only a change of the
+ * first key or of a waiter's own key causes work.
+ */
+public final class LockWaits {
+  private static final long WAIT_BYTES = 512; // Beside its key and prefix.
+  private static final long OLDEST_BYTES_PER_WAIT = 768; // Others wait at other members.
+  private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final Comparator<Wait> BY_AGE =
+      Comparator.<Wait>comparingLong(wait -> wait.key.createRevision())
+          .thenComparingLong(wait -> wait.number);
+
+  /** What is looked at again when a key changes. */
+  private interface Observer {
+    void keyChanged();
+  }
+
+  private final ReplicaState state;
+  private final AnswerBatches answers;
+  private final LeaderContact contact;
+  private final long bytesMax;
+  private final Set<Wait> waits = new LinkedHashSet<>();
+  private final TreeSet<Wait> arriving = new TreeSet<>(BY_AGE); // In no queue yet.
+  private final Map<Bytes, Queue> queues = new HashMap<>(); // By prefix.
+  private final Set<Queue> due = new LinkedHashSet<>();
+  private final Map<Bytes, Set<Observer>> observers = new HashMap<>();
+  private ChangeReader changes; // Null without queues.
+  private int changesLeft; // Of the reader's revision.
+  private long lastNumber;
+  private long bytes;
+  private long leaderNeededNanos;
+
+  public LockWaits(ReplicaState state, AnswerBatches answers, LeaderContact contact) {
+    this.state = state;
+    this.answers = answers;
+    this.contact = contact;
+    this.bytesMax = state.options().budget.watchBytes() / 4;
+    this.leaderNeededNanos = state.nowNanos();
+  }
+
+  public int size() {
+    return waits.size();
+  }
+
+  /** Takes a wait that its caller is permitted. */
+  public void add(ClientRequest asked, Request.LockWait request) {
+    Wait wait = new Wait(asked, request);
+    if (request.needsLeader() && contact.isCutOff()) {
+      answers.answer(asked.caller(), cutOff());
+    } else if (waits.size() >= state.options().watchesMax || bytes + wait.bytes() > bytesMax) {
+      String detail =
+          Text.format(
+              "%d calls wait for locks, which is the limit: raise the member's memory budget",
+              waits.size());
+      answers.answer(asked.caller(), new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
+    } else {
+      waits.add(wait);
+      arriving.add(wait);
+      bytes += wait.bytes();
+      if (request.needsLeader()) { // Beyond its end, which its repetition follows.
+        long until = asked.deadlineNanos() + state.options().electionMillis * NANOS_PER_MILLI;
+        leaderNeededNanos = until - leaderNeededNanos > 0 ? until : leaderNeededNanos;
+      }
+    }
+  }
+
+  /** Whether waiters rely on the verdict of the {@link LeaderContact}. */
+  public boolean needsLeader() {
+    return leaderNeededNanos - state.nowNanos() > 0;
+  }
+
+  public boolean hasWork() {
+    return !waits.isEmpty() && canLook() && (hasArrival() || hasChange() || !due.isEmpty());
+  }
+
+  private boolean canLook() {
+    return !state.store().isChanging() && !state.cluster().awaitsHistory();
+  }
+
+  private boolean hasArrival() {
+    return !arriving.isEmpty() && arriving.first().key.createRevision() <= state.store().revision();
+  }
+
+  private boolean hasChange() {
+    return changes != null && (changesLeft > 0 || changes.hasNext());
+  }
+
+  /** Does a bounded part of what the applied entries and the new waits ask for. */
+  public void step() {
+    if (!hasWork()) {
+      return;
+    }
+    Effort effort = Effort.step();
+    while (hasArrival() && !effort.isSpent()) {
+      effort.spend(0);
+      arriving.pollFirst().enter();
+    }
+    while (hasChange() && !effort.isSpent()) {
+      readChange(effort);
+    }
+    effort = Effort.step(); // A flood of changes must not hold up the queues.
+    while (!due.isEmpty() && !effort.isSpent()) {
+      Queue queue = due.iterator().next();
+      due.remove(queue);
+      queue.advance(effort);
+    }
+  }
+
+  private void readChange(Effort effort) {
+    if (changesLeft == 0) {
+      changes.next();
+      changesLeft = changes.size();
+    }
+    Bytes key = changes.key(changes.size() - changesLeft--);
+    effort.spend(key.length());
+    Set<Observer> ofKey = observers.get(key);
+    if (ofKey != null) {
+      List.copyOf(ofKey).forEach(Observer::keyChanged);
+    }
+  }
+
+  private void observe(Bytes key, Observer observer) {
+    observers.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(observer);
+  }
+
+  private void ignore(Bytes key, Observer observer) {
+    Set<Observer> ofKey = observers.get(key);
+    ofKey.remove(observer);
+    if (ofKey.isEmpty()) {
+      observers.remove(key);
+    }
+  }
+
+  /** Answers the waits whose time is over, and those that must go to another member. */
+  public void tick() {
+    end(
+        wait -> {
+          if (wait.request.needsLeader() && contact.isCutOff()) {
+            return cutOff();
+          }
+          return wait.asked.isLate(state.nowNanos()) ? place(Reply.LockPlace.State.WAITING) : null;
+        });
+  }
+
+  /** Users or roles have changed: refuses the waits whose users may no longer read their queue. */
+  public void judge() {
+    end(
+        wait -> {
+          KeyRange keys = KeyRange.prefix(wait.request.prefix());
+          Refusal refusal = state.machine().access().checkOpenWatch(wait.asked.by(), keys);
+          return refusal == null ? null : new Reply.Refused(refusal);
+        });
+  }
+
+  /** The store was replaced: all callers ask again. */
+  public void restart() {
+    end(wait -> place(Reply.LockPlace.State.WAITING));
+  }
+
+  public void endAll(Reply.Refused refused) {
+    end(wait -> refused);
+  }
+
+  /** Drops the waits of a client that is gone. */
+  public void forget(String address) {
+    for (Wait wait : List.copyOf(waits)) {
+      if (wait.asked.caller().address().equals(address)) {
+        wait.remove();
+      }
+    }
+  }
+
+  /** Ends the waits for which there is a reply. */
+  private void end(Function<Wait, Reply> replies) {
+    for (Wait wait : List.copyOf(waits)) {
+      Reply reply = replies.apply(wait);
+      if (reply != null) {
+        wait.answer(reply);
+      }
+    }
+  }
+
+  private Reply place(Reply.LockPlace.State place) {
+    return new Reply.LockPlace(place, state.store().revision());
+  }
+
+  private Reply cutOff() {
+    return new Reply.Refused(Refusal.NO_LEADER, contact.reason());
+  }
+
+  private final class Wait implements Observer {
+    private final long number = ++lastNumber;
+    private final ClientRequest asked;
+    private final Request.LockWait request;
+    private final OldestKeys.Key key;
+    private Queue queue; // Null while it is arriving.
+
+    Wait(ClientRequest asked, Request.LockWait request) {
+      this.asked = asked;
+      this.request = request;
+      this.key = new OldestKeys.Key(request.key(), request.createRevision());
+    }
+
+    long bytes() {
+      return WAIT_BYTES + key.name().length() + request.prefix().length();
+    }
+
+    void enter() {
+      Store store = state.store();
+      if (changes == null) {
+        changes = store.changesAfter(store.revision());
+        changesLeft = 0;
+      }
+      queue = queues.computeIfAbsent(request.prefix(), Queue::new);
+      queue.held.add(this);
+      due.add(queue);
+      observe(key.name(), this);
+      keyChanged();
+    }
+
+    @Override
+    public void keyChanged() {
+      if (!key.existsIn(state.store())) {
+        answer(place(Reply.LockPlace.State.GONE));
+      }
+    }
+
+    void answer(Reply reply) {
+      answers.answer(asked.caller(), reply);
+      remove();
+    }
+
+    void remove() {
+      waits.remove(this);
+      bytes -= bytes();
+      if (queue == null) {
+        arriving.remove(this);
+      } else {
+        ignore(key.name(), this);
+        queue.remove(this);
+      }
+    }
+  }
+
+  private final class Queue implements Observer {
+    private final Bytes prefix;
+    private final TreeSet<Wait> held = new TreeSet<>(BY_AGE);
+    private OldestKeys oldest; // Null if the queue must be read.
+    private Bytes observed; // Null for none.
+    private long counted; // Of the bytes.
+
+    Queue(Bytes prefix) {
+      this.prefix = prefix;
+    }
+
+    @Override
+    public void keyChanged() {
+      if (!held.isEmpty()) { // The same change may have ended its last wait.
+        due.add(this);
+      }
+    }
+
+    void advance(Effort effort) {
+      Store store = state.store();
+      effort.spend(0);
+      if (oldest == null) {
+        oldest =
+            new OldestKeys(store, KeyRange.prefix(prefix), held.size() * OLDEST_BYTES_PER_WAIT);
+      }
+      boolean isRead = oldest.read(effort);
+      OldestKeys.Key first = isRead ? oldest.first(effort) : null;
+      if (isRead && first == null) {
+        oldest = null;
+      }
+      hold(first, oldest == null ? 0 : oldest.bytes());
+      if (first == null) {
+        due.add(this);
+        return;
+      }
+      while (!held.isEmpty() && held.first().key.createRevision() <= first.createRevision()) {
+        boolean exists = held.first().key.existsIn(store);
+        held.first()
+            .answer(place(exists ? Reply.LockPlace.State.FIRST : Reply.LockPlace.State.GONE));
+      }
+    }
+
+    /** Observes the first key, if there is one, and counts the memory of the oldest. */
+    private void hold(OldestKeys.Key first, long oldestBytes) {
+      if (observed != null) {
+        ignore(observed, this);
+      }
+      observed = first == null ? null : first.name();
+      if (observed != null) {
+        observe(observed, this);
+      }
+      bytes += oldestBytes - counted;
+      counted = oldestBytes;
+    }
+
+    void remove(Wait wait) {
+      held.remove(wait);
+      if (held.isEmpty()) {
+        hold(null, 0);
+        due.remove(this);
+        queues.remove(prefix);
+        changes = queues.isEmpty() ? null : changes;
+      }
+    }
+  }
+}

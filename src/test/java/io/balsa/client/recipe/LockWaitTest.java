@@ -1,0 +1,197 @@
+package io.balsa.client.recipe;
+
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.Leadership;
+import io.balsa.client.LockOptions;
+import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Http;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
+import io.balsa.kit.TestUsers;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real members hold the waiters of a lock, over every link and through failures. */
+class LockWaitTest {
+  // No renewal falls into a test.
+  private static final LockOptions HOURS = new LockOptions().setTtlSeconds(10_000);
+
+  @TempVertx private Vertx vertx;
+  @TempDir private Path directory;
+
+  private static long metric(TestMember member, String name) {
+    return Http.get(member.port(), "/metrics")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void untilHeld(TestMember member, int waits) {
+    until(waits + " waits are held", () -> metric(member, "balsa_watches") == waits);
+  }
+
+  private BalsaClient http(long timeoutMillis, String... urls) {
+    return BalsaClient.create(
+        vertx,
+        new BalsaClientOptions()
+            .setEndpoints(List.of(urls))
+            .setRequestTimeoutMillis(timeoutMillis));
+  }
+
+  @Test
+  void takingAndHandingOverCostOneEntryEachAndNoRead() {
+    TestMember member = TestMember.start(vertx, TestMember.small(directory));
+    for (BalsaClient client :
+        List.of(http(7_000, member.url()), BalsaClient.onEventBus(vertx, 7_000), member.client())) {
+      await(await(client.lock("warm", HOURS)).unlock());
+      long entries = metric(member, "balsa_proposals_applied_total");
+      long reads = metric(member, "balsa_reads_total");
+
+      BalsaLock first = await(client.lock("a", HOURS));
+      Leadership leader = await(client.election("e").campaign(Buffer.buffer("1"), HOURS));
+      Future<BalsaLock> second = client.lock("a", HOURS);
+      Future<Leadership> next = client.election("e").campaign(Buffer.buffer("2"), HOURS);
+      untilHeld(member, 2);
+      assertThat(metric(member, "balsa_proposals_applied_total")).isEqualTo(entries + 4);
+      await(first.unlock());
+      await(await(second).unlock());
+      await(leader.resign());
+      await(await(next).resign());
+
+      assertThat(metric(member, "balsa_proposals_applied_total")).isEqualTo(entries + 8);
+      assertThat(metric(member, "balsa_reads_total")).isEqualTo(reads);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void moreWaitersThanPlacesInFlightHoldUpNoOtherCall() {
+    TestMember member = TestMember.start(vertx, TestMember.options(directory));
+    BalsaClient client = http(600_000, member.url());
+    BalsaLock first = await(client.lock("crowd", HOURS));
+    List<Future<Void>> turns =
+        Stream.generate(() -> client.lock("crowd", HOURS).compose(BalsaLock::unlock))
+            .limit(1_100)
+            .toList();
+    untilHeld(member, turns.size());
+
+    await(client.put("other", "call"));
+    await(first.unlock());
+
+    await(Future.all(turns));
+    assertThat(metric(member, "balsa_reads_total")).isZero();
+  }
+
+  @Test
+  void aWaiterKeepsItsPlaceThroughASilentMemberAndTheEndOfTheLeader() {
+    List<TestMember> members =
+        TestMember.start(vertx, TestMember.cluster(3, directory, TestMember::small));
+    TestMember leader =
+        members.stream()
+            .filter(each -> metric(each, "balsa_is_leader") == 1)
+            .findAny()
+            .orElseThrow();
+    List<TestMember> others = members.stream().filter(each -> each != leader).toList();
+    FaultyProxy proxy = FaultyProxy.start(vertx, others.get(0).port());
+    BalsaLock first = await(others.get(1).client().lock("job", HOURS));
+    BalsaClient client = http(1_000, proxy.url(), leader.url(), others.get(1).url());
+    Future<BalsaLock> second = client.lock("job", HOURS);
+    until(() -> members.stream().anyMatch(each -> metric(each, "balsa_watches") > 0));
+    long queued = await(others.get(1).client().put("mark", "")).revision();
+
+    proxy.freeze();
+    untilHeld(leader, 1);
+    leader.stop();
+    untilHeld(others.get(1), 1);
+    assertThat(second.isComplete()).isFalse();
+    await(first.unlock());
+
+    assertThat(await(second).fencingToken()).isLessThan(queued);
+  }
+
+  @Test
+  void cutConnectionsLeaveNoKeyBehind() {
+    TestMember member = TestMember.start(vertx, TestMember.small(directory));
+    FaultyProxy proxy = FaultyProxy.start(vertx, member.port());
+    BalsaClient client = http(7_000, proxy.url());
+    for (int round = 0; round < 10; round++) {
+      BalsaLock first = await(member.client().lock("job", HOURS));
+      Future<BalsaLock> second = client.lock("job", HOURS);
+      proxy.cut();
+      until(() -> metric(member, "balsa_watches") > 0);
+      proxy.cut();
+      await(first.unlock());
+      Future<Void> released = await(second).unlock();
+      proxy.cut();
+      await(released);
+      assertThat(await(member.client().deletePrefix(Buffer.buffer("balsa/lock/"))).deleted())
+          .isZero();
+    }
+  }
+
+  @Test
+  void permissionForItsLocksIsEnoughAndLosingOneSparesTheOthers() {
+    TestMember member = TestMember.start(vertx, TestMember.small(directory));
+    TestUsers users = new TestUsers(member.url()).make();
+    for (String name : List.of("a", "b")) {
+      users.post(
+          null,
+          "auth/role/grant",
+          "{'name':'r','perm':{'permType':'READWRITE',%s}}".formatted(keys(name)));
+    }
+    users.post(null, "auth/enable", "{}");
+    BalsaClient client =
+        BalsaClient.create(
+            vertx,
+            new BalsaClientOptions()
+                .setEndpoints(List.of(member.url()))
+                .setUser("u")
+                .setPassword("upw"));
+    BalsaLock first = await(client.lock("a", HOURS));
+    long reads = metric(member, "balsa_reads_total");
+    Future<BalsaLock> second = client.lock("a", HOURS);
+    untilHeld(member, 1);
+    await(first.unlock());
+    await(second);
+    assertThat(metric(member, "balsa_reads_total")).isEqualTo(reads);
+    Future<BalsaLock> third = client.lock("a", HOURS);
+    untilHeld(member, 1);
+
+    users.post(users.token("root"), "auth/role/revoke", "{'role':'r',%s}".formatted(keys("a")));
+
+    assertThat(((BalsaException) failure(third)).status()).isEqualTo(403);
+    BalsaLock other = await(client.lock("b", HOURS));
+    assertThat(((BalsaException) failure(client.lock("c", HOURS))).status()).isEqualTo(403);
+    assertThat(other.ended().isComplete()).isFalse();
+    await(other.unlock());
+  }
+
+  private static String keys(String lock) {
+    return "'key':'%s','range_end':'%s'"
+        .formatted(base64("balsa/lock/" + lock + "/"), base64("balsa/lock/" + lock + "0"));
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+}
