@@ -5,8 +5,6 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -167,17 +165,11 @@ public final class Bytes implements Comparable<Bytes> {
 
   /** The text where the bytes are well-formed UTF-8, otherwise empty. */
   public Optional<String> asUtf8() {
-    try {
-      CharBuffer text =
-          StandardCharsets.UTF_8
-              .newDecoder()
-              .onMalformedInput(CodingErrorAction.REPORT)
-              .onUnmappableCharacter(CodingErrorAction.REPORT)
-              .decode(unsafeBuffer());
-      return Optional.of(text.toString());
-    } catch (CharacterCodingException e) {
-      return Optional.empty();
-    }
+    // Binary values are ordinary: this form of decode reports them without an exception.
+    CharBuffer text = CharBuffer.allocate(length);
+    return StandardCharsets.UTF_8.newDecoder().decode(unsafeBuffer(), text, true).isError()
+        ? Optional.empty()
+        : Optional.of(text.flip().toString());
   }
 
   @Override

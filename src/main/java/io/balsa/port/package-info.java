@@ -12,7 +12,9 @@
  * {@code io.balsa.port.netty}.
  *
  * <p>Every call is an {@link io.balsa.port.InboundCall}, which returns all that it holds when it is
- * closed. A <em>long call</em> is a stream, or a call that waits for a lock.
+ * closed. A <em>long call</em> is a stream, or a call that waits for a lock. The calls in a batch
+ * have no {@code InboundCall} of their own: {@link io.balsa.port.CarriedCalls} counts each as a
+ * request beside the one that carries them.
  *
  * <pre>
  *   state     counts as   next state
@@ -53,6 +55,8 @@
  *   <tr><td>unread answers of 16 KiB or more: the answer bytes</td>
  *       <td>{@code ResponsePool}, {@code LongAnswer}</td><td>the heap</td>
  *       <td>a read waits and comes in parts, or is refused if it cannot; a write never is</td></tr>
+ *   <tr><td>unread answers of batches: half of the answer bytes</td><td>{@code CarriedCalls}</td>
+ *       <td>the heap</td><td>calls are sent back to come alone</td></tr>
  *   <tr><td>256 KiB of unread events per watch</td><td>{@code WatchPump}</td><td>the heap</td>
  *       <td>the watch pauses; after some seconds it is resumed from the history, or ends as slow
  *       </td></tr>

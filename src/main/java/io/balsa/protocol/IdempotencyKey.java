@@ -25,7 +25,12 @@ public final class IdempotencyKey {
     if (lines.size() > 1) {
       throw invalid("given more than once");
     }
-    String text = lines.get(0).strip();
+    return parse(lines.get(0));
+  }
+
+  /** Reads a value of the header. */
+  static Once parse(String value) {
+    String text = value.strip();
     boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
     String bare = quoted ? text.substring(1, text.length() - 1) : text;
     int hyphen = bare.indexOf('-');

@@ -7,6 +7,7 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Ops;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,19 @@ public final class TxnJson {
     List<Op> otherwise = operations(fields.objects(ELSE), depth);
     fields.end();
     return new Op.Txn(compares, then, otherwise);
+  }
+
+  /** Whether a transaction that a client has written reads keys on any path. */
+  static boolean hasGet(JsonObject txn) {
+    for (String list : List.of(THEN, ELSE)) {
+      for (Object each : txn.getJsonArray(list, new JsonArray())) {
+        JsonObject op = (JsonObject) each;
+        if (op.containsKey(GET) || op.containsKey(TXN) && hasGet(op.getJsonObject(TXN))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static Compare condition(Fields fields) {

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cluster.Chaos.Fault;
@@ -13,6 +14,8 @@ import io.balsa.history.Operation;
 import io.balsa.history.RevisionOrder;
 import io.balsa.history.Violation;
 import io.balsa.kit.Seed;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +63,7 @@ class ChaosTest {
 
   @RegisterExtension final Servers servers = new Servers();
 
+  @TempVertx private Vertx vertx;
   private final Random random = Seed.random(getClass());
 
   private static Set<Fault> chosenFaults() {
@@ -94,11 +98,14 @@ class ChaosTest {
                   cluster.endpoints(), start, new Random(random.nextLong()), breaks, 200)));
     }
     RecordingClients clients =
-        servers.closeLater(new RecordingClients(cluster, CLIENTS, KEYS, PAUSE, random));
+        servers.closeLater(new RecordingClients(vertx, cluster, CLIENTS, KEYS, PAUSE, random));
     Chaos chaos = new Chaos(cluster, clients, network, diskOfLast, random);
 
     watches.forEach(ResumingWatch::start);
     clients.start();
+    until(
+        "calls travel in batches",
+        () -> cluster.endpoints().stream().anyMatch(member -> member.batchesServed() > 10));
     chaos.run(chosenFaults(), Duration.ofMinutes(Integer.getInteger("chaos.minutes", 10)));
 
     long ended = System.nanoTime();

@@ -54,6 +54,15 @@ public record ClientPort(URI base) {
     return send("POST", path, json.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** How many batches the member has answered since it was started. */
+  long batchesServed() {
+    return new String(get("/metrics").body(), StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> line.contains("_count{method=\"POST\",route=\"/v1/batch\",status=\"200\""))
+        .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
+  }
+
   Answer delete(String path) {
     return send("DELETE", path, null);
   }

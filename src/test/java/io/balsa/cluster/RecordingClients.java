@@ -1,7 +1,13 @@
 package io.balsa.cluster;
 
+import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.PutOptions;
+import io.balsa.client.RefusedException;
 import io.balsa.data.Bytes;
 import io.balsa.history.Action;
 import io.balsa.history.Action.Delete;
@@ -14,6 +20,11 @@ import io.balsa.history.Result.Applied;
 import io.balsa.history.Result.Deleted;
 import io.balsa.history.Result.NotMet;
 import io.balsa.history.Result.Value;
+import io.vertx.core.CompositeFuture;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +34,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * Clients that read, write, write conditionally and delete a few keys, each on a thread of its own,
@@ -31,10 +43,12 @@ import java.util.concurrent.locks.LockSupport;
  * never sent twice. All values are different.
  *
  * <p>Beside them each member has a reader that never asks another one and does not wait for long:
- * whatever has become of the member, it is asked for the present all the time.
+ * whatever has become of the member, it is asked for the present all the time. One more client is a
+ * {@link BalsaClient} that makes several calls in each turn, so that they travel in batches.
  */
 final class RecordingClients implements AutoCloseable {
   private static final String PREFIX = "chaos/";
+  private static final int BATCH_CALLS = 4;
 
   /** What a member waits for a leader or a quorum; what a client waits for an answer is more. */
   private static final Duration SERVER_LIMIT = Duration.ofMillis(2_000);
@@ -57,7 +71,8 @@ final class RecordingClients implements AutoCloseable {
   /**
    * @param pause of a client between two requests
    */
-  RecordingClients(TestCluster cluster, int clients, int keys, Duration pause, Random random) {
+  RecordingClients(
+      Vertx vertx, TestCluster cluster, int clients, int keys, Duration pause, Random random) {
     this.cluster = cluster;
     this.keys = keys;
     this.pauseNanos = pause.toNanos();
@@ -71,6 +86,9 @@ final class RecordingClients implements AutoCloseable {
       Random own = new Random(random.nextLong());
       add(number, () -> readFrom(member, number, own));
     }
+    int number = threads.size();
+    Random own = new Random(random.nextLong());
+    add(number, () -> batch(vertx, number, own));
   }
 
   private void add(int client, Runnable work) {
@@ -147,6 +165,88 @@ final class RecordingClients implements AutoCloseable {
       }
       LockSupport.parkNanos(random.nextLong(2 * pauseNanos));
     }
+  }
+
+  private void batch(Vertx vertx, int client, Random random) {
+    BalsaClient library =
+        BalsaClient.create(
+            vertx,
+            new BalsaClientOptions()
+                .setEndpoints(cluster.endpoints().stream().map(e -> e.base().toString()).toList())
+                .setRequestTimeoutMillis(LIMIT.toMillis()));
+    long[] seen = new long[keys];
+    for (int round = 0; !enough; round++) {
+      List<Supplier<Future<Void>>> calls = new ArrayList<>();
+      for (int i = 0; i < BATCH_CALLS; i++) {
+        int key = random.nextInt(keys);
+        Action action = action(random, client + "-" + round + "-" + i, seen[key]);
+        calls.add(
+            () ->
+                record(library, client, PREFIX + key, action)
+                    .onSuccess(told -> seen[key] = Math.max(seen[key], told))
+                    .mapEmpty());
+      }
+      Promise<CompositeFuture> all = Promise.promise();
+      vertx.runOnContext(
+          none -> Future.all(calls.stream().map(Supplier::get).toList()).onComplete(all));
+      await(all.future(), END_LIMIT);
+      LockSupport.parkNanos(random.nextLong(2 * pauseNanos));
+    }
+    await(library.close());
+  }
+
+  /** Makes one call and writes down what came of it; completes with the revision it was told. */
+  private Future<Long> record(BalsaClient library, int client, String key, Action action) {
+    long invoked = System.nanoTime();
+    return call(library, key, action)
+        .map(
+            result -> {
+              Operation done =
+                  new Operation(
+                      client, Bytes.utf8(key), action, result, invoked, System.nanoTime());
+              history.add(done);
+              return done.revision();
+            })
+        .recover(
+            thrown -> {
+              if (thrown instanceof OutcomeUnknownException) {
+                history.add(Operation.unknown(client, Bytes.utf8(key), action, invoked));
+              } else if (thrown instanceof RefusedException refusal
+                  && (refusal.status() == 429 || refusal.status() > 500)) {
+                refused.incrementAndGet();
+              } else {
+                return Future.failedFuture(thrown);
+              }
+              return Future.succeededFuture(0L);
+            });
+  }
+
+  private static Future<Result> call(BalsaClient library, String key, Action action) {
+    if (action instanceof Get) {
+      return library
+          .get(key)
+          .map(
+              item ->
+                  item == null
+                      ? Value.ABSENT
+                      : new Value(Bytes.wrap(item.value().getBytes()), item.modRevision()));
+    }
+    if (action instanceof Delete) {
+      return library.delete(key).map(done -> new Deleted(done.deleted() == 1, done.revision()));
+    }
+    PutOptions options = new PutOptions();
+    if (action instanceof PutIf putIf) {
+      options.setIfModRevision(putIf.expectedModRevision());
+    }
+    Bytes value = action instanceof Put put ? put.value() : ((PutIf) action).value();
+    return library
+        .put(Buffer.buffer(key), Buffer.buffer(value.toArray()), options)
+        .<Result>map(done -> new Applied(done.revision()))
+        .recover(
+            thrown ->
+                thrown instanceof RefusedException refusal && refusal.status() == 412
+                    ? Future.succeededFuture(new NotMet())
+                    : Future.failedFuture(thrown));
   }
 
   private static Action action(Random random, String unique, long seen) {

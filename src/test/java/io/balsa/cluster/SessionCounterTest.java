@@ -8,17 +8,25 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Counter;
+import io.balsa.client.KeyValue;
 import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.PutResult;
+import io.balsa.client.RangeOptions;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Increments of a counter while connections are cut all the time and the leader is killed again and
- * again. Whoever counts repeats what did not succeed.
+ * again. Whoever counts repeats what did not succeed. Also puts in batches, under the same faults.
  */
 class SessionCounterTest {
   private static final int INCREMENTS = Integer.getInteger("once.increments", 250);
@@ -59,6 +67,89 @@ class SessionCounterTest {
     assertThat(count("within", true)).isEqualTo(INCREMENTS);
     assertThat(kills).as("leaders killed").isPositive();
     assertThat(cuts.get()).as("connections cut").isPositive();
+  }
+
+  /** Each put has a key of its own, whose version shows how often it was applied. */
+  @Test
+  @Tag("slow")
+  void noPutOfABatchIsAppliedTwiceOrReportedWrongly() throws Exception {
+    cluster = servers.cluster(3);
+    for (ServerProcess member : cluster.members()) {
+      proxies.add(FaultyProxy.start(vertx, member.endpoint().base().getPort()));
+    }
+    Map<String, Future<PutResult>> puts = new ConcurrentHashMap<>();
+    AtomicBoolean enough = new AtomicBoolean();
+    List<Future<Void>> loops = new ArrayList<>();
+    for (int i = 0; i < CLIENTS; i++) {
+      BalsaClient used = i % 2 == 0 ? client() : await(client().exactlyOnce(60));
+      String prefix = (i % 2 == 0 ? "plain/" : "session/") + i + "/";
+      loops.add(Future.future(done -> putInBatches(used, prefix, 0, puts, enough, done)));
+    }
+
+    for (int round = 0; round < 6; round++) {
+      long before = batchesServed();
+      until("calls travel in batches", LIMIT, () -> batchesServed() > before + 100);
+      if (round % 2 == 0) {
+        proxies.forEach(FaultyProxy::cut);
+      } else {
+        ServerProcess leader = cluster.leader();
+        leader.kill();
+        leader.start();
+        leader.awaitReady();
+      }
+    }
+    enough.set(true);
+    await(Future.all(loops), LIMIT);
+
+    Map<String, KeyValue> stored = new HashMap<>();
+    await(
+        Future.<Void>future(
+            done ->
+                client()
+                    .scan(new RangeOptions().setLimit(1_000))
+                    .exceptionHandler(done::fail)
+                    .endHandler(done::complete)
+                    .handler(item -> stored.put(item.keyText(), item))),
+        LIMIT);
+    assertThat(stored.values()).allMatch(item -> item.version() == 1);
+    puts.forEach(
+        (key, put) -> {
+          if (put.succeeded()) {
+            assertThat(stored.get(key).modRevision()).as(key).isEqualTo(put.result().revision());
+          } else if (put.cause() instanceof OutcomeUnknownException) {
+            assertThat(key).startsWith("plain/");
+            unknown.incrementAndGet();
+          } else {
+            assertThat(stored.get(key)).as("%s, %s", key, put.cause()).isNull();
+          }
+        });
+    System.out.printf("%d puts, %d unknown outcomes%n", puts.size(), unknown.get());
+    assertThat(unknown.get()).as("unknown outcomes").isPositive();
+  }
+
+  private long batchesServed() {
+    return cluster.endpoints().stream().mapToLong(ClientPort::batchesServed).sum();
+  }
+
+  private void putInBatches(
+      BalsaClient client,
+      String prefix,
+      int round,
+      Map<String, Future<PutResult>> puts,
+      AtomicBoolean enough,
+      Promise<Void> done) {
+    if (enough.get()) {
+      done.complete();
+      return;
+    }
+    List<Future<PutResult>> turn = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      String key = prefix + round + "-" + i;
+      turn.add(client.put(key, "v"));
+      puts.put(key, turn.get(i));
+    }
+    Future.join(turn)
+        .onComplete(all -> putInBatches(client, prefix, round + 1, puts, enough, done));
   }
 
   private long count(String name, boolean session) throws Exception {

@@ -146,6 +146,7 @@ class StrangersTest {
           "PUT /v1/kv/{key}", "v",
           "POST /v1/txn", "{\"then\":[{\"put\":{\"key\":\"x\",\"value\":\"v\"}}]}",
           "POST /v1/locks/wait", "{\"key\":\"x/1\",\"createRevision\":1}",
+          "POST /v1/batch", "{\"op\":\"put\",\"key\":\"x\",\"value\":\"v\"}",
           "POST /v1/compact", "{\"revision\":1}",
           "POST /v1/leases", "{\"ttlSeconds\":60}",
           "POST /v1/members", "{\"name\":\"m\",\"peerUrls\":[\"" + peerUrl + "\"]}",
@@ -225,7 +226,12 @@ class StrangersTest {
 
   private static boolean isRefused(String text) {
     return Stream.of("401", "403").anyMatch(text::startsWith)
-        || Stream.of("user name is empty", "permission denied", "unknown method ")
+        || Stream.of(
+                "user name is empty",
+                "permission denied",
+                "\"status\":401",
+                "\"status\":403",
+                "unknown method ")
             .anyMatch(text::contains)
         // An election that may not be seen ends without a word, as in etcd.
         || text.equals("200 silence");

@@ -1,6 +1,7 @@
 package io.balsa.api.http;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
@@ -8,11 +9,13 @@ import io.balsa.mvcc.command.Once;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.InboundCall;
 import io.balsa.port.LongAnswer;
+import io.balsa.protocol.BatchJson;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.IdempotencyKey;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
+import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -39,6 +42,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
   private static final CharSequence RETRY_AFTER = HttpHeaders.createOptimized("Retry-After");
   private static final CharSequence RETRY_AFTER_SECONDS = HttpHeaders.createOptimized("1");
+  private static final CharSequence LEADER = HttpHeaders.createOptimized(BatchJson.LEADER_HEADER);
   private static final int OK = 200;
   private static final int REQUEST_TIMEOUT = 408;
   private static final int TOO_MANY_REQUESTS = 429;
@@ -109,13 +113,17 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
 
   @Override
   public void failWith(RuntimeException thrown) {
+    refuse(problemOf(thrown, called));
+  }
+
+  /** What the client is told of a failure. A fault of our own is logged. */
+  Problem problemOf(RuntimeException thrown, boolean isAfterCall) {
     if (thrown instanceof ProblemException refusal) {
-      refuse(refusal.problem());
-    } else {
-      LOG.error(
-          "request failed method={} route={}", method(), route.template(), withoutMessage(thrown));
-      refuse(called ? Problem.internalAfterCall() : Problem.internal());
+      return refusal.problem();
     }
+    LOG.error(
+        "request failed method={} route={}", method(), route.template(), withoutMessage(thrown));
+    return isAfterCall ? Problem.internalAfterCall() : Problem.internal();
   }
 
   /**
@@ -198,12 +206,37 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
             reply ->
                 run(
                     () -> {
+                      if (asked instanceof Request.Write) {
+                        tellLeadership();
+                      }
                       if (reply instanceof Reply.Refused refused) {
                         refuse(refused);
                       } else {
                         then.accept(kind.cast(reply));
                       }
                     }));
+  }
+
+  /** The calls of a batch go to the replica: from now on a failure leaves their outcome open. */
+  void markCalled() {
+    called = true;
+  }
+
+  /** Counts a call of a batch as if it had come alone; {@code kind} is null if it is not known. */
+  void countCarried(RequestKind kind, int status) {
+    metrics.record(
+        kind == null ? route : Route.ofCarried(kind),
+        kind == null ? method() : HttpMethod.valueOf(kind.method()),
+        status,
+        System.nanoTime() - startNanos);
+  }
+
+  /** Says whether this member was the leader at the replica's last reply. */
+  void tellLeadership() {
+    Answers.Header newest = loop.replica().header();
+    if (newest != null && isOpen()) {
+      response.putHeader(LEADER, Boolean.toString(newest.isLeader()));
+    }
   }
 
   /** Whether the client is still connected and has no answer yet. */
@@ -267,8 +300,13 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
   /** Sends JSON in chunks, unless the resource has set the length and type of the whole. */
   @Override
   public Future<Void> sendPart(Buffer part) {
+    return sendPart(JSON, part);
+  }
+
+  /** The same for another type of content. */
+  Future<Void> sendPart(CharSequence contentType, Buffer part) {
     if (!response.headWritten() && !response.headers().contains(HttpHeaders.CONTENT_LENGTH)) {
-      response.putHeader(HttpHeaders.CONTENT_TYPE, JSON).setChunked(true);
+      response.putHeader(HttpHeaders.CONTENT_TYPE, contentType).setChunked(true);
     }
     if (method() != HttpMethod.HEAD) {
       return send(part);

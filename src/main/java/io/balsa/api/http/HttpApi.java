@@ -56,6 +56,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
 
   private void routeData() {
     router.route(POST, Route.TXN, document(RequestKind.TXN));
+    router.route(POST, Route.BATCH, exchange -> Batch.serve(exchange, documents));
     router.route(GET, Route.WATCH, SseWatch::serve); // No HEAD: a stream has no length.
     router.route(POST, Route.COMPACT, document(RequestKind.COMPACT));
     router.get(Route.LEASES, document(RequestKind.LEASES));

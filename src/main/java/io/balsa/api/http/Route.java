@@ -1,5 +1,6 @@
 package io.balsa.api.http;
 
+import io.balsa.protocol.BatchJson;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
@@ -12,6 +13,7 @@ enum Route {
   KEY(RequestKind.GET),
   KEYS(RequestKind.RANGE),
   TXN(RequestKind.TXN),
+  BATCH(BatchJson.PATH),
   WATCH("/v1/watch"),
   COMPACT(RequestKind.COMPACT),
   LEASES(RequestKind.LEASES),
@@ -55,6 +57,11 @@ enum Route {
             .collect(Collectors.toUnmodifiableSet());
   }
 
+  /** Where a call in a batch would go if it came alone. */
+  static Route ofCarried(RequestKind kind) {
+    return kind == RequestKind.TXN ? TXN : kind == RequestKind.DELETE_PREFIX ? KEYS : KEY;
+  }
+
   /** As people and metrics see it. */
   String template() {
     return template;
@@ -64,7 +71,7 @@ enum Route {
   boolean isAdmitted() {
     return switch (this) {
       case KEY, KEYS, TXN, COMPACT, LEASES, LEASE, LEASE_KEEPALIVE, WHO_AM_I -> true;
-      case LOCK_WAIT, MEMBERS, MEMBER, MEMBER_PROMOTE, LEADER -> true;
+      case BATCH, LOCK_WAIT, MEMBERS, MEMBER, MEMBER_PROMOTE, LEADER -> true;
       case LIVEZ, LIVEZ_CHECK, READYZ, READYZ_CHECK, HEALTH -> false;
       case WATCH, LOGGERS, LOGGER, STATUS, HISTORY, METRICS, VERSION -> false;
       case PAGE, PAGE_FILE, NONE -> false;

@@ -12,6 +12,7 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.StreamResetException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** One attempt at a request, on the context on which it is started. Its failure is a fault. */
 abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
@@ -47,6 +48,11 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
 
   /** Sends the request when there is a connection for it. */
   final Attempt<T> start(Future<HttpClientRequest> connected, Buffer body) {
+    return startLazily(connected, () -> body);
+  }
+
+  /** The same with a body that is made only when it is sent. */
+  final Attempt<T> startLazily(Future<HttpClientRequest> connected, Supplier<Buffer> body) {
     timer = CallTimer.after(vertx, limitMillis, this::late);
     connected.onComplete(result -> connected(result, body));
     return this;
@@ -63,12 +69,12 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
     fail(Fault.closed(request != null));
   }
 
-  /** The token that was sent; null for none. */
-  final String token() {
+  @Override
+  public final String token() {
     return request == null ? null : request.headers().get(HttpHeaders.AUTHORIZATION);
   }
 
-  private void connected(AsyncResult<HttpClientRequest> connected, Buffer body) {
+  private void connected(AsyncResult<HttpClientRequest> connected, Supplier<Buffer> content) {
     if (settled) {
       if (connected.succeeded()) {
         connected.result().reset(CANCEL);
@@ -80,6 +86,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
       return;
     }
     request = connected.result();
+    Buffer body = content.get();
     (body == null ? request.send() : request.send(body))
         .onComplete(
             answer -> {
@@ -97,12 +104,17 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
       timer = CallTimer.after(vertx, limitMillis, this::late);
       return;
     }
+    fail(late(endpoint, limitMillis, request != null));
+  }
+
+  /** The fault of an attempt whose time is over. */
+  static Fault late(Endpoint endpoint, long limitMillis, boolean isSent) {
     String limit = " within " + limitMillis + " ms";
     Fault fault =
-        request == null
-            ? Fault.notSent(endpoint + ": no connection" + limit)
-            : Fault.timeout(endpoint + ": no response" + limit);
-    fail(fault.because(new TimeoutException()));
+        isSent
+            ? Fault.timeout(endpoint + ": no response" + limit)
+            : Fault.notSent(endpoint + ": no connection" + limit);
+    return fault.because(new TimeoutException());
   }
 
   /** The fault of a request that got no connection, or no token. */
@@ -128,6 +140,8 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
           Fault tooLong = checkLength(body.appendBuffer(chunk).length());
           if (tooLong != null) {
             fail(tooLong);
+          } else if (!settled) {
+            received(body);
           }
         });
     response.exceptionHandler(cause -> fail(broken(cause)));
@@ -138,6 +152,11 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
             read(new HttpAnswer(response.statusCode(), response.headers(), body));
           }
         });
+  }
+
+  /** Sees the body so far, each time that it has grown. */
+  void received(Buffer body) {
+    // Most answers mean something only as a whole.
   }
 
   /** The fault of an answer that has reached this length; null if it may go on. */

@@ -37,6 +37,10 @@ final class Endpoints {
     return all.size();
   }
 
+  List<Endpoint> all() {
+    return all;
+  }
+
   /** Who is asked now. */
   synchronized Endpoint current() {
     return all.get(current);

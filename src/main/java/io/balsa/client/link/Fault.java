@@ -24,6 +24,7 @@ record Fault(Certainty certainty, int status, String kind, String detail, Throwa
   private static final int UNAVAILABLE = 503;
   private static final int TIMEOUT = 504;
   private static final String LOGIN_REFUSED = "login-refused";
+  private static final String BAD_ANSWER = "bad-answer";
   private static final int SHOWN_CHARS_MAX = 200;
 
   /** What is known of the request. */
@@ -69,7 +70,7 @@ record Fault(Certainty certainty, int status, String kind, String detail, Throwa
 
   /** The answer is none that Balsa gives. */
   static Fault badAnswer(String detail) {
-    return new Fault(Certainty.LOST, BAD_GATEWAY, "bad-answer", shortened(detail));
+    return new Fault(Certainty.LOST, BAD_GATEWAY, BAD_ANSWER, shortened(detail));
   }
 
   /** A member says that nothing has happened. */
@@ -164,6 +165,11 @@ record Fault(Certainty certainty, int status, String kind, String detail, Throwa
   /** Whether another member should be asked: too many requests can be too many anywhere. */
   boolean leavesEndpoint() {
     return isTransient() && status != TOO_MANY_REQUESTS;
+  }
+
+  /** Whether something answered, but not as Balsa does. */
+  boolean isBadAnswer() {
+    return kind.equals(BAD_ANSWER);
   }
 
   /** Whether the request was refused for its token, or for want of one. */

@@ -8,6 +8,7 @@ import io.balsa.client.link.Connections.Traffic;
 import io.balsa.data.Endpoint;
 import io.balsa.data.Refusal;
 import io.balsa.net.Http2Client;
+import io.balsa.protocol.BatchJson;
 import io.balsa.protocol.JsonField;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.RequestKind;
@@ -23,10 +24,13 @@ import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
  * A cluster over the network: its HTTP API at any of several endpoints. It asks one of them as long
- * as that works, then the next.
+ * as that works, then the next. Calls about keys travel in {@link Batches}, and go where the {@link
+ * LeaderPreference} says.
  */
 public sealed class HttpLink extends RemoteLink permits CommandLink {
   private static final String ANY = "*";
@@ -36,6 +40,8 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
   final Endpoints endpoints;
   final Connections connections;
   final Login login; // Null for nobody in particular.
+  private final Batches batches; // Null if each call goes alone, to the current endpoint.
+  private final LeaderPreference leader = new LeaderPreference(System.nanoTime());
 
   /**
    * Connects when it is used.
@@ -64,6 +70,14 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     }
     connections = new Connections(vertx, options, base);
     login = Login.of(vertx, connections, options);
+    batches =
+        this instanceof CommandLink // A command chooses its member, and makes few calls.
+            ? null
+            : new Batches(
+                vertx,
+                (endpoint, ask, limitMillis) ->
+                    request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
+                this::noteLeadership);
   }
 
   @Override
@@ -76,22 +90,69 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
       return Future.failedFuture(new RefusedException(400, "invalid", e.getMessage()));
     }
     if (kind == RequestKind.GET) {
-      return send(ask, effect, false, reply -> item(JsonField.get(document, "key"), reply.ok()))
+      return sendForKeys(
+              kind,
+              document,
+              ask,
+              effect,
+              null,
+              reply -> item(JsonField.get(document, "key"), reply.ok()))
           .recover(HttpLink::notFound);
     }
-    return send(ask, effect, kind == RequestKind.RANGE, reply -> new JsonObject(reply.ok().body()));
+    AnswerAttempt.Reader<JsonObject> reader = reply -> new JsonObject(reply.ok().body());
+    return kind.writesKeys() || kind == RequestKind.RANGE
+        ? sendForKeys(kind, document, ask, effect, once, reader)
+        : send(ask, effect, false, reader);
+  }
+
+  /**
+   * As {@link #send}, but to the leader while that is preferred, and in a batch if there is one.
+   */
+  private Future<JsonObject> sendForKeys(
+      RequestKind kind,
+      JsonObject document,
+      Ask ask,
+      Effect effect,
+      OnceKey once,
+      AnswerAttempt.Reader<JsonObject> reader) {
+    Buffer call = batches == null ? null : batches.encode(kind, document, once);
+    return repeat(
+        effect,
+        this::preferred,
+        (endpoint, limitMillis) -> {
+          AnswerAttempt.Reader<JsonObject> noting =
+              reply -> {
+                noteLeadership(endpoint, reply.headers());
+                return reader.read(reply);
+              };
+          LongFunction<Attempt<JsonObject>> alone =
+              millis ->
+                  start(Traffic.REQUEST, endpoint, ask, millis, kind == RequestKind.RANGE, noting);
+          return call == null
+              ? alone.apply(limitMillis)
+              : batches.start(endpoint, call, limitMillis, alone);
+        });
   }
 
   /** Sends a request, with retries and failover. */
   <T> Future<T> send(Ask ask, Effect effect, boolean isPage, AnswerAttempt.Reader<T> reader) {
+    Traffic traffic = effect == Effect.WAIT ? Traffic.WATCH : Traffic.REQUEST;
     return repeat(
         effect,
-        (endpoint, limitMillis) -> {
-          String target = ask.target(memberMillis(limitMillis));
-          Traffic traffic = effect == Effect.WAIT ? Traffic.WATCH : Traffic.REQUEST;
-          return attempt(endpoint, limitMillis, isPage, reader)
-              .start(request(traffic, endpoint, ask, target, limitMillis), ask.body());
-        });
+        endpoints::current,
+        (endpoint, limitMillis) -> start(traffic, endpoint, ask, limitMillis, isPage, reader));
+  }
+
+  private <T> Attempt<T> start(
+      Traffic traffic,
+      Endpoint endpoint,
+      Ask ask,
+      long limitMillis,
+      boolean isPage,
+      AnswerAttempt.Reader<T> reader) {
+    String target = ask.target(memberMillis(limitMillis));
+    return attempt(endpoint, limitMillis, isPage, reader)
+        .start(request(traffic, endpoint, ask, target, limitMillis), ask.body());
   }
 
   /** An attempt that is not started yet. */
@@ -228,16 +289,16 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     }
     return repeat(
         Effect.READ,
+        this::preferred,
         (endpoint, limitMillis) ->
-            new WatchAttempt(
-                    vertx, endpoint, limitMillis, limits, sink, () -> endpoints.leave(endpoint))
+            new WatchAttempt(vertx, endpoint, limitMillis, limits, sink, () -> leave(endpoint))
                 .start(request(Traffic.WATCH, endpoint, ask, ask.target(), limitMillis), null));
   }
 
   @Override
   public Runnable failover() {
     Endpoint asked = endpoints.current();
-    return () -> endpoints.leave(asked);
+    return () -> leave(asked);
   }
 
   @Override
@@ -245,21 +306,56 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     return super.close().eventually(connections::close);
   }
 
+  // ---- Endpoints
+
+  /** Reads and watches go where the writes go: a follower may not have applied the last one yet. */
+  private Endpoint preferred() {
+    return leader.choose(endpoints.current(), System.nanoTime());
+  }
+
+  private void leave(Endpoint endpoint) {
+    leader.left(endpoint, System.nanoTime());
+    endpoints.leave(endpoint);
+  }
+
+  /** Takes the headers of an answer. Only members since 0.3.0 say there whether they lead. */
+  private void noteLeadership(Endpoint endpoint, MultiMap headers) {
+    if (batches != null
+        && headers.contains(BatchJson.LEADER_HEADER)
+        && leader.answered(endpoint, isLeader(headers), System.nanoTime())) {
+      endpoints.all().stream().filter(other -> !other.equals(endpoint)).forEach(this::askIfLeader);
+    }
+  }
+
+  private void askIfLeader(Endpoint endpoint) {
+    batches.probe(
+        endpoint,
+        headers -> {
+          if (isLeader(headers)) {
+            leader.found(endpoint, System.nanoTime());
+          }
+        });
+  }
+
+  private static boolean isLeader(MultiMap headers) {
+    return Boolean.parseBoolean(headers.get(BatchJson.LEADER_HEADER));
+  }
+
   // ---- Attempts
 
   /** Starts an attempt at an endpoint. */
   private interface Asking<T> {
-    Attempt<T> start(Endpoint endpoint, long limitMillis);
+    RepeatedCall.Attempted<T> start(Endpoint endpoint, long limitMillis);
   }
 
-  private <T> Future<T> repeat(Effect effect, Asking<T> asking) {
+  private <T> Future<T> repeat(Effect effect, Supplier<Endpoint> choice, Asking<T> asking) {
     return repeat(
         effect,
         endpoints.count(),
         login != null,
         limitMillis -> {
-          Endpoint endpoint = endpoints.current();
-          Attempt<T> attempt = asking.start(endpoint, limitMillis);
+          Endpoint endpoint = choice.get();
+          RepeatedCall.Attempted<T> attempt = asking.start(endpoint, limitMillis);
           attempt
               .outcome()
               .onFailure( // Before the call decides what follows.
@@ -269,7 +365,7 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
                       login.noteFault(fault, attempt.token());
                     }
                     if (fault.leavesEndpoint()) {
-                      endpoints.leave(endpoint);
+                      leave(endpoint);
                     }
                   });
           if (effect == Effect.RENEWAL) {

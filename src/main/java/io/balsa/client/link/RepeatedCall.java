@@ -34,6 +34,11 @@ final class RepeatedCall<T> {
 
     /** Ends the attempt. */
     void close();
+
+    /** The token that was sent; null for none. */
+    default String token() {
+      return null;
+    }
   }
 
   RepeatedCall(Vertx vertx, Context context, Repetition repetition, Starter<T> starter) {

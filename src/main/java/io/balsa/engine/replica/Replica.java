@@ -302,7 +302,11 @@ public final class Replica {
 
   private Answers.Header header() {
     return new Answers.Header(
-        state.clusterId(), self, state.store().revision(), state.view().term());
+        state.clusterId(),
+        self,
+        state.store().revision(),
+        state.view().term(),
+        state.view().isLeader());
   }
 
   /** Whether {@link #flush} should be called again without a new input. */

@@ -30,8 +30,14 @@ public record Answers(
    *
    * @param revision of the store
    * @param term of the member
+   * @param isLeader whether the member is the leader, as a hint for clients
    */
-  public record Header(long clusterId, long memberId, long revision, long term) {}
+  public record Header(long clusterId, long memberId, long revision, long term, boolean isLeader) {
+    /** Of a member that is not the leader. */
+    public Header(long clusterId, long memberId, long revision, long term) {
+      this(clusterId, memberId, revision, term, false);
+    }
+  }
 
   /** The reply to the call of this number. */
   public record Answer(long number, Reply reply) {}

@@ -4,13 +4,15 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.UncheckedBooleanSupplier;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * How much of a client's connection the event loop reads before it turns to the next. That is up to
  * 1 MiB, which may be a large value, but also thousands of requests for which all others would
  * wait. So a connection with many open calls gets one read of 16 KiB.
  */
-final class ReadShare extends AdaptiveRecvByteBufAllocator {
+public final class ReadShare extends AdaptiveRecvByteBufAllocator {
   private static final int MANY_CALLS = 64;
   private static final int READ_BYTES_MIN = 64;
   private static final int FIRST_READ_BYTES = 2 << 10;
@@ -18,6 +20,7 @@ final class ReadShare extends AdaptiveRecvByteBufAllocator {
   private static final int READS_MAX = 64;
 
   private final Channel channel;
+  private int carried; // Open calls of batches, which have no stream of their own.
 
   private ReadShare(Channel channel) {
     super(READ_BYTES_MIN, FIRST_READ_BYTES, READ_BYTES_MAX);
@@ -29,6 +32,14 @@ final class ReadShare extends AdaptiveRecvByteBufAllocator {
     channel.config().setRecvByteBufAllocator(new ReadShare(channel).maxMessagesPerRead(READS_MAX));
   }
 
+  /** Counts calls of a batch as open, or with a negative count as ended. On the event loop. */
+  public static void addCarried(HttpConnection connection, int count) {
+    Channel channel = ((ConnectionBase) connection).channelHandlerContext().channel();
+    if (channel.config().getRecvByteBufAllocator() instanceof ReadShare share) {
+      share.carried += count;
+    }
+  }
+
   @Override
   public ExtendedHandle newHandle() {
     return new Reads((ExtendedHandle) super.newHandle());
@@ -36,7 +47,7 @@ final class ReadShare extends AdaptiveRecvByteBufAllocator {
 
   private boolean hasFewCalls() {
     Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
-    return http2 == null || http2.connection().numActiveStreams() < MANY_CALLS;
+    return http2 == null || http2.connection().numActiveStreams() + carried < MANY_CALLS;
   }
 
   private final class Reads extends DelegatingHandle implements ExtendedHandle {

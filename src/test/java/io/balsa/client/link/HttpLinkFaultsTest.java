@@ -239,7 +239,8 @@ class HttpLinkFaultsTest {
     Future<?> once = put(link, ONCE);
     Future<?> read = get(link);
     Future<?> waiting = put(link, null);
-    until(() -> server.requests.size() == 3);
+    until(
+        () -> server.requests.stream().filter(sent -> sent.path().equals("/v1/kv/k")).count() == 3);
 
     await(link.close());
 

@@ -10,6 +10,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** An HTTP server that answers as a test says, request by request; the last answer stays. */
@@ -39,6 +41,7 @@ final class TestServer implements AutoCloseable {
               .end("found");
 
   final List<HttpServerRequest> requests = new CopyOnWriteArrayList<>();
+  final Map<HttpServerRequest, String> bodies = new ConcurrentHashMap<>();
   private final HttpServer server;
 
   @SafeVarargs
@@ -50,7 +53,10 @@ final class TestServer implements AutoCloseable {
                 request -> {
                   requests.add(request);
                   int at = Math.min(requests.size(), answers.length) - 1;
-                  request.body().onComplete(none -> answers[at].handle(request));
+                  request
+                      .body()
+                      .onSuccess(body -> bodies.put(request, body.toString()))
+                      .onComplete(none -> answers[at].handle(request));
                 });
     await(server.listen(0, "127.0.0.1"));
   }
