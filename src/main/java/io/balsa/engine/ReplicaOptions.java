@@ -34,6 +34,9 @@ public final class ReplicaOptions {
   // After so much log the next snapshot is taken. A large one waits for a log three times as long.
   public long snapshotEntries = 100_000;
   public long snapshotLogBytes = 64L << 20;
+  // No snapshot waits for more log than this, which a start would replay.
+  public long replayEntries = 500_000;
+  public long replayBytes = 128L << 20;
   public int applyEntriesMax = 512; // In one step.
   public Supplier<Effort> applyEffort = Effort::step; // The same.
 
@@ -94,6 +97,7 @@ public final class ReplicaOptions {
     this.txnOpsMax = txnOpsMax;
     this.snapshotEntries = snapshotEntries;
     this.snapshotLogBytes = snapshotLogBytes;
+    this.replayEntries = Math.max(replayEntries, snapshotEntries);
     this.electionMillis = electionMillis;
     this.leaseTtlSecondsMin = (electionMillis * 3 + 1999) / 2000;
     this.autoCompaction = autoCompaction;

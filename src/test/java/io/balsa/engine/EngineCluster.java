@@ -43,6 +43,7 @@ final class EngineCluster {
   long catchUpEntries = 20;
   long catchUpBytes = 1 << 20;
   long snapshotEntries = 1_000_000;
+  long replayEntries = 1_000_000;
   long leaseCheckpointMillis = 300_000;
   WalOptions walOptions = new WalOptions(64 << 10, 0);
   ValueOptions valueOptions = ValueOptions.of(0);
@@ -97,7 +98,9 @@ final class EngineCluster {
   }
 
   ReplicaOptions options(MemberInfo self) {
-    return ReplicaOptions.of(CLUSTER, self)
+    ReplicaOptions options = ReplicaOptions.of(CLUSTER, self);
+    options.replayEntries = replayEntries;
+    return options
         .configured(
             1 << 30,
             1 << 26,

@@ -7,6 +7,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Op;
+import io.balsa.storage.Recovered;
 import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +92,30 @@ class SnapshotCrashTest {
     }
     System.out.printf("taking: power lost %d times%n", runs);
     assertThat(runs).isGreaterThan(10);
+  }
+
+  /** Each start puts off the snapshot of a large store, but not beyond the replay limit. */
+  @Test
+  void aMemberThatIsKilledSoonAfterEachStartReplaysABoundedLog() throws Exception {
+    cluster = new EngineCluster(SEED);
+    cluster.snapshotEntries = 10;
+    cluster.replayEntries = 40;
+    cluster.founders(3);
+    for (int i = 0; i < 4; i++) {
+      cluster.call(cluster.leader(), put(i + "x".repeat(300_000), "large"));
+    }
+    EngineMember member = cluster.follower();
+    long replayedMax = 0;
+    for (int kill = 0; kill < 24; kill++) {
+      write(5);
+      restart(member, kill);
+      Recovered found = member.store.recovered();
+      long last = found.indexBeforeEntries() + found.entries().size();
+      replayedMax = Math.max(replayedMax, last - found.snapshot().last().index());
+    }
+
+    assertThat(replayedMax).as("entries replayed, seed %d", SEED).isBetween(30L, 50L);
+    assertAllIsWell(member, "killed again and again");
   }
 
   private interface Condition {

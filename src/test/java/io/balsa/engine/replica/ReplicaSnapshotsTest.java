@@ -106,6 +106,8 @@ class ReplicaSnapshotsTest {
   @Test
   void aSnapshotIsTakenInPartsOneAtATimeWhileWritesGoOn() throws MalformedException {
     SoloReplica solo = taking(3);
+    solo.ticks(20); // The start is over.
+    solo.disk.clear();
     solo.call(write("x".repeat(300_000), "1"));
     solo.call(write("y".repeat(300_000), "1"));
     assertThat(solo.disk).isEmpty();
@@ -163,6 +165,95 @@ class ReplicaSnapshotsTest {
     assertThat(other.disk).as("there is nothing newer than the last").isEmpty();
     other.call(write("a", "1"));
     assertThat(written(other).snapshot().last().index()).isEqualTo(2);
+  }
+
+  /** One whose snapshot at index 2 took a gibibyte, with a replay limit of 20 entries. */
+  private static SoloReplica afterAHugeSnapshot(long logBytesMeanwhile) {
+    SoloReplica.Settings settings = new SoloReplica.Settings();
+    settings.snapshotEntries = 1;
+    settings.replayEntries = 20;
+    SoloReplica solo = settings.start();
+    solo.leader(1, 1);
+    solo.call(write("a", "1"));
+    DiskInput.WriteSnapshot part = written(solo);
+    logHas(solo, logBytesMeanwhile);
+    solo.give(
+        new ReplicaInput.SnapshotWritten(
+            new SnapshotIo.Written(part.ticket(), part.snapshot(), 1L << 30, true)));
+    solo.lastSnapshot = 2;
+    logHas(solo, 0);
+    return solo;
+  }
+
+  private static void logHas(SoloReplica solo, long bytes) {
+    solo.logBytesSinceSnapshot = bytes;
+    solo.leader(1, 1);
+  }
+
+  private static List<DiskInput.WriteSnapshot> parts(SoloReplica solo) {
+    return solo.take(solo.disk, DiskInput.WriteSnapshot.class);
+  }
+
+  @Test
+  void aHugeSnapshotWaitsForNoMoreEntriesThanTheReplayLimit() {
+    SoloReplica solo = afterAHugeSnapshot(0);
+    for (int i = 0; i < 19; i++) {
+      solo.call(write("a", "2"));
+    }
+    assertThat(parts(solo)).isEmpty();
+
+    solo.call(write("a", "3"));
+
+    assertThat(written(solo).snapshot().last().index()).isEqualTo(22);
+  }
+
+  @Test
+  void theReplayLimitInBytesCountsWhatWasWrittenDuringTheLastSnapshot() {
+    SoloReplica solo = afterAHugeSnapshot(100 << 20);
+    solo.call(write("a", "2"));
+    logHas(solo, (28 << 20) - 1);
+    assertThat(parts(solo)).isEmpty();
+
+    logHas(solo, 28 << 20);
+
+    assertThat(written(solo).snapshot().last().index()).isEqualTo(3);
+  }
+
+  @Test
+  void afterAStartALargeSnapshotWaitsUntilThereHasBeenALeaderForAWhile() {
+    SoloReplica solo = taking(4);
+    for (int i = 0; i < 4; i++) {
+      solo.call(write(i + "x".repeat(300_000), "1"));
+    }
+    solo.leader(0, 2);
+    solo.ticks(100);
+    solo.leader(2, 2);
+    solo.ticks(19);
+    assertThat(parts(solo)).isEmpty();
+
+    solo.ticks(1);
+
+    assertThat(written(solo).offset()).isZero();
+  }
+
+  @Test
+  void aSnapshotThatTheLogOutgrowsStopsPausing() {
+    assertThat(isTakenWithoutATick(128 << 20)).isFalse();
+    assertThat(isTakenWithoutATick(256 << 20)).isTrue();
+  }
+
+  private static boolean isTakenWithoutATick(long logBytes) {
+    SoloReplica solo = new SoloReplica();
+    solo.leader(1, 1);
+    for (int i = 0; i < 40_000; i++) { // More than a snapshot reads between two pauses.
+      solo.commitForeign(new Command.Write(put("k" + i, "")));
+    }
+    solo.commitForeign(new Command.Compact(solo.status().revision()));
+    logHas(solo, logBytes);
+    for (List<DiskInput.WriteSnapshot> next = parts(solo); !next.isEmpty(); next = parts(solo)) {
+      answer(solo, next.get(0));
+    }
+    return solo.status().counters().snapshotsTaken() == 1;
   }
 
   @Test

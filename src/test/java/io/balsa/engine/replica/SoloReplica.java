@@ -161,6 +161,7 @@ public final class SoloReplica implements Outbox {
     public long historyBytes = of.historyBytes;
     long snapshotEntries = of.snapshotEntries;
     long snapshotLogBytes = of.snapshotLogBytes;
+    long replayEntries = of.replayEntries;
     long leaseCheckpointMillis = of.leaseCheckpointMillis;
     ReplicaOptions.AutoCompaction autoCompaction = of.autoCompaction;
 
@@ -180,6 +181,7 @@ public final class SoloReplica implements Outbox {
       options.historyBytes = historyBytes;
       options.snapshotEntries = snapshotEntries;
       options.snapshotLogBytes = snapshotLogBytes;
+      options.replayEntries = replayEntries;
       options.leaseCheckpointMillis = leaseCheckpointMillis;
       options.autoCompaction = autoCompaction;
       return options;

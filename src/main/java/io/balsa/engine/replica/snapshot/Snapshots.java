@@ -9,6 +9,7 @@ import io.balsa.engine.ValueIo;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,6 +22,10 @@ import org.slf4j.LoggerFactory;
  * go on being applied. One part is at the disk at a time, which bounds the memory. The last part
  * goes there once the values that the others name are durable.
  *
+ * <p>A start replays the log since the newest snapshot. A large snapshot waits for a long log, and
+ * pauses to leave the thread to clients. It stops waiting at the replay limits of the options, and
+ * stops pausing at twice the limits. Writes never wait for it.
+ *
  * <p>Space comes back only when the two snapshots that the disk keeps are recent. Without new
  * entries, the newest is taken again if it names other value segments than the state does now, and
  * then a copy of it takes the place of the older one.
@@ -31,10 +36,11 @@ final class Snapshots {
   private static final int RETRY_TICKS = 50;
   private static final long SMALL_BYTES = 1 << 20;
 
-  // What snapshots cost the disk stays a part of what the log does. Of a large store, which needs
-  // long to be written, a start should not have much more to apply than that.
+  // Below the replay limits, what snapshots cost the disk stays a part of what the log does.
   private static final int LOG_TO_SNAPSHOT = 3;
-  private static final long LOG_BEYOND_SNAPSHOT_BYTES = 128 << 20;
+
+  // After a start, the clients that have waited for a leader go before a large snapshot.
+  private static final int START_TICKS = 20;
 
   /**
    * A snapshot of this process.
@@ -57,6 +63,10 @@ final class Snapshots {
   private boolean owesCopy; // The newest was taken again, which deletes a copy that it had.
   private long indexWanted; // By a full disk, to release its log; 0 for none.
   private long expectedBytes; // Of the next one, as the disk was told.
+  private int startTicks = START_TICKS; // Counted down while there is a leader.
+  // The raft loop counts the bytes of log from the end of a snapshot, a start from its beginning.
+  private long logBytesWhileTaken;
+  private long logBytesAtBegin;
 
   private Taken taking; // Null while none is taken.
   private boolean isCopy;
@@ -101,7 +111,8 @@ final class Snapshots {
     boolean isBetterSoon = view.commitIndex() - machine.applied().index() > entries;
     if (view.snapshotNeeded()
         || isForSpace
-        || (isLong(entries, view) && isWorthIt(view) && !isBetterSoon)) {
+        || hasReachedReplayLimits(1)
+        || (isLong(entries, view) && isWorthIt(view) && !isBetterSoon && !isStarting())) {
       begin(machine);
     }
   }
@@ -129,10 +140,25 @@ final class Snapshots {
    * Whether the snapshot, which names every key, will be small beside the log that it stands for.
    */
   private boolean isWorthIt(RaftView view) {
-    long last = lastBytes;
-    return last <= SMALL_BYTES
-        || view.logBytesSinceSnapshot()
-            >= Math.min(LOG_TO_SNAPSHOT * last, last + LOG_BEYOND_SNAPSHOT_BYTES);
+    return lastBytes <= SMALL_BYTES || view.logBytesSinceSnapshot() >= LOG_TO_SNAPSHOT * lastBytes;
+  }
+
+  private boolean isStarting() {
+    return startTicks > 0 && state.store().indexBytes() > SMALL_BYTES;
+  }
+
+  /** Whether the log since the newest snapshot is so many times as long as either limit. */
+  private boolean hasReachedReplayLimits(int times) {
+    RaftView view = state.view();
+    long entries = state.machine().applied().index() - view.lastSnapshot();
+    long bytes = logBytesWhileTaken + view.logBytesSinceSnapshot();
+    return entries >= times * state.options().replayEntries
+        || bytes >= times * state.options().replayBytes;
+  }
+
+  /** Not if a member waits for the snapshot, or if the log outgrows it. */
+  private boolean mayPause() {
+    return !state.view().snapshotNeeded() && !hasReachedReplayLimits(2);
   }
 
   /** The newest snapshot is damaged: another is taken, even of the same state. */
@@ -154,6 +180,9 @@ final class Snapshots {
     if (waitTicks > 0) {
       waitTicks--;
     }
+    if (startTicks > 0 && state.view().leader() != Message.NOBODY) {
+      startTicks--;
+    }
     if (pausedAt >= 0) {
       long offset = pausedAt;
       pausedAt = -1;
@@ -169,13 +198,14 @@ final class Snapshots {
     snapshot = machine.snapshotName();
     taking = new Taken(snapshot.last().index(), values.segments());
     isCopy = asCopy;
+    logBytesAtBegin = state.view().logBytesSinceSnapshot();
     content = machine.content(taking.segments());
     write(0);
   }
 
   private void write(long offset) {
     ticket++;
-    if (offset == 0 && !state.view().snapshotNeeded() && content.prepare()) {
+    if (offset == 0 && mayPause() && content.prepare()) {
       pausedAt = 0;
       return;
     }
@@ -219,7 +249,7 @@ final class Snapshots {
     } else if (answer instanceof SnapshotIo.Written written && written.durable()) {
       taken(written.nextOffset());
     } else if (answer instanceof SnapshotIo.Written written) {
-      if (content.isPaused() && !state.view().snapshotNeeded()) { // Else a member waits for it.
+      if (content.isPaused() && mayPause()) {
         pausedAt = written.nextOffset();
       } else {
         write(written.nextOffset());
@@ -235,6 +265,7 @@ final class Snapshots {
         bytes,
         isCopy);
     lastBytes = bytes;
+    logBytesWhileTaken = Math.max(0, state.view().logBytesSinceSnapshot() - logBytesAtBegin);
     state.counts().snapshotsTaken++;
     owesCopy = !isCopy && taking.index() == state.view().lastSnapshot() && (hasCopy || !newestLost);
     hasCopy = isCopy;
