@@ -54,7 +54,10 @@ final class MessageLink implements OutboundStream.Listener {
   private int failuresInRow;
   private OutboundStream stream; // Null while waiting for the next attempt.
   private String streamUrl;
+  private long dialledNanos;
   private long openedNanos;
+  // Once until a stream opens: two members with slow handshakes would restart each other's forever.
+  private boolean hasGivenUpAttempt;
   private Cause lastEnd = Cause.FAILURE;
   private long timer = -1;
   private long reportedNanos;
@@ -199,12 +202,22 @@ final class MessageLink implements OutboundStream.Listener {
   }
 
   /**
-   * Connects now if the link waits for its next attempt: the member has just connected to this one.
+   * The member has just connected to this one. Connects now if the link waits for its next attempt,
+   * or for the answer to an old one: that went to the member's previous process or machine, and
+   * would take twice the stall time to fail.
    */
   void wake() {
     if (stream == null && lastEnd.isSilence()) {
       dial();
+    } else if (stream != null && !counters.connected && !hasGivenUpAttempt && isAttemptOld()) {
+      hasGivenUpAttempt = true;
+      stream.close(); // It has sent nothing of the queue.
+      dial();
     }
+  }
+
+  private boolean isAttemptOld() {
+    return System.nanoTime() - dialledNanos > millis(options.reconnectMaxMillis());
   }
 
   /**
@@ -225,6 +238,7 @@ final class MessageLink implements OutboundStream.Listener {
   @Override
   public void opened() {
     openedNanos = System.nanoTime();
+    hasGivenUpAttempt = false;
     lostUrl = null;
     lastEnd = Cause.FAILURE;
     counters.connected = true;
@@ -311,6 +325,7 @@ final class MessageLink implements OutboundStream.Listener {
     }
     streamUrl = urls.get(nextUrl);
     counters.url = streamUrl;
+    dialledNanos = System.nanoTime();
     stream =
         new OutboundStream(
             vertx, dialer, Frames.MESSAGES, streamUrl, hello, options.stallMillis(), this);

@@ -17,6 +17,10 @@ import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -241,6 +245,24 @@ class PeerVerticleTest {
     one.awaitConnected(restarted);
     one.send(heartbeat(1, 2, 2));
     until("delivered anew", () -> restarted.received().equals(List.of(heartbeat(1, 2, 2))));
+  }
+
+  @Test
+  void givesUpAnUnansweredAttemptWhenTheMemberIsHeardOf() throws IOException {
+    // So patient that only the wake-up can explain a connection.
+    TestPeer one = TestPeer.start(vertx, TestPeer.stallAfter(600_000, TestPeer.options(1)));
+    ServerSocket dying = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    one.knows(Map.of(2L, List.of("http://127.0.0.1:" + dying.getLocalPort())));
+    try (Socket unanswered = dying.accept()) {
+      dying.close();
+      await(vertx.timer(2 * TestPeer.options(1).reconnectMaxMillis())); // A new attempt is kept.
+      TestPeer two =
+          TestPeer.start(vertx, TestPeer.on(unanswered.getLocalPort(), TestPeer.options(2)));
+
+      two.knows(one);
+
+      one.awaitConnected(two);
+    }
   }
 
   @Test
