@@ -54,6 +54,26 @@ record Frame(int bodyBytes, int kind, int previousCrc, int forcedBytes, int head
     return segment.hidden(buffer.getInt(offset + KIND));
   }
 
+  /**
+   * The first aligned offset from this one on where a header would have a valid kind, or where the
+   * buffer has no room for a header. A start scans up to a whole segment of old bytes with this, so
+   * most offsets cost one array access.
+   */
+  static int nextKind(ByteBuffer buffer, int offset, SegmentId segment) {
+    byte[] bytes = buffer.array();
+    byte highest = (byte) (segment.hidden(0) >>> 24); // The same for all kinds.
+    int last = buffer.limit() - HEADER_BYTES;
+    int at = offset;
+    while (at <= last && (bytes[at + KIND + 3] != highest || !isKind(kind(buffer, at, segment)))) {
+      at += ALIGNMENT_BYTES;
+    }
+    return at;
+  }
+
+  private static boolean isKind(int kind) {
+    return kind >= Record.HEAD && kind <= Record.END;
+  }
+
   /** Reads the header at {@code offset} without judging it. */
   static Frame read(ByteBuffer buffer, int offset, SegmentId segment) {
     return new Frame(

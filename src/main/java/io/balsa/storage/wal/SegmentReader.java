@@ -152,9 +152,10 @@ final class SegmentReader {
         at += BLANK.length - Frame.HEADER_BYTES; // The last header that is blank for certain.
         continue;
       }
-      int kind = Frame.kind(window, offset, segment);
       // Few other bytes pass for a kind: a matching checksum by chance is not to stop a member.
-      if (kind < Record.HEAD || kind > Record.END) {
+      int skipped = Frame.nextKind(window, offset, segment) - offset;
+      if (skipped > 0) {
+        at += skipped - Frame.ALIGNMENT_BYTES;
         continue;
       }
       Frame frame = Frame.read(window, offset, segment);
