@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 /** The v3 API of etcd on one event loop: gRPC, and the same methods as JSON. */
 public final class EtcdApi {
   private static final int METHOD_NOT_ALLOWED = 405;
+  private static final String GATEWAY_PREFIX = "/v3"; // Of /v3/ and /v3beta/.
   private static final long METRICS_MILLIS = 1_000; // Less than between two scrapes.
 
   private final EventLoopState loop;
@@ -44,7 +45,7 @@ public final class EtcdApi {
   private final ShortAnswers answers;
   private final Map<String, UnaryMethod> unary = new HashMap<>();
   private final Map<String, StreamMethod> streaming = new HashMap<>();
-  private final JsonGateway gateway;
+  private JsonGateway gateway; // Null until it is needed.
 
   /** Call it in the verticle that it will serve: its timers end with that. */
   public EtcdApi(EventLoopState loop) {
@@ -64,7 +65,6 @@ public final class EtcdApi {
     streaming.put(Observation.METHOD, Observation::new);
     streaming.put(HealthWatch.METHOD, HealthWatch::new);
     new Reflection().register(streaming);
-    this.gateway = new JsonGateway(loop, Reflection.SERVED, unary, streaming);
     LeaderCheck.start(loop);
     loop.vertx().setPeriodic(METRICS_MILLIS, none -> metrics.count());
   }
@@ -78,12 +78,19 @@ public final class EtcdApi {
 
   /** The paths that are served as JSON, with the message that each takes. */
   Map<String, Descriptor> gatewayPaths() {
-    return gateway.paths();
+    return gateway().paths();
   }
 
   /** Serves a request if it is JSON for this API; returns whether it is. */
   public boolean serveJson(HttpServerRequest request) {
-    return gateway.serve(request);
+    return request.path().startsWith(GATEWAY_PREFIX) && gateway().serve(request);
+  }
+
+  private JsonGateway gateway() {
+    if (gateway == null) {
+      gateway = new JsonGateway(loop, Reflection.served(), unary, streaming);
+    }
+    return gateway;
   }
 
   /** Serves a request if it is gRPC; returns whether it is. */

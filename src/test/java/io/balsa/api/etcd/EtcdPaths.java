@@ -49,7 +49,7 @@ public record EtcdPaths(Map<String, Descriptor> grpc, Map<String, Descriptor> js
 
   private static Map<String, Descriptor> grpc(EtcdApi api) {
     Map<String, Descriptor> all = new TreeMap<>();
-    for (FileDescriptor file : Reflection.SERVED) {
+    for (FileDescriptor file : Reflection.served()) {
       file.getServices().stream()
           .flatMap(service -> service.getMethods().stream())
           .forEach(method -> all.put(path(method), method.getInputType()));

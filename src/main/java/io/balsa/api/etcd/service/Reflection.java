@@ -26,21 +26,22 @@ import java.util.TreeMap;
 
 /** The service {@code grpc.reflection}: describes all services for tools such as grpcurl. */
 public final class Reflection implements StreamMethod {
-  public static final List<FileDescriptor> SERVED =
-      List.of(
-          Rpc.getDescriptor(),
-          V3Lock.getDescriptor(),
-          V3Election.getDescriptor(),
-          HealthOuterClass.getDescriptor(),
-          ReflectionProto.getDescriptor());
-
   public static final String PREFIX = "/grpc.reflection.";
 
   private final Map<String, FileDescriptor> files = new LinkedHashMap<>();
   private final Map<String, FileDescriptor> symbols = new TreeMap<>();
 
+  /** The files of all services. The first call builds their descriptors, which a start avoids. */
+  public static List<FileDescriptor> served() {
+    return List.of(
+        Rpc.getDescriptor(),
+        V3Lock.getDescriptor(),
+        V3Election.getDescriptor(),
+        HealthOuterClass.getDescriptor(),
+        ReflectionProto.getDescriptor());
+  }
+
   public void register(Map<String, StreamMethod> methods) {
-    SERVED.forEach(this::describe);
     methods.put(PREFIX + "v1.ServerReflection/ServerReflectionInfo", this);
     // The first name of the same service, which older tools use.
     methods.put(PREFIX + "v1alpha.ServerReflection/ServerReflectionInfo", this);
@@ -48,6 +49,7 @@ public final class Reflection implements StreamMethod {
 
   @Override
   public Session open(StreamCall call) {
+    served().forEach(this::describe);
     return new Session() {
       @Override
       public void take(byte[] message) throws InvalidProtocolBufferException {
@@ -104,7 +106,7 @@ public final class Reflection implements StreamMethod {
 
   private static ListServiceResponse services() {
     ListServiceResponse.Builder list = ListServiceResponse.newBuilder();
-    for (FileDescriptor file : SERVED) {
+    for (FileDescriptor file : served()) {
       for (ServiceDescriptor service : file.getServices()) {
         list.addService(ServiceResponse.newBuilder().setName(service.getFullName()));
       }
