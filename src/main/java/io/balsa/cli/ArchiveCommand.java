@@ -3,8 +3,8 @@ package io.balsa.cli;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
@@ -14,16 +14,20 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Writes the {@link ClassArchive} of this jar: runs a member for a moment, under a little load. */
+/** Writes the {@link ClassArchive} of this jar: runs two members briefly, under a little load. */
 @Command(
     name = "archive",
     description = {
@@ -35,6 +39,7 @@ final class ArchiveCommand implements Callable<Integer> {
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final String LOOPBACK = "127.0.0.1";
   private static final String SETTINGS = "(BALSA|ETCD)_.*|.*JAVA.*_OPTIONS|NOTIFY_SOCKET";
+  private static final List<String> MEMBERS = List.of("n1", "n2");
   private static final String SERVING = " serving ";
   private static final long STOP_SECONDS_MAX = 60;
 
@@ -90,69 +95,109 @@ final class ArchiveCommand implements Callable<Integer> {
     }
   }
 
+  /** Of a leader, a follower and a command. A member alone would never call a peer. */
   private static void listClasses(Path jar, Path classes, Path directory)
       throws IOException, CommandException, InterruptedException {
-    String clients = "http://" + LOOPBACK + ":" + freePort();
-    Process member =
-        listing(
-                jar,
-                classes,
-                "server",
-                "--data-dir",
-                directory.resolve("data").toString(),
-                "--listen-client-urls",
-                clients,
-                "--listen-peer-urls",
-                "http://" + LOOPBACK + ":" + freePort())
-            .start();
-    try (BufferedReader log =
-        new BufferedReader(
-            new InputStreamReader(member.getInputStream(), StandardCharsets.UTF_8))) {
-      awaitServing(log);
-      Path ofCommand = directory.resolve("command-classes");
-      boolean isLoaded =
-          load("mixed", clients) && load("watch", clients) && put(jar, ofCommand, clients);
-      member.toHandle().destroy(); // Process.destroy would close the log too.
-      while (log.readLine() != null) {
-        // Until the member has ended.
+    List<String> urls = freeUrls(2 * MEMBERS.size());
+    String clients = urls.get(0);
+    List<Process> members = new ArrayList<>();
+    try {
+      for (int i = 0; i < MEMBERS.size(); i++) {
+        members.add(member(jar, directory, i, urls));
       }
-      if (!isLoaded
-          || !member.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)
-          || !Files.exists(classes)) {
+      for (Process member : members) {
+        awaitServing(member.inputReader(StandardCharsets.UTF_8));
+      }
+      boolean isListed =
+          run("put", "key", "value", "--endpoints", clients) // Waits for a leader.
+              && load("mixed", clients)
+              && load("watch", clients)
+              // A range goes through etcd's JSON gateway, which loads hundreds of classes.
+              && run("get", "key", "kez", "--endpoints", clients)
+              && get(jar, directory, clients);
+      for (Process member : members) {
+        member.toHandle().destroy(); // Process.destroy would close the log too.
+      }
+      for (Process member : members) {
+        member.inputReader(StandardCharsets.UTF_8).transferTo(Writer.nullWriter());
+        isListed &= member.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+      }
+      List<Path> lists =
+          Stream.concat(MEMBERS.stream(), Stream.of("get"))
+              .map(name -> list(directory, name))
+              .toList();
+      if (!isListed || !lists.stream().allMatch(Files::exists)) {
         throw new CommandException("this JVM has not listed the classes of a member");
       }
-      merge(ofCommand, classes);
+      merge(lists, classes);
     } finally {
-      member.destroyForcibly();
-    }
-  }
-
-  /** A member does not load the classes of the client. */
-  private static boolean put(Path jar, Path classes, String clients)
-      throws IOException, InterruptedException {
-    Process put =
-        listing(jar, classes, "put", "key", "value", "--endpoints", clients)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    try {
-      return put.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS) && Files.exists(classes);
-    } finally {
-      put.destroyForcibly();
+      members.forEach(Process::destroyForcibly);
     }
   }
 
   /**
-   * Adds one list of classes to another. The JVM takes no line and no id twice. Only classes with a
-   * source, which no built-in loader has loaded, need ids.
+   * Starts one of the members.
+   *
+   * @param urls the client URL and the peer URL of each member
    */
-  private static void merge(Path from, Path to) throws IOException {
-    List<String> lines =
-        Stream.concat(Files.readAllLines(to).stream(), Files.readAllLines(from).stream())
+  private static Process member(Path jar, Path directory, int number, List<String> urls)
+      throws IOException {
+    String name = MEMBERS.get(number);
+    return listing(
+            jar,
+            list(directory, name),
+            "server",
+            "--name",
+            name,
+            "--data-dir",
+            directory.resolve(name).toString(),
+            "--listen-client-urls",
+            urls.get(2 * number),
+            "--listen-peer-urls",
+            urls.get(2 * number + 1),
+            "--election-timeout", // Without an archive, a busy machine would lose its leader.
+            "5000",
+            "--initial-cluster",
+            IntStream.range(0, MEMBERS.size())
+                .mapToObj(i -> MEMBERS.get(i) + "=" + urls.get(2 * i + 1))
+                .collect(Collectors.joining(",")))
+        .start();
+  }
+
+  private static Path list(Path directory, String name) {
+    return directory.resolve(name + ".classes");
+  }
+
+  /** A member does not load the classes of the client. */
+  private static boolean get(Path jar, Path directory, String clients)
+      throws IOException, InterruptedException {
+    Process command =
+        listing(jar, list(directory, "get"), "get", "key", "--endpoints", clients)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try {
+      return command.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+    } finally {
+      command.destroyForcibly();
+    }
+  }
+
+  /**
+   * Joins lists of classes. The JVM takes no line and no id twice. Only classes with a source,
+   * which no built-in loader has loaded, need ids.
+   */
+  private static void merge(List<Path> lists, Path to) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (Path list : lists) {
+      lines.addAll(Files.readAllLines(list));
+    }
+    Files.write(
+        to,
+        lines.stream()
             .filter(line -> !line.contains(" source: "))
             .map(line -> line.replaceFirst(" id: \\d+$", ""))
             .distinct()
-            .toList();
-    Files.write(to, lines);
+            .toList());
   }
 
   /** A command that lists the classes that it loads. */
@@ -178,9 +223,12 @@ final class ArchiveCommand implements Callable<Integer> {
   }
 
   private static boolean load(String workload, String clients) {
-    String[] bench = {
-      "bench", workload, "--endpoints", clients, "--warm-up", "0", "--seconds", "1", "--json"
-    };
+    return run(
+        "bench", workload, "--endpoints", clients, "--warm-up", "0", "--seconds", "1", "--json");
+  }
+
+  /** Runs a command in this JVM. */
+  private static boolean run(String... arguments) {
     Streams errorsOnly =
         new Streams(
             InputStream.nullInputStream(),
@@ -188,7 +236,7 @@ final class ArchiveCommand implements Callable<Integer> {
             System.err,
             false,
             false);
-    return BalsaCommand.run(bench, Map.of(), errorsOnly) == BalsaCommand.OK;
+    return BalsaCommand.run(arguments, Map.of(), errorsOnly) == BalsaCommand.OK;
   }
 
   private static void awaitServing(BufferedReader log) throws IOException, CommandException {
@@ -203,10 +251,14 @@ final class ArchiveCommand implements Callable<Integer> {
         "a member did not start: " + (lines.isEmpty() ? "no word" : lines.get(lines.size() - 1)));
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {
-      return socket.getLocalPort();
+  private static List<String> freeUrls(int count) throws IOException {
+    Set<String> urls = new LinkedHashSet<>(); // The same port may be offered twice.
+    while (urls.size() < count) {
+      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {
+        urls.add("http://" + LOOPBACK + ":" + socket.getLocalPort());
+      }
     }
+    return List.copyOf(urls);
   }
 
   private static void delete(Path directory) throws IOException {

@@ -6,11 +6,11 @@
   <Appenders>
     <Console name="text" target="SYSTEM_ERR">
       <PatternLayout charset="UTF-8"
-          pattern="%d{yyyy-MM-dd'T'HH:mm:ss.SSSX}{UTC} %-5level %logger{1} %replace{%enc{%message}{CRLF}%notEmpty{ %enc{%ex{separator( | )}}{CRLF}}}{[\p{Cntrl}\u0085\u2028\u2029]}{?}%n"/>
+          pattern="%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z'}{UTC} %-5level %logger{1} %replace{%enc{%message}{CRLF}%notEmpty{ %enc{%ex{separator( | )}}{CRLF}}}{[\p{Cntrl}\u0085\u2028\u2029]}{?}%n"/>
     </Console>
     <Console name="json" target="SYSTEM_ERR">
       <PatternLayout charset="UTF-8"
-          pattern="{&quot;time&quot;:&quot;%d{yyyy-MM-dd'T'HH:mm:ss.SSSX}{UTC}&quot;,&quot;level&quot;:&quot;%level{lowerCase=true}&quot;,&quot;logger&quot;:&quot;%enc{%logger}{JSON}&quot;,&quot;member&quot;:&quot;%enc{$${sys:balsa.log.member:-}}{JSON}&quot;,&quot;message&quot;:&quot;%enc{%message}{JSON}&quot;%notEmpty{,&quot;stackTrace&quot;:&quot;%enc{%ex}{JSON}&quot;}}%n"/>
+          pattern="{&quot;time&quot;:&quot;%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z'}{UTC}&quot;,&quot;level&quot;:&quot;%level{lowerCase=true}&quot;,&quot;logger&quot;:&quot;%enc{%logger}{JSON}&quot;,&quot;member&quot;:&quot;%enc{$${sys:balsa.log.member:-}}{JSON}&quot;,&quot;message&quot;:&quot;%enc{%message}{JSON}&quot;%notEmpty{,&quot;stackTrace&quot;:&quot;%enc{%ex}{JSON}&quot;}}%n"/>
     </Console>
   </Appenders>
   <Loggers>
