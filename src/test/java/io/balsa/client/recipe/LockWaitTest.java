@@ -11,6 +11,8 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Leadership;
 import io.balsa.client.LockOptions;
+import io.balsa.client.RangeOptions;
+import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
@@ -21,6 +23,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
@@ -63,7 +66,7 @@ class LockWaitTest {
     TestMember member = TestMember.start(vertx, TestMember.small(directory));
     for (BalsaClient client :
         List.of(http(7_000, member.url()), BalsaClient.onEventBus(vertx, 7_000), member.client())) {
-      await(await(client.lock("warm", HOURS)).unlock());
+      await(client.lock("keeps-the-lease-" + System.identityHashCode(client), HOURS));
       long entries = metric(member, "balsa_proposals_applied_total");
       long reads = metric(member, "balsa_reads_total");
 
@@ -107,26 +110,26 @@ class LockWaitTest {
     List<TestMember> members =
         TestMember.start(vertx, TestMember.cluster(3, directory, TestMember::small));
     TestMember leader =
-        members.stream()
-            .filter(each -> metric(each, "balsa_is_leader") == 1)
-            .findAny()
-            .orElseThrow();
+        Await.value(
+            "a leader",
+            Duration.ofSeconds(30),
+            () -> members.stream().filter(each -> metric(each, "balsa_is_leader") == 1).findAny());
     List<TestMember> others = members.stream().filter(each -> each != leader).toList();
     FaultyProxy proxy = FaultyProxy.start(vertx, others.get(0).port());
     BalsaLock first = await(others.get(1).client().lock("job", HOURS));
-    BalsaClient client = http(1_000, proxy.url(), leader.url(), others.get(1).url());
+    BalsaClient client = http(2_000, proxy.url(), leader.url(), others.get(1).url());
     Future<BalsaLock> second = client.lock("job", HOURS);
     until(() -> members.stream().anyMatch(each -> metric(each, "balsa_watches") > 0));
-    long queued = await(others.get(1).client().put("mark", "")).revision();
+    long queued = await(others.get(1).client().range(new RangeOptions())).revision();
 
     proxy.freeze();
-    untilHeld(leader, 1);
+    until(() -> metric(leader, "balsa_watches") + metric(others.get(1), "balsa_watches") > 0);
     leader.stop();
     untilHeld(others.get(1), 1);
     assertThat(second.isComplete()).isFalse();
     await(first.unlock());
 
-    assertThat(await(second).fencingToken()).isLessThan(queued);
+    assertThat(await(second).fencingToken()).isEqualTo(queued);
   }
 
   @Test

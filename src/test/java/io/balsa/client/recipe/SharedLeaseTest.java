@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks share a lease, and no failure leaves a key behind while that lease lives on. */
@@ -94,7 +95,9 @@ class SharedLeaseTest {
   }
 
   private boolean exists(String lease) {
-    return await(direct.keepAlive(lease).map(true).otherwise(false));
+    JsonObject id = new JsonObject().put("id", lease);
+    return await(
+        direct.call(RequestKind.LEASE_GET, id, Effect.READ, null).map(true).otherwise(false));
   }
 
   @Test
@@ -194,6 +197,18 @@ class SharedLeaseTest {
     await(broken.unlock());
     assertThat(queue("next")).hasSize(1);
     assertThat(next.ended().isComplete()).isFalse();
+  }
+
+  @Test
+  @Tag("slow")
+  void anIdleLeaseIsRevoked() {
+    BalsaLock lock = await(client.lock("idle", HOURS));
+    String lease = lease(lock.key());
+
+    await(lock.unlock());
+
+    assertThat(exists(lease)).isTrue();
+    until("the idle lease is revoked", () -> !exists(lease));
   }
 
   @Test
