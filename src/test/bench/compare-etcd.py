@@ -22,7 +22,6 @@ is the CPU time of the three members per request, "oth" the share of the machine
 processes used: a run with much of it says little.
 """
 import argparse
-import json
 import os
 import re
 import shutil
@@ -32,124 +31,33 @@ import subprocess
 import sys
 import tempfile
 import time
-import urllib.request
 
-from machine import busy_seconds, cpu_seconds, free_ports, resident_mib
+from clusters import Balsa, Etcd
+from machine import busy_seconds, cpu_seconds, resident_mib
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", ".."))
 KEY = "compare"
 
 
-def call(url, body=None, timeout=5):
-    """JSON there and back."""
-    data = None if body is None else json.dumps(body).encode()
-    request = urllib.request.Request(url, data=data, headers={"content-type": "application/json"})
-    with urllib.request.urlopen(request, timeout=timeout) as response:
-        return json.load(response)
+def body(cluster, content):
+    path = os.path.join(cluster.directory, "body")
+    with open(path, "wb") as file:
+        file.write(content)
+    return ["-d", path]
 
 
-class Cluster:
-    """Three server processes of one kind."""
-
-    def __init__(self, work, value):
-        self.directory = os.path.join(work, self.name)
-        self.value = value
-        ports = free_ports(6)
-        self.clients, self.peers = ports[:3], ports[3:]
-        self.initial = ",".join(
-            "n%d=http://127.0.0.1:%d" % (i + 1, port) for i, port in enumerate(self.peers))
-        self.processes = []
-
-    def start(self):
-        """Returns the seconds until there is a leader."""
-        begun = time.monotonic()
-        for i in range(3):
-            directory = os.path.join(self.directory, "n%d" % (i + 1))
-            os.makedirs(directory)
-            client = "http://127.0.0.1:%d" % self.clients[i]
-            peer = "http://127.0.0.1:%d" % self.peers[i]
-            command = self.command() + [
-                "--name", "n%d" % (i + 1), "--data-dir", os.path.join(directory, "data"),
-                "--listen-client-urls", client, "--advertise-client-urls", client,
-                "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
-                "--initial-cluster", self.initial, "--initial-cluster-state", "new"]
-            with open(os.path.join(directory, "output.log"), "w") as log:
-                self.processes.append(subprocess.Popen(
-                    command, cwd=directory, stdin=subprocess.DEVNULL, stdout=log, stderr=log))
-        self.leader()
-        return time.monotonic() - begun
-
-    def leader(self):
-        """Index of the member that says of itself that it leads."""
-        deadline = time.monotonic() + 60
-        while time.monotonic() < deadline:
-            for i in range(3):
-                try:
-                    if self.leads(i):
-                        return i
-                except (OSError, ValueError, KeyError):
-                    pass
-            time.sleep(0.1)
-        raise SystemExit("%s has no leader after 60 s; see %s" % (self.name, self.directory))
-
-    def url(self, i):
-        return "http://127.0.0.1:%d" % self.clients[i]
-
-    def status(self, i):
-        return call(self.url(i) + "/v3/maintenance/status", {})
-
-    def leads(self, i):
-        status = self.status(i)
-        return status["leader"] == status["header"]["member_id"]
-
-    def revision(self, i):
-        return int(self.status(i)["header"]["revision"])
-
-    def body(self, content):
-        path = os.path.join(self.directory, "body")
-        with open(path, "wb") as body:
-            body.write(content)
-        return ["-d", path]
-
-    def request(self, op, i):
-        """The arguments of h2load."""
-        message = b"\x0a" + varint(len(KEY)) + KEY.encode()
-        if op == "put":
-            message += b"\x12" + varint(len(self.value)) + self.value
-        frame = b"\x00" + len(message).to_bytes(4, "big") + message  # Not compressed.
-        return self.body(frame) + [
-            "-H", "content-type: application/grpc", "-H", "te: trailers",
-            self.url(i) + "/etcdserverpb.KV/" + ("Put" if op == "put" else "Range")]
-
-    def stop(self):
-        for process in self.processes:
-            process.kill()
-        for process in self.processes:
-            process.wait()
-
-
-class Etcd(Cluster):
-    name = "etcd"
-
-    def command(self):
-        return ["etcd", "--logger", "zap", "--log-level", "warn"]
-
-
-class Balsa(Cluster):
-    name = "balsa"
-
-    def __init__(self, work, value, args):
-        super().__init__(work, value)
-        self.args = args
-
-    def command(self):
-        return ["env", "JAVA_OPTS=" + self.args.java_options, self.args.launcher, "server"]
-
-    def request(self, op, i):
-        if self.args.api == "grpc":
-            return super().request(op, i)
-        put = self.body(self.value) + ["-H", ":method: PUT"] if op == "put" else []
-        return put + [self.url(i) + "/v1/kv/" + KEY]
+def request(cluster, op, i, args):
+    """The arguments of h2load."""
+    if cluster.name == "balsa" and args.api == "v1":
+        put = body(cluster, args.value) + ["-H", ":method: PUT"] if op == "put" else []
+        return put + [cluster.url(i) + "/v1/kv/" + KEY]
+    message = b"\x0a" + varint(len(KEY)) + KEY.encode()
+    if op == "put":
+        message += b"\x12" + varint(len(args.value)) + args.value
+    frame = b"\x00" + len(message).to_bytes(4, "big") + message  # Not compressed.
+    return body(cluster, frame) + [
+        "-H", "content-type: application/grpc", "-H", "te: trailers",
+        cluster.url(i) + "/etcdserverpb.KV/" + ("Put" if op == "put" else "Range")]
 
 
 def varint(n):
@@ -160,14 +68,14 @@ def varint(n):
     return bytes(out + bytes([n]))
 
 
-def load(cluster, op, in_flight, seconds, work):
+def load(cluster, op, in_flight, seconds, args, work):
     """One run of h2load against the leader."""
     connections = max(1, min(50, in_flight // 8))
     streams = max(1, in_flight // connections)
     leader = cluster.leader()
     times = os.path.join(work, "times.tsv")
     command = ["h2load", "-c", str(connections), "-m", str(streams), "-t", "1", "-D", str(seconds),
-               "--log-file", times] + cluster.request(op, leader)
+               "--log-file", times] + request(cluster, op, leader, args)
     revision = cluster.revision(leader)
     cpu, machine, clock = cpu_seconds(cluster.processes), busy_seconds(), time.monotonic()
     before = os.times()
@@ -196,7 +104,7 @@ def load(cluster, op, in_flight, seconds, work):
         raise SystemExit("h2load: %s%s" % (out.stdout, out.stderr))
     answered = int(summary[1])
     data = int(re.search(r"\((\d+)\) data", out.stdout)[1])
-    if op == "get" and data < answered * len(cluster.value):
+    if op == "get" and data < answered * len(args.value):
         raise SystemExit("%s: %d responses carried only %d bytes" % (cluster.name, answered, data))
     if op == "put" and grew < answered:
         raise SystemExit("%s: revision grew by %d for %d answers" % (cluster.name, grew, answered))
@@ -237,16 +145,16 @@ def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     os.makedirs(args.work, exist_ok=True)
     work = tempfile.mkdtemp(prefix="compare-", dir=args.work)
-    value = os.urandom(args.value_bytes)
+    args.value = os.urandom(args.value_bytes)
     ops = args.ops.split(",")
-    clusters = [cluster for cluster in (Balsa(work, value, args), Etcd(work, value))
+    clusters = [cluster for cluster in (Balsa(work, args.launcher, args.java_options), Etcd(work))
                 if args.only in (None, cluster.name)]
     try:
         for cluster in clusters:
             print("%-6s elects a leader %.1f s after its start" % (cluster.name, cluster.start()))
         for cluster in clusters:
             for op in sorted({"put", *ops}, reverse=True):  # A get needs the key.
-                load(cluster, op, 256, args.jit, work)
+                load(cluster, op, 256, args.jit, args, work)
         for op in ops:
             for in_flight in args.in_flight.split(","):
                 measure(clusters, op, int(in_flight), args, work)
@@ -262,7 +170,7 @@ def measure(clusters, op, in_flight, args, work):
     runs = {cluster.name: [] for cluster in clusters}
     for i in range(args.rounds):
         for cluster in clusters if i % 2 == 0 else clusters[::-1]:
-            runs[cluster.name].append(load(cluster, op, in_flight, args.seconds, work))
+            runs[cluster.name].append(load(cluster, op, in_flight, args.seconds, args, work))
     median = lambda name, field: statistics.median(run[field] for run in runs[name])
     print("%s, %d bytes, %d in flight, %d rounds" % (op, args.value_bytes, in_flight, args.rounds))
     for name in runs:
