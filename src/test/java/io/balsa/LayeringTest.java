@@ -197,7 +197,7 @@ class LayeringTest {
           "bus",
           "client.link",
           "client.recipe",
-          "load.Load",
+          "load",
           "verticle.Turns",
           "verticle.trace.Traces",
           "verticle.peer.Frames");

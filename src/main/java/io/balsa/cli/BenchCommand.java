@@ -11,8 +11,8 @@ import io.balsa.load.Workload;
 import io.balsa.net.ForeignText;
 import io.balsa.net.Http2Client;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.NetClientOptions;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Locale;
@@ -160,8 +160,8 @@ final class BenchCommand implements Callable<Integer> {
     }
     ClientTls tls = connection.tls();
     Vertx vertx = Vertx.vertx();
-    HttpClientOptions http = Http2Client.options(tls.keys(), tls.trust());
-    try (Load load = new Load(vertx, http, plan, token)) {
+    NetClientOptions sockets = Http2Client.socketOptions(tls.keys(), tls.trust());
+    try (Load load = new Load(vertx, sockets, plan, token)) {
       return measure(load);
     } catch (CompletionException e) {
       throw new CommandException(ForeignText.of(e.getCause()));

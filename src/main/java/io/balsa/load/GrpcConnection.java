@@ -1,36 +1,54 @@
 package io.balsa.load;
 
 import io.balsa.data.Endpoint;
+import io.balsa.net.ConnectFailure;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.util.AsciiString;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClientAgent;
-import io.vertx.core.http.HttpClientConnection;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpConnectOptions;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.RequestOptions;
+import io.vertx.core.Promise;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.ConnectOptions;
+import io.vertx.core.net.NetClient;
+import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
- * One HTTP/2 connection for gRPC calls. The general gRPC client would take more of the processor
- * than the store does.
+ * One HTTP/2 connection for gRPC calls, without a client library: a general gRPC or HTTP client
+ * would use more CPU than the store does. Each call is a stream of its own; the calls of one turn
+ * of the event loop share a flush. Confined to the context that opened it.
  */
 final class GrpcConnection {
-  private static final int PREFIX_BYTES = 5; // Of a message: whether it is compressed, its length.
-  private static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
-  private static final CharSequence MESSAGE = HttpHeaders.createOptimized("grpc-message");
+  private static final int WINDOW_BYTES = 16 << 20; // So that flow control does not limit reads.
 
-  private final HttpClientConnection http;
+  private final ContextInternal context = ContextInternal.current();
+  private final Promise<GrpcConnection> opened = context.promise();
+  private final IntObjectMap<GrpcCall> calls = new IntObjectHashMap<>(); // By stream id.
   private final Endpoint endpoint;
   private final String token;
-  private volatile boolean isClosed;
+  private final FrameWriter writer = new FrameWriter(WINDOW_BYTES);
+  private final ChannelHandlerContext channel;
+  private int received; // Bytes of data since the last window update.
+  private boolean isFlushDue;
 
-  private GrpcConnection(HttpClientConnection http, Endpoint endpoint, String token) {
-    this.http = http;
+  private GrpcConnection(NetSocketInternal socket, Endpoint endpoint, String token) {
     this.endpoint = endpoint;
     this.token = token;
-    http.closeHandler(none -> isClosed = true).exceptionHandler(lost -> {}); // Its calls fail.
+    this.channel = socket.channelHandlerContext();
+    socket.exceptionHandler(this::broke).closeHandler(none -> closed());
+    channel.pipeline().addBefore(channel.name(), null, new Reader());
+    flushSoon();
   }
 
   /**
@@ -38,113 +56,211 @@ final class GrpcConnection {
    *
    * @param token of the user; null for none
    */
-  static Future<GrpcConnection> open(HttpClientAgent client, Endpoint endpoint, String token) {
+  static Future<GrpcConnection> open(NetClient client, Endpoint endpoint, String token) {
     return client
         .connect(
-            new HttpConnectOptions()
-                .setHost(endpoint.urlHost())
+            new ConnectOptions()
+                .setHost(endpoint.host())
                 .setPort(endpoint.port())
                 .setSsl(endpoint.tls()))
-        .map(http -> new GrpcConnection(http, endpoint, token));
+        .compose(
+            socket ->
+                new GrpcConnection((NetSocketInternal) socket, endpoint, token).opened.future());
   }
 
   /** What all calls of a method have in common. */
-  RequestOptions method(String path) {
-    RequestOptions options =
-        new RequestOptions()
-            .setMethod(HttpMethod.POST)
-            .setHost(endpoint.urlHost())
-            .setPort(endpoint.port())
-            .setSsl(endpoint.tls())
-            .setURI(path)
-            .putHeader("content-type", "application/grpc")
-            .putHeader("te", "trailers");
-    return token == null ? options : options.putHeader("token", token);
+  Http2Headers method(String path) {
+    Http2Headers headers =
+        new DefaultHttp2Headers()
+            .method(AsciiString.of("POST"))
+            .scheme(AsciiString.of(endpoint.tls() ? "https" : "http"))
+            .authority(AsciiString.of(endpoint.urlHost() + ":" + endpoint.port()))
+            .path(AsciiString.of(path))
+            .add(AsciiString.of("content-type"), AsciiString.of("application/grpc"))
+            .add(AsciiString.of("te"), AsciiString.of("trailers"));
+    return token == null ? headers : headers.add(AsciiString.of("token"), AsciiString.of(token));
   }
 
   /** Makes a call with one message each way; returns the answer. */
-  Future<Buffer> call(RequestOptions method, byte[] message) {
-    if (isClosed) { // Vert.x would log an error for each call.
-      return Future.failedFuture(endpoint + " has closed the connection");
-    }
-    return http.request(method)
-        .compose(request -> request.send(frame(message)))
-        .compose(response -> response.body().compose(body -> answer(response, body)));
-  }
-
-  private static Future<Buffer> answer(HttpClientResponse response, Buffer body) {
-    String failure = failure(response);
-    if (failure != null) {
-      return Future.failedFuture(failure);
-    }
-    return body.length() < PREFIX_BYTES || body.getInt(1) != body.length() - PREFIX_BYTES
-        ? Future.failedFuture("the response is not exactly one message")
-        : Future.succeededFuture(body.slice(PREFIX_BYTES, body.length()));
-  }
-
-  /** Why a call failed; null if it succeeded. */
-  private static String failure(HttpClientResponse response) {
-    String status = response.getTrailer(STATUS.toString());
-    String message = response.getTrailer(MESSAGE.toString());
-    if (status == null) { // An answer without a message has only headers.
-      status = response.getHeader(STATUS);
-      message = response.getHeader(MESSAGE);
-    }
-    if (status == null) {
-      return "HTTP status " + response.statusCode() + " without a gRPC status";
-    }
-    return status.equals("0") ? null : message == null ? "gRPC status " + status : message;
+  Future<byte[]> call(Http2Headers method, byte[] message) {
+    return send(method, message, null);
   }
 
   /** Begins a call that goes on; {@code messages} receives each message of the answer. */
-  Future<Void> open(RequestOptions method, byte[] message, Handler<Buffer> messages) {
-    return http.request(method)
-        .compose(
-            request -> {
-              request.exceptionHandler(closed -> {}); // It ends with the connection.
-              request.setChunked(true).write(frame(message));
-              return request.response();
-            })
-        .compose(
-            response -> {
-              String failure = response.getHeader(STATUS) == null ? null : failure(response);
-              if (failure != null) {
-                return Future.failedFuture(failure);
-              }
-              response.exceptionHandler(closed -> {}).handler(new Messages(messages));
-              return Future.succeededFuture();
-            });
+  Future<Void> open(Http2Headers method, byte[] message, Handler<byte[]> messages) {
+    return send(method, message, each -> context.dispatch(each, messages)).mapEmpty();
   }
 
-  private static Buffer frame(byte[] message) {
-    return Buffer.buffer(PREFIX_BYTES + message.length)
-        .appendByte((byte) 0)
-        .appendInt(message.length)
-        .appendBytes(message);
+  private Future<byte[]> send(Http2Headers method, byte[] message, Handler<byte[]> messages) {
+    if (!channel.channel().isActive()) {
+      return Future.failedFuture(closedReason());
+    }
+    Promise<byte[]> outcome = context.promise();
+    byte[] body =
+        ByteBuffer.allocate(GrpcCall.PREFIX_BYTES + message.length)
+            .put((byte) 0)
+            .putInt(message.length)
+            .put(message)
+            .array();
+    calls.put(writer.request(method, body, messages == null), new GrpcCall(outcome, messages));
+    flushSoon();
+    return outcome.future();
   }
 
-  /** Puts together what arrives in pieces. */
-  private static final class Messages implements Handler<Buffer> {
-    private final Handler<Buffer> then;
-    private Buffer rest = Buffer.buffer();
+  private void flushSoon() {
+    if (!isFlushDue) {
+      isFlushDue = true;
+      context.runOnContext(none -> flush());
+    }
+  }
 
-    Messages(Handler<Buffer> then) {
-      this.then = then;
+  private void flush() {
+    isFlushDue = false;
+    try {
+      ByteBuf frames = writer.take();
+      if (frames.isReadable()) {
+        channel.writeAndFlush(frames); // A failure closes the channel.
+      }
+    } catch (Http2Exception e) {
+      broke(e);
+    }
+  }
+
+  private void broke(Throwable failure) {
+    opened.tryFail(failure);
+    channel.close();
+    failAll(endpoint + " " + ConnectFailure.phrase(failure, endpoint.tls()));
+  }
+
+  private void closed() {
+    opened.tryFail("Connection was closed"); // As Vert.x says it, which ConnectFailure knows.
+    failAll(closedReason());
+  }
+
+  private void failAll(String reason) {
+    List<GrpcCall> lost = List.copyOf(calls.values());
+    calls.clear();
+    lost.forEach(call -> call.fail(reason));
+  }
+
+  private String closedReason() {
+    return endpoint + " has closed the connection";
+  }
+
+  /** Cuts what arrives into frames. */
+  private final class Reader extends ByteToMessageDecoder {
+    private final DefaultHttp2FrameReader reader = new DefaultHttp2FrameReader(false);
+    private final Frames frames = new Frames();
+
+    @Override
+    protected void decode(ChannelHandlerContext from, ByteBuf in, List<Object> none)
+        throws Http2Exception {
+      reader.readFrame(from, in, frames);
+      flushSoon(); // Most frames need an answer, or make room for a request.
     }
 
     @Override
-    public void handle(Buffer piece) {
-      Buffer all = rest.length() == 0 ? piece : rest.appendBuffer(piece);
-      int at = 0;
-      while (all.length() - at >= PREFIX_BYTES) {
-        int end = at + PREFIX_BYTES + all.getInt(at + 1);
-        if (end > all.length()) {
-          break;
+    protected void handlerRemoved0(ChannelHandlerContext from) {
+      reader.close();
+    }
+  }
+
+  /** Passes frames to the calls and to the writer. */
+  private final class Frames extends Http2FrameAdapter {
+    @Override
+    public void onSettingsRead(ChannelHandlerContext from, Http2Settings settings)
+        throws Http2Exception {
+      writer.settings(settings);
+      opened.tryComplete(GrpcConnection.this);
+    }
+
+    @Override
+    public void onPingRead(ChannelHandlerContext from, long data) {
+      writer.ping(data);
+    }
+
+    @Override
+    public void onWindowUpdateRead(ChannelHandlerContext from, int stream, int bytes) {
+      writer.allowed(stream, bytes);
+    }
+
+    /** A measurement cannot go on without new streams. */
+    @Override
+    public void onGoAwayRead(ChannelHandlerContext from, int last, long code, ByteBuf debug) {
+      channel.close();
+      closed();
+    }
+
+    @Override
+    public void onHeadersRead(
+        ChannelHandlerContext from, int stream, Http2Headers headers, int padding, boolean isLast) {
+      GrpcCall call = calls.get(stream);
+      if (call != null) {
+        call.headers(headers);
+        if (isLast) {
+          responseEnded(stream, call);
         }
-        then.handle(all.slice(at + PREFIX_BYTES, end));
-        at = end;
       }
-      rest = at == all.length() ? Buffer.buffer() : all.getBuffer(at, all.length());
+    }
+
+    @Override
+    public void onHeadersRead(
+        ChannelHandlerContext from,
+        int stream,
+        Http2Headers headers,
+        int dependency,
+        short weight,
+        boolean isExclusive,
+        int padding,
+        boolean isLast) {
+      onHeadersRead(from, stream, headers, padding, isLast);
+    }
+
+    @Override
+    public int onDataRead(
+        ChannelHandlerContext from, int stream, ByteBuf data, int padding, boolean isLast) {
+      int bytes = data.readableBytes() + padding;
+      received = replenish(0, received + bytes);
+      GrpcCall call = calls.get(stream);
+      if (call != null) {
+        call.data(data);
+        if (isLast) {
+          responseEnded(stream, call);
+        } else {
+          call.received = replenish(stream, call.received + bytes);
+        }
+      }
+      return bytes;
+    }
+
+    /** Sends a window update once half of a window is used; returns what is used then. */
+    private int replenish(int stream, int used) {
+      if (used < WINDOW_BYTES / 2) {
+        return used;
+      }
+      writer.allow(stream, used);
+      return 0;
+    }
+
+    private void responseEnded(int stream, GrpcCall call) {
+      if (call.isStream() || writer.isBlocked(stream)) {
+        writer.cancel(stream);
+      }
+      end(stream, "the stream ended without a gRPC status");
+    }
+
+    @Override
+    public void onRstStreamRead(ChannelHandlerContext from, int stream, long code) {
+      end(stream, "the stream was reset with HTTP/2 error " + code);
+    }
+
+    /** Forgets a call, which fails unless it has its outcome. */
+    private void end(int stream, String reason) {
+      GrpcCall call = calls.remove(stream);
+      if (call != null) {
+        writer.closed(stream);
+        call.fail(reason);
+      }
     }
   }
 }

@@ -2,9 +2,8 @@ package io.balsa.load;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.ProtoWriter;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.RequestOptions;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -14,8 +13,8 @@ final class KeyOperation implements Operation {
   private static final int FRAME_BYTES = 64;
 
   private final List<GrpcConnection> connections;
-  private final List<RequestOptions> puts;
-  private final List<RequestOptions> ranges;
+  private final List<Http2Headers> puts;
+  private final List<Http2Headers> ranges;
   private final LoadPlan plan;
   private final int readPercent;
   private final SplittableRandom random = new SplittableRandom();
@@ -60,8 +59,9 @@ final class KeyOperation implements Operation {
   /** The value begins with the time at which the write was due. */
   private byte[] put(Bytes key, long dueNanos) {
     byte[] value = new byte[plan.valueBytes()];
+    ByteBuffer longs = ByteBuffer.wrap(value);
     for (int at = 0; at + Long.BYTES <= value.length; at += Long.BYTES) {
-      ByteBuffer.wrap(value).putLong(at, at == 0 ? dueNanos : random.nextLong());
+      longs.putLong(at, at == 0 ? dueNanos : random.nextLong());
     }
     return new ProtoWriter(FRAME_BYTES + value.length)
         .bytes(2, Bytes.wrap(value))
@@ -70,8 +70,8 @@ final class KeyOperation implements Operation {
   }
 
   /** An answer without the key is shorter than a value. */
-  private static Future<Void> checkFound(Buffer answer, int valueBytes) {
-    return answer.length() > valueBytes + LoadPlan.PREFIX.length()
+  private static Future<Void> checkFound(byte[] answer, int valueBytes) {
+    return answer.length > valueBytes + LoadPlan.PREFIX.length()
         ? Future.succeededFuture()
         : Future.failedFuture("the key was not found");
   }

@@ -11,9 +11,9 @@ import io.balsa.net.ConnectFailure;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpClientAgent;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +38,7 @@ public final class Load implements AutoCloseable {
   private static final long IDLE_NANOS = 50_000_000;
 
   private final Vertx vertx;
-  private final HttpClientAgent client;
+  private final NetClient client;
   private final LoadPlan plan;
   private final int loops;
   private final List<Share> shares = new ArrayList<>();
@@ -53,12 +53,12 @@ public final class Load implements AutoCloseable {
   /**
    * Connects.
    *
-   * @param http how to connect
+   * @param sockets how to connect
    * @param token of the user; null for none
    */
-  public Load(Vertx vertx, HttpClientOptions http, LoadPlan plan, String token) {
+  public Load(Vertx vertx, NetClientOptions sockets, LoadPlan plan, String token) {
     this.vertx = vertx;
-    this.client = vertx.createHttpClient(http);
+    this.client = vertx.createNetClient(sockets);
     this.plan = plan;
     this.loops =
         Math.max(
@@ -91,7 +91,6 @@ public final class Load implements AutoCloseable {
   /** Writes every key once, for {@link Workload#GET} and {@link Workload#MIXED}. */
   public void fill() {
     int batch = Math.max(1, Math.min(FILL_KEYS_MAX, FILL_BYTES_MAX / (plan.valueBytes() + 1)));
-    GrpcConnection connection = shares.get(0).connections().get(0);
     ByteString value = ByteString.copyFrom(new byte[plan.valueBytes()]);
     for (int from = 0; from < plan.keys(); from += batch) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
@@ -104,13 +103,12 @@ public final class Load implements AutoCloseable {
                         .setValue(value)));
       }
       byte[] message = txn.build().toByteArray();
-      await(connection.call(connection.method("/etcdserverpb.KV/Txn"), message));
+      call("/etcdserverpb.KV/Txn", message);
     }
   }
 
   /** Deletes the keys of the plan, and those of its locks. */
   public void deleteKeys() {
-    GrpcConnection connection = shares.get(0).connections().get(0);
     for (int from = 0; from < plan.keys(); from += DELETE_KEYS_MAX) {
       int last = Math.min(plan.keys(), from + DELETE_KEYS_MAX) - 1;
       byte[] message =
@@ -122,8 +120,14 @@ public final class Load implements AutoCloseable {
                       .concat(ByteString.copyFromUtf8("0")))
               .build()
               .toByteArray();
-      await(connection.call(connection.method("/etcdserverpb.KV/DeleteRange"), message));
+      call("/etcdserverpb.KV/DeleteRange", message);
     }
+  }
+
+  private void call(String path, byte[] message) {
+    Share share = shares.get(0);
+    GrpcConnection connection = share.connections().get(0);
+    await(on(share.context(), () -> connection.call(connection.method(path), message)));
   }
 
   /**

@@ -46,7 +46,7 @@ final class LockOperation implements Operation {
       holders.add(
           connection
               .call(connection.method(LEASE), lease)
-              .map(answer -> new Holder(connection, id(answer.getBytes()))));
+              .map(answer -> new Holder(connection, id(answer))));
     }
     return Future.all(holders).map(all -> new LockOperation(plan, all.list()));
   }
@@ -68,7 +68,7 @@ final class LockOperation implements Operation {
         .call(
             connection.method(LOCK),
             LockRequest.newBuilder().setName(name).setLease(holder.lease()).build().toByteArray())
-        .compose(answer -> connection.call(connection.method(UNLOCK), unlock(answer.getBytes())))
+        .compose(answer -> connection.call(connection.method(UNLOCK), unlock(answer)))
         .onComplete(done -> idle.add(holder));
   }
 

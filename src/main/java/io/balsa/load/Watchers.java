@@ -5,7 +5,6 @@ import com.google.protobuf.WireFormat;
 import io.balsa.data.Bytes;
 import io.balsa.data.ProtoWriter;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,13 +44,13 @@ final class Watchers {
     result = counted;
   }
 
-  private void response(Buffer message) {
+  private void response(byte[] message) {
     if (result == null) {
       return;
     }
     try {
       each(
-          CodedInputStream.newInstance(message.getBytes()),
+          CodedInputStream.newInstance(message),
           EVENTS,
           event -> each(event, KEY_VALUE, item -> each(item, VALUE, this::value)));
     } catch (IOException e) {

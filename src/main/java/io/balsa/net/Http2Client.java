@@ -3,7 +3,9 @@ package io.balsa.net;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.TrustOptions;
+import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -30,5 +32,16 @@ public final class Http2Client {
       options.setTrustOptions(TrustOptions.wrap(trust));
     }
     return options;
+  }
+
+  /** The same for a client that speaks HTTP/2 itself. */
+  public static NetClientOptions socketOptions(KeyManagerFactory keys, TrustManagerFactory trust) {
+    HttpClientOptions http = options(keys, trust);
+    return new NetClientOptions()
+        .setUseAlpn(true)
+        .setApplicationLayerProtocols(List.of("h2"))
+        .setHostnameVerificationAlgorithm("HTTPS")
+        .setKeyCertOptions(http.getKeyCertOptions())
+        .setTrustOptions(http.getTrustOptions());
   }
 }

@@ -58,7 +58,8 @@ public final class ClientCalls {
   public static void main(String[] arguments) throws Exception {
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> end(failure));
     String[] endpoints = arguments[1].split(",");
-    Library library = arguments[0].equals("balsa") ? new Balsa(Vertx.vertx(), endpoints) : new Jetcd(endpoints);
+    Library library =
+        arguments[0].equals("balsa") ? new Balsa(Vertx.vertx(), endpoints) : new Jetcd(endpoints);
     for (int from = 0; from < KEYS.size(); from += 100) {
       List<String> keys = KEYS.subList(from, from + 100);
       CountDownLatch written = new CountDownLatch(keys.size());

@@ -82,7 +82,7 @@ class BenchCommandTest {
     List<Endpoint> endpoints = List.of(Endpoint.parse(member.url()).orElseThrow());
     LoadPlan plan = new LoadPlan(Workload.PUT, endpoints, 1, 1, 0, 0, 8, 0, 0, false, 0, 20);
 
-    try (Load load = new Load(vertx, Http2Client.options(null, null), plan, null)) {
+    try (Load load = new Load(vertx, Http2Client.socketOptions(null, null), plan, null)) {
       assertThatThrownBy(() -> load.run(progress -> {}))
           .hasCauseInstanceOf(IllegalArgumentException.class);
     }
