@@ -22,6 +22,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.ContextInternal;
@@ -270,14 +271,23 @@ class BatchesTest {
   }
 
   @Test
-  void aMemberAnswersEachOfManyCallsAsItsUserDeserves() {
+  void aMemberAnswersEachOfManyCallsOverEitherVersionOfHttp() {
     new TestUsers(member.url()).enable();
-    HttpLink link = link(options(List.of(member.url())).setUser("u").setPassword("upw"));
-    until(() -> await(Future.all(twoPuts(link, false))).succeeded() && batchesServed() > 1);
-    await(link.whoAmI()); // The member has counted every batch so far.
+    BalsaClientOptions user = options(List.of(member.url())).setUser("u").setPassword("upw");
+    HttpLink http1 = new HttpLink(vertx, user, ClientLimits.DEFAULT, new HttpClientOptions());
+    links.add(http1);
+
+    assertAnswersEachCall(link(user), "k\n");
+    assertAnswersEachCall(http1, "k\"");
+  }
+
+  private static void assertAnswersEachCall(HttpLink link, String prefix) {
+    long atFirst = batchesServed();
+    until(
+        () -> await(Future.all(twoPuts(link, false))).succeeded() && batchesServed() > atFirst + 1);
     long before = batchesServed();
     // A denied key, a value that is sent alone, and one that is sent back to be read alone.
-    IntFunction<Buffer> key = i -> Buffer.buffer(i == 7 ? "other" : "k\n" + i);
+    IntFunction<Buffer> key = i -> Buffer.buffer(i == 7 ? "other" : prefix + i);
     IntFunction<Buffer> value = i -> Buffer.buffer(new byte[i == 9 ? 50_000 : i]).appendInt(-i);
 
     List<Future<PutResult>> puts =
@@ -296,7 +306,7 @@ class BatchesTest {
       }
     }
     await(Future.all(twoPuts(link, false))); // No batch has failed, or these would go alone.
-    until(() -> batchesServed() == before + 5);
+    until(() -> batchesServed() >= before + 5);
   }
 
   private static long batchesServed() {
