@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -53,6 +54,7 @@ public final class ReplicaClient {
   private Answers.Header header;
   private int writeShare = Answers.ANY_NUMBER;
   private Future<Reply> ping; // Null before the first.
+  private Watch unannounced; // Takes probes. The replica learns of it with the first watch.
   private long nextNumber;
   private boolean isAbandoned;
 
@@ -142,6 +144,10 @@ public final class ReplicaClient {
       boolean needsLeader,
       Credentials by,
       Handler<WatchEvent> handler) {
+    if (unannounced != null) {
+      unannounced.credit(0);
+      unannounced = null;
+    }
     long number = ++nextNumber;
     watches.put(number, handler);
     enqueue(
@@ -152,6 +158,20 @@ public final class ReplicaClient {
                 number, keys, startRevision, previous, creditBytes, parts, needsLeader),
             by));
     return new Watch(number);
+  }
+
+  /**
+   * Lets the replica dispatch new revisions at the pace of this event loop. Only for a loop whose
+   * handlers never wait for a client; see {@link WatchEvent.Probe}.
+   */
+  public void answerProbes() {
+    Watch all = new Watch(WatchEvent.Probe.WATCH);
+    ContextInternal loop = (ContextInternal) context;
+    Runnable answer = () -> loop.dispatch(none -> all.credit(0));
+    // Unlike a task, a timer runs only after the writes and flushes that the events have caused.
+    watches.put(
+        all.number, probe -> loop.nettyEventLoop().schedule(answer, 0, TimeUnit.NANOSECONDS));
+    unannounced = all;
   }
 
   /** Completes when the replica has shown that it runs. Callers share the question under way. */

@@ -12,6 +12,7 @@ public record EventLoopState(
     ReplicaClient replica,
     CallAdmission admission,
     ResponsePool responses,
+    EncodedEvents encoded,
     ClientConnections connections,
     OpenStreams streams) {
   /** The state of an event loop without calls. Call it in a verticle: its timers end with that. */
@@ -20,7 +21,14 @@ public record EventLoopState(
     long idleMillis = options.timeouts().idleMillis();
     ResponsePool responses = new ResponsePool(memory);
     ClientConnections connections = new ClientConnections(idleMillis);
-    vertx.setPeriodic(ResponsePool.CHECK_MILLIS, none -> responses.check(System.nanoTime()));
+    EncodedEvents encoded = new EncodedEvents(responses);
+    replica.answerProbes();
+    vertx.setPeriodic(
+        ResponsePool.CHECK_MILLIS,
+        none -> {
+          responses.check(System.nanoTime());
+          encoded.clear();
+        });
     vertx.setPeriodic(
         Math.max(1, idleMillis / ClientConnections.CHECKS_PER_TIMEOUT),
         none -> connections.check());
@@ -31,6 +39,7 @@ public record EventLoopState(
         new CallAdmission(
             options.inFlight().maxRequests(), options.inFlight().maxWatches(), memory),
         responses,
+        encoded,
         connections,
         new OpenStreams(memory.streams.used, memory.streams.max, memory.loops));
   }

@@ -22,6 +22,7 @@ public final class ResponsePool {
   static final long CHECK_MILLIS = 1_000;
 
   private static final int BULK_SHARE = 4; // The rest of the streams' room is for short messages.
+  private static final int ENCODED_SHARE = 16;
   private static final long STALLED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   private record WaitingAnswer(long bytes, Runnable step) {}
@@ -117,6 +118,12 @@ public final class ResponsePool {
 
   void fill(long bytes) {
     streamingBytes += bytes;
+  }
+
+  /** What {@link EncodedEvents} may keep: a part of the streams' room, while they leave it free. */
+  long encodedBytesMax() {
+    long bytesMax = memory.streamingBytesMax();
+    return Math.max(0, Math.min(bytesMax / ENCODED_SHARE, bytesMax - streamingBytes));
   }
 
   /** Whether streams buffer more than half of what they may. */

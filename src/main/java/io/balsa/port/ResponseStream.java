@@ -57,7 +57,12 @@ public final class ResponseStream {
    * called when it may be.
    */
   public boolean hasRoomFor(long bytes) {
-    long own = bufferedBytes();
+    return hasRoomBehind(0, bytes);
+  }
+
+  /** The same behind so many bytes that are about to be sent, to put both into one message. */
+  public boolean hasRoomBehind(long unsentBytes, long bytes) {
+    long own = bufferedBytes() + unsentBytes;
     boolean isShort = own + bytes <= (own == 0 ? FIRST_BYTES_MAX : SHORT_BYTES_MAX);
     return !isClosed
         && own < BUFFERED_BYTES_MAX

@@ -3,10 +3,11 @@
  * client. The APIs ({@code io.balsa.api}) know protocols; they decide neither what is admitted nor
  * how much is buffered.
  *
- * <p>Each event loop has one {@link io.balsa.port.EventLoopState} with three parts. {@link
+ * <p>Each event loop has one {@link io.balsa.port.EventLoopState} with four parts. {@link
  * io.balsa.port.CallAdmission} admits or refuses what comes in. {@link io.balsa.port.ResponsePool}
  * makes what goes out wait for room. {@link io.balsa.port.ClientConnections} pings clients and
- * times them out. Each client stream with watches has a {@link io.balsa.port.WatchPump}. Calls are
+ * times them out. {@link io.balsa.port.EncodedEvents} lets watches share the encoding of a
+ * revision. Each client stream with watches has a {@link io.balsa.port.WatchPump}. Calls are
  * counted for each loop; bytes come from {@link io.balsa.port.PortMemory}, the port's half of the
  * request, answer and watch shares of the member's memory budget. Limits that need Netty are in
  * {@code io.balsa.port.netty}.
@@ -57,6 +58,8 @@
  *       <td>a read waits and comes in parts, or is refused if it cannot; a write never is</td></tr>
  *   <tr><td>unread answers of batches: half of the answer bytes</td><td>{@code CarriedCalls}</td>
  *       <td>the heap</td><td>calls are sent back to come alone</td></tr>
+ *   <tr><td>encoded revisions: 1/16 of the streams' room, while that is free</td>
+ *       <td>{@code EncodedEvents}</td><td>the heap</td><td>nothing</td></tr>
  *   <tr><td>256 KiB of unread events per watch</td><td>{@code WatchPump}</td><td>the heap</td>
  *       <td>the watch pauses; after some seconds it is resumed from the history, or ends as slow
  *       </td></tr>

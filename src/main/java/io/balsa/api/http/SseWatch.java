@@ -5,6 +5,7 @@ import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.WatchEvent;
+import io.balsa.port.EncodedEvents;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.PumpedWatch;
 import io.balsa.port.ResponseStream;
@@ -43,6 +44,14 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   // No length is announced. With this the pump notices when a reopened watch lacks previous items.
   private static final ChangeBytes PREVIOUS_ITEMS =
       (change, valueLength, previousLength) -> change.previous() == null ? 0 : 1;
+  private static final EncodedEvents.Form WHOLE =
+      changed -> {
+        JsonText whole = new JsonText();
+        whole.raw(id(changed.revision()));
+        changes(whole, changed, true, true);
+        whole.raw("\n");
+        return whole.take().getBytes();
+      };
 
   private final JsonText text = new JsonText();
   private final EventLoopState loop;
@@ -156,10 +165,25 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
   }
 
   private void changes(WatchEvent.Changes changes) {
-    // Some clients take an id at once: that of an event which may be cut short comes last.
-    boolean isPart = changes instanceof WatchEvent.Part;
-    if (!(changes instanceof WatchEvent.Part part) || part.offset() == 0) {
-      text.raw((isPart ? "" : id(changes.revision())) + "event: change\ndata: ");
+    if (changes instanceof WatchEvent.Part part) {
+      changes(text, part, part.offset() == 0, part.completes());
+      // Some clients take an id at once: that of an event which may be cut short comes last.
+      if (part.completes()) {
+        text.raw(id(part.revision()) + "\n");
+      }
+      sendText();
+    } else {
+      byte[] event = loop.encoded().of((WatchEvent.Changed) changes, WHOLE);
+      out.send(buffer -> buffer.appendBytes(event));
+    }
+    unwrittenBytes += changes.bytes();
+  }
+
+  /** Writes the type and data of an event, or the piece of them that has these changes. */
+  private static void changes(
+      JsonText text, WatchEvent.Changes changes, boolean isFirst, boolean isLast) {
+    if (isFirst) {
+      text.raw("event: change\ndata: ");
       text.object();
       text.number("revision", changes.revision());
       text.array("changes");
@@ -167,13 +191,11 @@ final class SseWatch extends PumpedWatch implements WatchPump.Outlet, ResponseSt
     for (Change change : changes.changes()) {
       ItemJson.write(text, change);
     }
-    if (!pump.isWithinRevision(this)) {
+    if (isLast) {
       text.endArray();
       text.endObject();
-      text.raw("\n" + (isPart ? id(changes.revision()) : "") + "\n");
+      text.raw("\n");
     }
-    sendText();
-    unwrittenBytes += changes.bytes();
   }
 
   private void lastEvent(WatchEvent event) {

@@ -238,6 +238,9 @@ public final class Replica {
     hashes.step();
 
     watches.poll(state.store().revision());
+    if (proposals.defer(watches.isBehind(), state.nowNanos())) {
+      propose();
+    }
     applier.tellPeers();
     answers.send(header(), proposals.writeShare(), out);
     unanswered.sent();

@@ -85,6 +85,21 @@ public sealed interface WatchEvent {
    */
   record Progress(long watch, long revision, boolean complete) implements WatchEvent {}
 
+  /**
+   * Asks an owner of watches to answer when it has passed on all earlier events, as far as its
+   * clients take them. The answer is a credit for {@link #WATCH}. An owner gets no probe before its
+   * first such credit.
+   */
+  record Probe() implements WatchEvent {
+    /** The number of no watch. */
+    public static final long WATCH = Long.MIN_VALUE;
+
+    @Override
+    public long watch() {
+      return WATCH;
+    }
+  }
+
   /** The start revision is compacted; ends the watch. */
   record Compacted(long watch, long compactRevision) implements WatchEvent {}
 

@@ -51,8 +51,8 @@ final class Dispatcher {
    * Goes on as far as the effort allows.
    *
    * @param serve gives a group its changes of {@link #revision}; false if it must be called again
-   *     when missing values are there
-   * @return false if a group waits for values
+   *     later, as when values are missing
+   * @return false if a group waits
    */
   boolean dispatch(PollEffort effort, Predicate<WatchGroup> serve) {
     while (hasWork() && effort.isLeft()) {

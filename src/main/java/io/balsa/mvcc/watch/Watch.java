@@ -35,6 +35,10 @@ final class Watch {
   long reservedBytes; // For its next delivery.
   int smallBytes; // The oldest of both, which count in the reserve for small deliveries.
 
+  // For pacing.
+  int round; // Of its last dispatched revision.
+  long roundBytes; // Dispatched in that round.
+
   // For its group.
   WatchGroup group;
   Watch before;

@@ -36,7 +36,9 @@ public final class Watches {
   private static final long TURN_BYTES = 128 * 1024;
   private static final int TURN_STEPS = 4096;
   // The heap of a watch without its keys, with its group and a caller's record of it.
-  private static final long WATCH_BYTES = 544;
+  private static final long WATCH_BYTES = 560;
+  // So many revisions may wait for dispatch: the next writes are replicated in the meantime.
+  private static final int BACKLOG_REVISIONS_MAX = 16;
 
   /** An event for the client that has opened its watch. */
   public record Delivery(Object owner, WatchEvent event) {}
@@ -52,6 +54,7 @@ public final class Watches {
   private final WatchLimits limits;
   private final EventPool pool;
   private final Map<Object, Map<Long, Watch>> owners = new LinkedHashMap<>();
+  private final Pacing pacing = new Pacing();
   private final WatchIndex index = new WatchIndex();
   private final Set<Watch> lagging = new LinkedHashSet<>();
   private final Set<Watch> shortOfValues = new LinkedHashSet<>(); // Lagging too; they come first.
@@ -65,6 +68,7 @@ public final class Watches {
   private long nowNanos;
   private RevisionCursor.Corrupt corrupt; // The one found last; null for none.
   private boolean waiting; // For values that were missing at the last poll.
+  private boolean isBehind;
   private List<Delivery> deliveries = new ArrayList<>(); // For the next poll to return.
 
   /** No watches yet, and no bound on their memory. */
@@ -149,9 +153,14 @@ public final class Watches {
 
   /**
    * The client has taken {@code bytes}: they are free, and the watch may deliver as many more. An
-   * unknown watch, which may have ended, is ignored.
+   * unknown watch, which may have ended, is ignored. Also takes the answer to a {@link
+   * WatchEvent.Probe}.
    */
   public void credit(Object owner, long watch, long bytes) {
+    if (watch == WatchEvent.Probe.WATCH) {
+      pacing.answered(owner);
+      return;
+    }
     Watch found = find(owner, watch);
     if (found == null) {
       return;
@@ -176,6 +185,7 @@ public final class Watches {
 
   /** Closes all watches of the owner; how many there were. */
   public int closeAll(Object owner) {
+    pacing.forget(owner);
     Map<Long, Watch> watches = owners.get(owner);
     if (watches == null) {
       return 0;
@@ -221,6 +231,7 @@ public final class Watches {
   /** Sets the time from which waits count that begin now. */
   public void setTime(long nanos) {
     nowNanos = nanos;
+    pacing.setTime(nanos);
   }
 
   /**
@@ -246,7 +257,7 @@ public final class Watches {
 
   /** Whether a {@link #poll} has something to look at. */
   public boolean hasWork() {
-    return dispatcher.hasWork()
+    return (dispatcher.hasWork() && !pacing.isPaused())
         || !lagging.isEmpty()
         || !shortOfValues.isEmpty()
         || !deliveries.isEmpty()
@@ -262,6 +273,15 @@ public final class Watches {
   public long nextRevision() {
     long dispatched = dispatcher.completeRevision() + 1;
     return cursors.isEmpty() ? dispatched : Math.min(dispatched, cursors.firstKey());
+  }
+
+  /**
+   * Whether the last poll has left a backlog of new revisions because the member cannot deliver
+   * them as fast as they come. Watches that wait for their clients or read the history do not
+   * count.
+   */
+  public boolean isBehind() {
+    return isBehind;
   }
 
   /** Whether the last poll has found values missing. */
@@ -282,6 +302,7 @@ public final class Watches {
    */
   public List<Delivery> poll(long bytesMax) {
     waiting = false;
+    isBehind = false;
     if (size == 0) {
       skipToPresent();
     } else {
@@ -289,8 +310,10 @@ public final class Watches {
       pool.admit(this::lag);
       // Neither those behind nor those up to date may starve the others.
       catchUp(bytesMax / 2);
-      PollEffort effort = new PollEffort(POLL_STEPS, bytesMax);
-      waiting |= !dispatcher.dispatch(effort, group -> serve(group, effort));
+      dispatch(bytesMax);
+    }
+    if (!hasBacklog()) {
+      pacing.caughtUp();
     }
     if (deliveries.isEmpty()) {
       return List.of();
@@ -404,9 +427,18 @@ public final class Watches {
 
   /** Reserves room for a delivery of this revision; if there is none, the watch waits for it. */
   private boolean makeRoom(Watch watch, long revision, long bytes) {
-    if (watch.credit > 0 && pool.reserve(watch, bytes)) {
-      return true;
+    boolean hasRoom = reserve(watch, bytes);
+    if (!hasRoom) {
+      awaitRoom(watch, revision, bytes);
     }
+    return hasRoom;
+  }
+
+  private boolean reserve(Watch watch, long bytes) {
+    return watch.credit > 0 && pool.reserve(watch, bytes);
+  }
+
+  private void awaitRoom(Watch watch, long revision, long bytes) {
     if (watch.state == State.LIVE) {
       watch.waitsSinceNanos = nowNanos;
     }
@@ -418,7 +450,6 @@ public final class Watches {
       watch.state = State.STALLED;
       stalled.add(watch);
     }
-    return false;
   }
 
   private void deliver(Watch watch, WatchEvent.Changes changes) {
@@ -556,7 +587,24 @@ public final class Watches {
 
   // ---- Watches that are up to date
 
-  /** Gives the watches of a group the dispatched revision; false if some wait for values. */
+  private void dispatch(long bytesMax) {
+    PollEffort effort = new PollEffort(POLL_STEPS, bytesMax);
+    boolean lacksValues =
+        !pacing.isPaused()
+            && !dispatcher.dispatch(effort, group -> serve(group, effort))
+            && !pacing.isPaused();
+    waiting |= lacksValues;
+    isBehind = !lacksValues && hasBacklog();
+  }
+
+  private boolean hasBacklog() {
+    return store.revision() - dispatcher.completeRevision() > BACKLOG_REVISIONS_MAX;
+  }
+
+  /**
+   * Gives the watches of a group the dispatched revision; false if some wait for values or for the
+   * end of a pause.
+   */
   private boolean serve(WatchGroup group, PollEffort effort) {
     boolean plain = serve(group, false, effort);
     return serve(group, true, effort) && plain;
@@ -583,7 +631,12 @@ public final class Watches {
         lag(watch);
         continue;
       }
-      if (!makeRoom(watch, revision, bytes)) {
+      if (!reserve(watch, bytes)) {
+        if (pacing.shouldPause(watch, pool.usedBytes())) {
+          pacing.pause(owners.keySet(), this::probe);
+          return false;
+        }
+        awaitRoom(watch, revision, bytes);
         watch.found = found;
         continue;
       }
@@ -600,8 +653,13 @@ public final class Watches {
       } else {
         watch.next = revision + 1;
         deliver(watch, new WatchEvent.Changed(watch.id, revision, changes, bytes));
+        pacing.dispatched(watch, bytes);
       }
     }
     return true;
+  }
+
+  private void probe(Object owner) {
+    deliveries.add(new Delivery(owner, new WatchEvent.Probe()));
   }
 }

@@ -9,6 +9,10 @@
  * large revision is matched, measured and loaded in steps. It comes in parts to a watch that takes
  * parts; any other gets it whole, which suits only a watch of one key.
  *
+ * <p>Dispatch of new revisions keeps the pace of the event loops that deliver them, but never of a
+ * client: see {@code Pacing}. If revisions come faster, {@link
+ * io.balsa.mvcc.watch.Watches#isBehind} tells the caller to slow down writes.
+ *
  * <p>Pure and single-threaded, on the store's thread. The caller opens and closes watches, gives
  * credit as clients take what was sent, and calls {@link io.balsa.mvcc.watch.Watches#poll} after
  * applying commands, again while {@link io.balsa.mvcc.watch.Watches#hasWork}.

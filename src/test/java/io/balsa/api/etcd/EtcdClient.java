@@ -67,7 +67,7 @@ public final class EtcdClient implements AutoCloseable {
     return await(putSoon(key, value));
   }
 
-  Future<Long> putSoon(String key, String value) {
+  public Future<Long> putSoon(String key, String value) {
     return kv.put(PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build())
         .map(put -> put.getHeader().getRevision());
   }

@@ -21,7 +21,9 @@ import java.util.concurrent.ThreadLocalRandom;
 final class EtcdWatch extends PumpedWatch {
   private static final long HEAP_BYTES = 256; // With its source, without its keys.
   private static final long NO_TIMER = -1; // Vert.x counts from 0.
-  private static final int PAST_REVISIONS_MAX = 1_000; // In one response. As etcd.
+  private static final int REVISIONS_MAX = 1_000; // In one response. As etcd.
+  // Of a response with several revisions. As much as a stream buffers; too short for fragments.
+  private static final int BATCH_BYTES_MAX = 64 << 10;
   private static final int FRAGMENT_OVERHEAD_BYTES = 512 << 10; // Beside a request. As etcd.
   // The longest list of events in one message; protobuf allows 2 GiB.
   private static final long EVENT_BYTES_MAX = Integer.MAX_VALUE - WatchSession.HEAD_BYTES;
@@ -40,7 +42,6 @@ final class EtcdWatch extends PumpedWatch {
   private final int unwanted;
   private boolean isNoticeDue; // The next progress is for the client.
   private boolean isBusy; // There were events since the timer's last turn.
-  private long pastRevision; // Events up to it happened before the watch had caught up.
   private long partBytes; // Sent of the large revision under way.
 
   EtcdWatch(
@@ -105,17 +106,39 @@ final class EtcdWatch extends PumpedWatch {
 
   // ---- Changes
 
-  /** As in etcd, past revisions come in one response as far as they fit, new ones each alone. */
+  /** Revisions that are queued together go into one response, as far as they fit. */
   private void changed(WatchEvent.Changed first) {
-    List<WatchEvent.Changed> together = new ArrayList<>();
+    List<byte[]> revisions = new ArrayList<>();
+    long revision = 0;
     long bytes = 0;
+    int length = 0;
     for (WatchEvent.Changed next = first; next != null; ) {
-      together.add(next);
+      byte[] events = session.service.events(next, unwanted);
+      revisions.add(events);
+      revision = next.revision();
       bytes += next.bytes();
-      next = together.size() < PAST_REVISIONS_MAX ? pollPast(bytes) : null;
+      length += events.length;
+      next = revisions.size() < REVISIONS_MAX ? pollNext(bytes) : null;
     }
-    byte[] events = session.service.events(together, unwanted);
-    long revision = together.get(together.size() - 1).revision();
+    if (revisions.size() == 1) {
+      sendRevision(revision, revisions.get(0));
+    } else if (length > 0) {
+      ProtoWriter out = new ProtoWriter(WatchSession.HEAD_BYTES + length);
+      for (int i = revisions.size() - 1; i >= 0; i--) {
+        out.raw(revisions.get(i));
+      }
+      call.send(response(revision, out, false));
+    }
+    session.pump.acknowledge(this, bytes);
+  }
+
+  private WatchEvent.Changed pollNext(long bytes) {
+    return session.pump.pollIf(
+        this,
+        next -> bytes + next.bytes() <= BATCH_BYTES_MAX && call.hasRoomBehind(bytes, next.bytes()));
+  }
+
+  private void sendRevision(long revision, byte[] events) {
     int bytesMax =
         fragment
             ? call.loop().options().request().maxBytes()
@@ -128,12 +151,6 @@ final class EtcdWatch extends PumpedWatch {
       call.send(response(revision, some, end < events.length));
       start = end;
     }
-    session.pump.acknowledge(this, bytes);
-  }
-
-  private WatchEvent.Changed pollPast(long bytes) {
-    return session.pump.pollIf(
-        this, next -> next.revision() <= pastRevision && call.hasRoomFor(bytes + next.bytes()));
   }
 
   /**
@@ -173,15 +190,18 @@ final class EtcdWatch extends PumpedWatch {
   }
 
   private ProtoWriter response(long revision, byte[] events, boolean isFragment) {
-    isBusy = true;
     ProtoWriter out = new ProtoWriter(WatchSession.HEAD_BYTES + events.length);
-    return call.withHeader(out.raw(events).bool(7, isFragment).number(2, id), revision);
+    return response(revision, out.raw(events), isFragment);
+  }
+
+  private ProtoWriter response(long revision, ProtoWriter events, boolean isFragment) {
+    isBusy = true;
+    return call.withHeader(events.bool(7, isFragment).number(2, id), revision);
   }
 
   // ---- Progress
 
   private void progress(WatchEvent.Progress report) {
-    pastRevision = report.revision();
     if (!isCreated) {
       isCreated = true;
       call.send(session.created(report.revision(), id));

@@ -7,16 +7,13 @@ import io.balsa.data.ProtoWriter;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.ChangeBytes;
 import io.balsa.mvcc.command.WatchEvent;
+import io.balsa.port.EncodedEvents;
 import io.balsa.port.EventLoopState;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
-/**
- * The service {@code etcdserverpb.Watch}. Each call is a {@link WatchSession}.
- *
- * <p>Changes that many watches see are encoded once: the replica gives the same list to all watches
- * of the same keys, and the encoded form of the newest lists is kept here.
- */
+/** The service {@code etcdserverpb.Watch}. Each call is a {@link WatchSession}. */
 public final class WatchService {
   public static final String WATCH = "/etcdserverpb.Watch/Watch";
 
@@ -25,13 +22,13 @@ public final class WatchService {
 
   static final int NO_DELETE = 2;
 
-  private static final int KEPT = 128; // A power of two.
-  private static final int KEPT_BYTES_MAX = 4 << 10;
+  // One for each combination of the filters.
+  private static final List<EncodedEvents.Form> FORMS =
+      IntStream.rangeClosed(0, NO_PUT | NO_DELETE)
+          .<EncodedEvents.Form>mapToObj(unwanted -> changed -> write(changed, unwanted))
+          .toList();
 
   private final EventLoopState loop;
-  private final Written[] kept = new Written[KEPT]; // By revision.
-
-  private record Written(List<Change> changes, int unwanted, byte[] events) {}
 
   public WatchService(EventLoopState loop) {
     this.loop = loop;
@@ -41,47 +38,15 @@ public final class WatchService {
     methods.put(WATCH, call -> new WatchSession(loop, this, call));
   }
 
-  /** The encoded events of several revisions, which are past: few other watches need them too. */
-  byte[] events(List<WatchEvent.Changed> past, int unwanted) {
-    if (past.size() == 1) {
-      return events(past.get(0), unwanted);
-    }
-    long bytes = 0;
-    for (WatchEvent.Changed changed : past) {
-      bytes += changed.bytes();
-    }
-    ProtoWriter out = new ProtoWriter(Math.toIntExact(bytes));
-    for (int i = past.size() - 1; i >= 0; i--) {
-      write(out, past.get(i).changes(), unwanted);
-    }
-    return out.toArray();
-  }
-
-  /** The encoded events of a revision, without those that are filtered out. */
+  /** The encoded events of a revision, without those that are filtered out. Shared. */
   byte[] events(WatchEvent.Changed changed, int unwanted) {
-    int place = (int) changed.revision() & KEPT - 1;
-    Written written = kept[place];
-    if (written != null
-        && written.changes() == changed.changes()
-        && written.unwanted() == unwanted) {
-      return written.events();
-    }
-    byte[] events = write(changed, unwanted);
-    if (events.length <= KEPT_BYTES_MAX && changed.bytes() <= 2 * KEPT_BYTES_MAX) {
-      kept[place] = new Written(changed.changes(), unwanted, events);
-    }
-    return events;
+    return loop.encoded().of(changed, FORMS.get(unwanted));
   }
 
   /** The encoded events of some changes, without those that are filtered out. */
   static byte[] write(WatchEvent.Changes changed, int unwanted) {
     List<Change> changes = changed.changes();
     ProtoWriter out = new ProtoWriter(Math.toIntExact(changed.bytes()));
-    write(out, changes, unwanted);
-    return out.toArray();
-  }
-
-  private static void write(ProtoWriter out, List<Change> changes, int unwanted) {
     for (int i = changes.size() - 1; i >= 0; i--) {
       Change change = changes.get(i);
       if (isWanted(change, unwanted)) {
@@ -93,6 +58,7 @@ public final class WatchService {
         out.bool(1, change.deletion()).message(11, before);
       }
     }
+    return out.toArray();
   }
 
   private static boolean isWanted(Change change, int unwanted) {

@@ -114,6 +114,11 @@ public abstract class StreamCall extends EtcdCall
     return output.hasRoomFor(bytes);
   }
 
+  /** See {@link ResponseStream#hasRoomBehind}. */
+  public final boolean hasRoomBehind(long unsentBytes, long bytes) {
+    return output.hasRoomBehind(unsentBytes, bytes);
+  }
+
   /** Sends a message. Without effect if the call has ended. */
   public final void send(ProtoWriter message) {
     output.send(out -> append(out, message));

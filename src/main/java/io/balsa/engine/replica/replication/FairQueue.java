@@ -71,11 +71,21 @@ final class FairQueue<T> {
   }
 
   void add(Client client, T item) {
+    open(client);
+    enqueue(client, item);
+  }
+
+  /** Counts an item as open ahead of its {@link #enqueue}. */
+  void open(Client client) {
     Line<T> line = lines.computeIfAbsent(client, none -> new Line<>());
     line.open++;
     open++;
     line.peak = Math.max(line.peak, line.open);
     line.hasAdded = true;
+  }
+
+  void enqueue(Client client, T item) {
+    Line<T> line = lines.get(client);
     line.items.add(item);
     if (line.items.size() == 1) { // It is not the one whose turn it is: that has more.
       giveTurn(line);

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -137,6 +138,8 @@ public final class Proposals {
   private record Own(Bytes payload, ConfChange change) {}
 
   private static final long NUMBERS_SKIPPED_MAX = 1L << 40;
+  private static final long DEFERRED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  private static final int DEFERRED_SHARE = 4; // At most this part of a proposal's timeout.
 
   private final long self;
   private final RandomGenerator random;
@@ -145,12 +148,15 @@ public final class Proposals {
   private final SentProposals sent;
   // Refused by the present leader, which would refuse them again.
   private final ArrayDeque<Pending> held = new ArrayDeque<>();
+  private final ArrayDeque<Pending> deferred = new ArrayDeque<>(); // Open, but not yet waiting.
   private final List<Own> own = new ArrayList<>();
   private Map<Long, Trace> traces = Map.of(); // Of what was sent last, by number.
 
   private long bytes;
   private long indexBytes;
   private long keptBytes;
+  private boolean isDeferring;
+  private long deferredUntilNanos; // The earliest limit of those that are deferred.
   private long nextNumber;
   private long ownChangeNumber; // Of the last own configuration change that was sent.
 
@@ -208,11 +214,49 @@ public final class Proposals {
         || (ofClients && sent.hasRoom() && !(again.isEmpty() && waiting.isEmpty()));
   }
 
+  /** Adds a client's proposal, which may be {@linkplain #defer deferred}. */
   public void add(Pending pending) {
+    if (!isDeferring) {
+      addUrgent(pending);
+      return;
+    }
+    long timeoutNanos = pending.deadlineNanos - pending.sinceNanos;
+    long until = pending.sinceNanos + Math.min(DEFERRED_NANOS_MAX, timeoutNanos / DEFERRED_SHARE);
+    if (deferred.isEmpty() || until - deferredUntilNanos < 0) {
+      deferredUntilNanos = until;
+    }
+    count(pending);
+    waiting.open(pending.caller.client());
+    deferred.add(pending);
+  }
+
+  /** Adds a client's proposal that is never deferred. */
+  public void addUrgent(Pending pending) {
+    count(pending);
+    waiting.add(pending.caller.client(), pending);
+  }
+
+  private void count(Pending pending) {
     bytes += pending.bytes();
     indexBytes += pending.cost.indexBytes();
     keptBytes += pending.keptBytes();
-    waiting.add(pending.caller.client(), pending);
+  }
+
+  /**
+   * Sets whether new proposals are deferred, which slows down their clients. They are released
+   * together and in order: when that is no longer wanted, or one has waited for a second or a
+   * quarter of its timeout.
+   *
+   * @return whether some were released, and should be sent
+   */
+  public boolean defer(boolean isWanted, long nowNanos) {
+    isDeferring = isWanted;
+    if (deferred.isEmpty() || (isWanted && nowNanos - deferredUntilNanos < 0)) {
+      return false;
+    }
+    deferred.forEach(pending -> waiting.enqueue(pending.caller.client(), pending));
+    deferred.clear();
+    return true;
   }
 
   /**
@@ -380,7 +424,7 @@ public final class Proposals {
   /** Takes out those that meet the condition. A proposal that was sent may yet be applied. */
   public List<Pending> takeIf(Predicate<Pending> condition) {
     List<Pending> taken = sent.removeIf(condition);
-    for (ArrayDeque<Pending> queue : List.of(held, again)) {
+    for (ArrayDeque<Pending> queue : List.of(held, again, deferred)) {
       queue.removeIf(pending -> condition.test(pending) && taken.add(pending));
     }
     taken.addAll(waiting.pollIf(condition));

@@ -79,12 +79,7 @@ public final class Admission {
           : add(asked, change.command(), Cost.NONE, null);
     }
     if (request instanceof Request.Auth auth) {
-      return add(
-          asked,
-          Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())),
-          Cost.NONE,
-          null,
-          null);
+      return add(asked, Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())), null);
     }
     if (request instanceof Request.MemberAdd member) {
       return addMember(asked, member);
@@ -254,7 +249,7 @@ public final class Admission {
 
   private Reply change(ClientRequest asked, OperationType type, MemberInfo about, boolean force) {
     Bytes payload = Envelope.encode(new Envelope.Change(about, force));
-    return add(asked, payload, Cost.NONE, ConfChange.of(type, about.id()), null);
+    return add(asked, payload, ConfChange.of(type, about.id()));
   }
 
   private Reply add(ClientRequest asked, Command command, Cost cost, WriteKind kind) {
@@ -268,7 +263,13 @@ public final class Admission {
       return refusal; // Under overload, nothing is encoded.
     }
     Bytes payload = Envelope.encode(new Envelope.KeyValueCommand(command, inLog(asked.by())));
-    return add(asked, payload, cost, null, kind);
+    Proposals.Pending pending = pending(asked, payload, cost, null, kind);
+    if (command instanceof Command.LeaseKeepAlive) {
+      proposals.addUrgent(pending); // A lease must not expire because watchers are behind.
+    } else {
+      proposals.add(pending);
+    }
+    return null;
   }
 
   /** The user for the log; most clusters have none. */
@@ -276,22 +277,25 @@ public final class Admission {
     return by.isUser() || state.auth().isEnabled() ? by : Credentials.NOBODY;
   }
 
-  private Reply add(
-      ClientRequest asked, Bytes payload, Cost cost, ConfChange change, WriteKind kind) {
+  private Reply add(ClientRequest asked, Bytes payload, ConfChange change) {
     Reply refusal = overload(asked.caller().client());
     if (refusal == null) {
-      proposals.add(
-          new Proposals.Pending(
-              asked.caller(),
-              payload,
-              cost,
-              change,
-              kind,
-              asked.trace(),
-              asked.sinceNanos(),
-              asked.deadlineNanos()));
+      proposals.add(pending(asked, payload, Cost.NONE, change, null));
     }
     return refusal;
+  }
+
+  private static Proposals.Pending pending(
+      ClientRequest asked, Bytes payload, Cost cost, ConfChange change, WriteKind kind) {
+    return new Proposals.Pending(
+        asked.caller(),
+        payload,
+        cost,
+        change,
+        kind,
+        asked.trace(),
+        asked.sinceNanos(),
+        asked.deadlineNanos());
   }
 
   /**

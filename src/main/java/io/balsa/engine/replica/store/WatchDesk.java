@@ -195,6 +195,11 @@ public final class WatchDesk {
     return watches.hasWork() || isReportDue;
   }
 
+  /** Whether writes should wait for delivery, see {@link Watches#isBehind}. */
+  public boolean isBehind() {
+    return watches.isBehind();
+  }
+
   public boolean isWaiting() {
     return watches.isWaiting();
   }

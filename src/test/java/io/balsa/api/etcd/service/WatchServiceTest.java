@@ -11,6 +11,8 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchCreateRequest.FilterType;
 import io.balsa.api.etcd.proto.etcdserverpb.WatchResponse;
 import io.balsa.api.etcd.proto.mvccpb.Event;
 import io.balsa.api.http.ApiServer;
+import io.balsa.bus.ReplicaClient;
+import io.balsa.engine.replica.SoloReplica;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.TempVertx;
@@ -417,6 +419,25 @@ class WatchServiceTest {
   }
 
   @Test
+  void newRevisionsThatAreAppliedTogetherShareAResponse() {
+    WatchCall call = client.watch();
+    call.created("a");
+    vertx.runOnContext(
+        none -> {
+          ReplicaClient writer = ReplicaClient.trusted(vertx, server.addresses);
+          for (int i = 2; i <= 21; i++) { // In one turn, and so in one batch.
+            writer.call(SoloReplica.write("a", "1"), 5_000);
+          }
+        });
+
+    WatchResponse response = call.next();
+    assertThat(response.getEventsList())
+        .extracting(event -> "0: PUT a@" + event.getKv().getModRevision())
+        .isEqualTo(puts(2, 21));
+    assertThat(response.getHeader().getRevision()).isEqualTo(21);
+  }
+
+  @Test
   void manyWatchesOfAClientThatDoesNotReadHoldUpLittleEach() {
     restart(200, 60_000);
     WatchCall call = slow.watch();
@@ -433,12 +454,15 @@ class WatchServiceTest {
 
     call.resume();
     long[] told = new long[150];
-    for (int i = 0; i < 150 * 40; i++) {
+    for (int events = 0; events < 150 * 40; ) {
       WatchResponse next = call.next();
-      long revision = next.getEvents(0).getKv().getModRevision();
-      long before = told[(int) next.getWatchId()];
-      assertThat(revision).isEqualTo(before == 0 ? 2 : before + 1);
-      told[(int) next.getWatchId()] = revision;
+      for (Event event : next.getEventsList()) {
+        long revision = event.getKv().getModRevision();
+        long before = told[(int) next.getWatchId()];
+        assertThat(revision).isEqualTo(before == 0 ? 2 : before + 1);
+        told[(int) next.getWatchId()] = revision;
+        events++;
+      }
     }
     assertThat(told).containsOnly(41);
   }
@@ -493,8 +517,11 @@ class WatchServiceTest {
 
     call.resume();
     WatchResponse canceled = call.next();
-    for (long i = 2; !canceled.getCanceled(); i++) { // What was on its way to the socket.
-      assertThat(text(canceled)).isEqualTo("0: PUT a@" + i);
+    for (long i = 2; !canceled.getCanceled(); ) { // What was on its way to the socket.
+      assertThat(canceled.getEventsList()).isNotEmpty();
+      for (Event event : canceled.getEventsList()) {
+        assertThat(event.getKv().getModRevision()).isEqualTo(i++);
+      }
       canceled = call.next();
     }
     assertThat(canceled.getCompactRevision()).isEqualTo(400);
