@@ -55,18 +55,7 @@ public final class CarriedCalls {
 
   /** Runs the refusal of a call for overload, later if there are many. */
   public void refuseOverload(Runnable refusal) {
-    long millis = loop.admission().delayRefusal(System.nanoTime(), Long.MAX_VALUE);
-    if (millis == 0) {
-      refusal.run();
-      return;
-    }
-    loop.vertx()
-        .setTimer(
-            millis,
-            none -> {
-              loop.admission().delayEnded();
-              refusal.run();
-            });
+    loop.refuseOverload(Long.MAX_VALUE, refusal, refusal);
   }
 
   /** Counts the bytes of an answer in the {@link ResponsePool}, whether it has room or not. */

@@ -55,4 +55,20 @@ public record EventLoopState(
     admission.stop();
     connections.longCalls().forEach(InboundCall::serverStops);
   }
+
+  /** Refuses a call for overload: {@code now}, or {@code later} if there are many refusals. */
+  void refuseOverload(long millisMax, Runnable now, Runnable later) {
+    long millis = admission().delayRefusal(System.nanoTime(), millisMax);
+    if (millis == 0) {
+      now.run();
+      return;
+    }
+    vertx()
+        .setTimer(
+            millis,
+            none -> {
+              admission().delayEnded();
+              later.run();
+            });
+  }
 }

@@ -359,20 +359,14 @@ public abstract class InboundCall {
    * @param millisMax how long it may be delayed at most
    */
   protected final void refuseOverload(long millisMax, Runnable refusal) {
-    long millis = loop.admission().delayRefusal(System.nanoTime(), millisMax);
-    if (millis == 0) {
-      refusal.run();
-      return;
-    }
-    loop.vertx()
-        .setTimer(
-            millis,
-            none -> {
-              loop.admission().delayEnded();
-              if (canAnswer()) {
-                refusal.run();
-              }
-            });
+    loop.refuseOverload(
+        millisMax,
+        refusal,
+        () -> {
+          if (canAnswer()) {
+            refusal.run();
+          }
+        });
   }
 
   /**

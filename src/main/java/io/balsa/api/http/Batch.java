@@ -7,7 +7,6 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
-import io.balsa.port.ApiOptions;
 import io.balsa.port.CarriedCalls;
 import io.balsa.port.LongAnswer;
 import io.balsa.protocol.BatchJson;
@@ -48,8 +47,7 @@ final class Batch {
 
   private Batch(Exchange exchange, DocumentResource documents) {
     this.exchange = exchange;
-    ApiOptions options = exchange.loop().options();
-    this.limits = new Requests.Limits(options.request().maxBytes(), options.request().maxTxnOps());
+    this.limits = documents.limits();
     this.carried = new CarriedCalls(exchange);
     this.timeoutMillis = documents.end(exchange.query());
   }

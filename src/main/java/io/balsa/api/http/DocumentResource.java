@@ -68,6 +68,10 @@ final class DocumentResource {
         : BODY_BYTES_MAX;
   }
 
+  Requests.Limits limits() {
+    return limits;
+  }
+
   Requests.Asked read(RequestKind kind, Fields fields, Once once) {
     return Requests.read(kind, fields, once, limits);
   }
