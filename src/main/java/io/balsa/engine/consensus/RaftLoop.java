@@ -60,6 +60,7 @@ public final class RaftLoop {
   private final Activity activity;
   private final FullDisks disks;
 
+  private final CommitNotices commitNotices = new CommitNotices();
   private final List<Message> outgoing = new ArrayList<>();
   private final List<ReplicaInput> forReplica = new ArrayList<>();
   private long arrivedBytes; // Of entries from the leader since the last flush.
@@ -285,7 +286,11 @@ public final class RaftLoop {
     Message.AppendRequest append = disks.fitting(sent, storage.entryBytes() + arrivedBytes);
     if (append != null) {
       arrivedBytes += MemberLog.heapBytes(append.entries());
+      long commit = node.commit();
       step(append);
+      if (append.entries().isEmpty() && node.commit() > commit) {
+        commitNotices.received();
+      }
     }
   }
 
@@ -351,7 +356,7 @@ public final class RaftLoop {
     for (Message response : batch.append().responses()) {
       if (response.to() == options.memberId()) {
         step(response);
-      } else {
+      } else if (!(response instanceof Message.AppendResponse ack) || commitNotices.sends(ack)) {
         outgoing.add(response);
       }
     }

@@ -215,6 +215,22 @@ class RaftLoopTest {
   }
 
   @Test
+  void followerAnswersAnEmptyAppendUnlessItOnlyRaisesTheCommitIndex() {
+    Entry entry = new Entry(2, 2, EntryType.NORMAL, Bytes.EMPTY);
+    fromPeer(new Message.AppendRequest(2, 1, 2, new EntryId(1, 1), List.of(entry), 1));
+    store();
+    List<Message.AppendResponse> first = out.take(out.sent, Message.AppendResponse.class);
+    Message.AppendRequest committed = new Message.AppendRequest(2, 1, 2, entry.id(), List.of(), 2);
+
+    fromPeer(committed);
+    assertThat(out.take(out.replica, ReplicaInput.Committed.class)).hasSize(1);
+    assertThat(out.take(out.sent, Message.AppendResponse.class)).isEmpty();
+
+    fromPeer(committed); // As from a leader that has not received the first response.
+    assertThat(out.take(out.sent, Message.AppendResponse.class)).hasSize(1).isEqualTo(first);
+  }
+
+  @Test
   void gathersOneAppendFromAllThatComesWhileTheDiskIsBusy() {
     lead();
     give(new RaftInput.Propose(2, List.of(proposal(1))));
