@@ -2,14 +2,18 @@ package io.balsa;
 
 import io.balsa.config.Flag;
 import io.balsa.config.Settings;
+import io.balsa.machine.Machine;
 import io.vertx.codegen.annotations.DataObject;
+import io.vertx.codegen.annotations.GenIgnore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -45,6 +49,7 @@ public class BalsaOptions {
           "warningUnaryRequestDurationMillis", Flag.WARNING_UNARY_REQUEST_DURATION);
 
   private final JsonObject values;
+  private final List<Machine<?, ?>> machines = new ArrayList<>();
 
   /** All defaults: a cluster of its own, in {@code ./balsa-data}, on the ports 2379 and 2380. */
   public BalsaOptions() {
@@ -54,6 +59,7 @@ public class BalsaOptions {
   /** A copy. */
   public BalsaOptions(BalsaOptions other) {
     values = other.values.copy();
+    machines.addAll(other.machines);
   }
 
   /**
@@ -374,6 +380,34 @@ public class BalsaOptions {
     return put(Flag.AUTH_TOKEN, authToken);
   }
 
+  /**
+   * Installs a state machine, or one more version of it. Every member needs the same machines. The
+   * JSON of these options does not include it; see {@link #setMachines}.
+   */
+  @GenIgnore
+  public BalsaOptions addMachine(Machine<?, ?> machine) {
+    machines.add(Objects.requireNonNull(machine, "machine"));
+    return this;
+  }
+
+  /** More state machines, by the names of public classes with a constructor without arguments. */
+  public BalsaOptions setMachines(List<String> machines) {
+    return put(Flag.MACHINES, machines);
+  }
+
+  /** Jars and directories with those classes, if they are not on the application's class path. */
+  public BalsaOptions setMachineClassPath(List<String> machineClassPath) {
+    return put(Flag.MACHINE_CLASS_PATH, machineClassPath);
+  }
+
+  /**
+   * The ids of machine commands to refuse without running them, because they never return. Must be
+   * the same on all members.
+   */
+  public BalsaOptions setSkipCommands(List<String> skipCommands) {
+    return put(Flag.SKIP_COMMANDS, skipCommands);
+  }
+
   /** The options that were set. */
   public JsonObject toJson() {
     return values.copy();
@@ -387,7 +421,7 @@ public class BalsaOptions {
             settings.put(flag(value.getKey()).orElseThrow(), text(value.getValue()));
           }
         });
-    return Settings.embedded(settings);
+    return Settings.embedded(settings).withMachines(machines);
   }
 
   private BalsaOptions put(Flag flag, List<String> list) {

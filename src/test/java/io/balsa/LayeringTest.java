@@ -47,13 +47,15 @@ class LayeringTest {
           entry("Main", List.of("cli..")),
           entry("StartedMember", List.of("client..", "config", "discovery", "member")),
           entry("Balsa", List.of("client", "data.Libraries")),
-          entry("BalsaOptions", List.of("config")),
-          entry("rxjava3..", List.of("client..", "rxjava3..", "Balsa", "BalsaOptions")),
+          entry("BalsaOptions", List.of("config", "machine")),
+          entry("machine", List.of("data", "mvcc.command.MachineKeys")),
+          entry("rxjava3..", List.of("machine", "client..", "rxjava3..", "Balsa", "BalsaOptions")),
           entry("junit5", List.of("data.Libraries", "client", "Balsa", "BalsaOptions")),
           entry(
               "jdk",
               List.of(
                   "data.Libraries",
+                  "machine",
                   "client..",
                   "Balsa",
                   "BalsaOptions",
@@ -64,6 +66,7 @@ class LayeringTest {
               "spring..",
               List.of(
                   "spring..",
+                  "machine",
                   "jdk",
                   "client.BalsaException",
                   "client.RefusedException",
@@ -77,6 +80,8 @@ class LayeringTest {
           entry("storage..", List.of("data", "raft.message", "storage..")),
           entry("engine.request", List.of("data", "mvcc.auth", "mvcc.command")),
           entry("engine", List.of("data", "raft.message", "mvcc..", "storage", "engine.request")),
+          entry("engine.ReplicaOptions", List.of("data", "mvcc", "engine.machine")),
+          entry("engine.machine", List.of("data", "machine", "mvcc..", "engine.MachineEntry")),
           entry("engine.joining", List.of("data", "storage..", "engine")),
           entry(
               "engine.consensus",
@@ -116,7 +121,14 @@ class LayeringTest {
           entry(
               "client..",
               List.of(
-                  "data", "net", "bus", "engine.request", "mvcc.command", "protocol", "client..")),
+                  "data",
+                  "net",
+                  "bus",
+                  "engine.request",
+                  "mvcc.command",
+                  "protocol",
+                  "machine",
+                  "client..")),
           entry(
               "verticle..",
               List.of(
@@ -163,6 +175,8 @@ class LayeringTest {
                   "net",
                   "engine.MemberInfo",
                   "engine.MemoryBudget",
+                  "engine.machine",
+                  "machine",
                   "engine.ReplicaOptions",
                   "port",
                   "discovery.HazelcastOptions")),
@@ -352,7 +366,9 @@ class LayeringTest {
                 .filter(type -> !type.isPrimitive())
                 .map(JavaClass::getName))
         .contains(CompletionStage.class.getName())
-        .allMatch(name -> name.matches("java\\..*|io\\.balsa\\.(jdk\\..*|client\\.\\w+Exception)"));
+        .allMatch(
+            name ->
+                name.matches("java\\..*|io\\.balsa\\.((jdk|machine)\\..*|client\\.\\w+Exception)"));
   }
 
   /** Its API differs between the versions that applications choose. */
@@ -469,6 +485,8 @@ class LayeringTest {
             "engine",
             "engine.backup",
             "engine.disk",
+            "engine.machine",
+            "machine",
             "engine.request");
     return Stream.concat(below, Stream.of(folders).map(name -> "engine.replica." + name)).toList();
   }

@@ -179,6 +179,18 @@ public enum Flag {
       "simple",
       "SPEC",
       "Authentication tokens: simple, or jwt,sign-method=RS256,priv-key=FILE,ttl=5m"),
+  /** {@link MemberConfig#machines}. */
+  MACHINES(
+      null,
+      "CLASSES",
+      "The application's state machines: public classes that implement io.balsa.machine.Machine and have a constructor without arguments"),
+  /** {@link MemberConfig#machines}. */
+  MACHINE_CLASS_PATH(null, "PATHS", "Jars and directories with these classes, separated by commas"),
+  /** {@link MemberConfig#machines}. */
+  SKIP_COMMANDS(
+      null,
+      "IDS",
+      "Machine commands to refuse without running them, because they never return. Must be the same on all members"),
   /** {@link ProcessConfig#logLevel}. */
   LOG_LEVEL("info", "LEVEL", "Minimum log level: debug, info, warn or error"),
   /** {@link ProcessConfig#logFormat}. */
@@ -275,6 +287,7 @@ public enum Flag {
       case CERT_FILE -> "Client TLS";
       case PEER_CERT_FILE -> "Peer TLS";
       case CORS -> "Access";
+      case MACHINES -> "State machines";
       case LOG_LEVEL -> "Logging and tracing";
       default -> values()[ordinal() - 1].heading();
     };

@@ -5,6 +5,7 @@ import io.balsa.data.LeaderPriority;
 import io.balsa.discovery.HazelcastOptions;
 import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.ReplicaOptions.AutoCompaction;
+import io.balsa.engine.machine.MachineCode;
 import io.balsa.net.PemFiles;
 import io.balsa.port.SignedTokens;
 import io.balsa.port.WebAccess;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
  * @param peerTls present if the peer URL is https
  * @param web limits on requests from browsers
  * @param signedTokens empty if the members remember the tokens that they issue
+ * @param machines the application's, in all their versions
  * @param process what does not concern the member alone
  */
 public record MemberConfig(
@@ -67,6 +69,7 @@ public record MemberConfig(
     Optional<PeerTls> peerTls,
     WebAccess web,
     Optional<SignedTokens> signedTokens,
+    MachineCode machines,
     ProcessConfig process) {
   private static final long BYTES_MIN = 1L << 10;
   private static final long STORE_BYTES_MAX = 1L << 40;
@@ -219,6 +222,7 @@ public record MemberConfig(
         peerTls(settings),
         web(settings),
         AuthTokenSetting.signedTokens(settings.get(Flag.AUTH_TOKEN)),
+        MachineSettings.read(settings),
         ProcessConfig.of(settings));
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import io.balsa.machine.Machine;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class Settings {
   private final List<String> ignoredKeys = new ArrayList<>();
   private final List<String> etcdVariables = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private List<Machine<?, ?>> machines = List.of();
   private int heapParts = 1;
   private boolean isEmbedded;
 
@@ -130,6 +132,16 @@ public final class Settings {
   public Settings sharingHeap(int parts) {
     heapParts = parts;
     return this;
+  }
+
+  /** Installs these machines, beside those that {@link Flag#MACHINES} names. */
+  public Settings withMachines(List<Machine<?, ?>> instances) {
+    machines = List.copyOf(instances);
+    return this;
+  }
+
+  List<Machine<?, ?>> machines() {
+    return machines;
   }
 
   /** Replaces one setting. */

@@ -49,6 +49,14 @@ public enum Refusal {
   ANSWER_FORGOTTEN(null),
   /** Another kind of write was applied under the same {@code Once}. */
   IDEMPOTENCY_KEY_REUSED(null),
+  /** A machine has thrown an exception, or an operator has skipped the command. */
+  COMMAND_REFUSED(null),
+  /** A machine has read, written or answered more than one command or query may. */
+  COMMAND_LIMIT(null),
+  /** No machine of this name is installed. */
+  MACHINE_NOT_FOUND(null),
+  /** The machine does not run yet, because not every member has reported it. */
+  MACHINE_INACTIVE(null),
   /** The request needs a user. */
   NO_CREDENTIALS("user name is empty"),
   /** The token is unknown or has expired. */

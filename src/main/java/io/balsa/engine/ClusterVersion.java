@@ -6,7 +6,7 @@ package io.balsa.engine;
  * rules, and old logs replay as they ran.
  *
  * <p>Version 3 limits what a write may read ({@link io.balsa.mvcc.WorkLimits}), and adds the {@link
- * Envelope.Notice}s.
+ * Envelope.Notice}s and the {@link MachineEntry}s.
  */
 public final class ClusterVersion {
   /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */

@@ -33,11 +33,13 @@ public record Envelope(long origin, long number, Payload payload) {
   private static final int HASH_CHECK = 9;
   private static final int HASH_REPORT = 10;
   private static final int DIVERGED = 11;
+  private static final int MACHINE = 12;
   private static final long NO_MEMBER = 0;
   private static final int CREDENTIALS_BYTES = 24; // Of most.
 
   /** What the entry asks for. */
-  public sealed interface Payload {}
+  public sealed interface Payload
+      permits KeyValueCommand, AuthChange, Publish, Change, Notice, MachineEntry {}
 
   /**
    * A command of the key-value state machine.
@@ -144,6 +146,8 @@ public record Envelope(long origin, long number, Payload payload) {
       writer.u8(CHANGE);
       change.member().encode(writer);
       writer.u8(change.conditions());
+    } else if (payload instanceof MachineEntry entry) {
+      MachineEntryCodec.encode(entry, writer.u8(MACHINE));
     } else {
       encode((Notice) payload, writer);
     }
@@ -207,6 +211,22 @@ public record Envelope(long origin, long number, Payload payload) {
     return new Id(reader.fixed64(), reader.varint());
   }
 
+  /** Whether applying the entry runs the application's code. Decodes only entries of machines. */
+  public static boolean isMachineWork(Entry entry) {
+    if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
+      return false;
+    }
+    try {
+      ByteReader reader = new ByteReader(entry.data());
+      reader.fixed64();
+      reader.varint();
+      return reader.u8() == MACHINE
+          && MachineEntryCodec.decode(reader) instanceof MachineEntry.Work;
+    } catch (MalformedException e) {
+      return false; // Applying it reports that.
+    }
+  }
+
   public static Envelope decode(Bytes data) throws MalformedException {
     ByteReader reader = new ByteReader(data);
     long origin = reader.fixed64();
@@ -231,6 +251,7 @@ public record Envelope(long origin, long number, Payload payload) {
           case HASH_CHECK -> new HashCheck();
           case HASH_REPORT -> new HashReport(reader.varint(), reader.fixed64());
           case DIVERGED -> new Diverged(reader.varint());
+          case MACHINE -> MachineEntryCodec.decode(reader);
           default -> throw new MalformedException("entry: unknown kind: " + kind);
         };
     reader.expectEnd();

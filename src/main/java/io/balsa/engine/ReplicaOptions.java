@@ -1,6 +1,7 @@
 package io.balsa.engine;
 
 import io.balsa.data.Checks;
+import io.balsa.engine.machine.MachineCode;
 import io.balsa.mvcc.Effort;
 import java.util.function.Supplier;
 
@@ -18,6 +19,8 @@ public final class ReplicaOptions {
   public boolean seeksPromotion; // Whether it proposes its own promotion while it is a learner.
   public int votersMax; // With this many voters it stays a learner; 0 for no limit.
   public boolean mayLead = true; // If not, it leaves a vacancy to other learners for a while.
+
+  public MachineCode machines = MachineCode.NONE;
 
   // Of what waits at once; more is refused.
   public int pendingMax =
@@ -140,6 +143,19 @@ public final class ReplicaOptions {
   /** Sets the effort of one step in applying entries. */
   public ReplicaOptions withApplyEffort(Supplier<Effort> effort) {
     applyEffort = effort;
+    return this;
+  }
+
+  /**
+   * Installs the application's machines; call it after {@link #configured}. A start holds the log
+   * from their first command on in memory, so a large snapshot waits for less log.
+   */
+  public ReplicaOptions withMachines(MachineCode installed) {
+    machines = installed;
+    if (!installed.isEmpty()) {
+      replayEntries = snapshotEntries;
+      replayBytes = Math.min(replayBytes, snapshotLogBytes);
+    }
     return this;
   }
 

@@ -78,6 +78,7 @@ record MemberOptions(MemberConfig config, Identity identity) {
             config.timing().electionMillis(),
             config.autoCompaction())
         .withBudget(config.budget())
+        .withMachines(config.machines())
         .withPromotion(
             config.hazelcast().isPresent(),
             config.votersMax() == Integer.MAX_VALUE ? 0 : config.votersMax(),

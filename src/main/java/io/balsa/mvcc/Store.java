@@ -39,6 +39,8 @@ public final class Store {
   private static final int EFFECT_LEASE_END = 6;
   private static final int EFFECT_ANSWER = 7;
   private static final int EFFECT_LEASE_CHECKPOINT = 8;
+  private static final int EFFECT_MACHINE_RESULT = 9;
+  private static final int EFFECT_MACHINE_REFUSAL = 10;
 
   // What the deletion of a key takes in the history: beside its bytes, or beside what the tree
   // takes.
@@ -404,7 +406,7 @@ public final class Store {
   }
 
   /** What a write is answered that must not be applied; null if it is a new one. */
-  private Result knownAnswer(Once once) {
+  public Result knownAnswer(Once once) {
     return leases.contains(once.session())
         ? sessions.answer(once)
         : new Refused(
@@ -417,6 +419,31 @@ public final class Store {
     Sessions.Answer answer = sessions.add(once, at, result);
     hash.add(EFFECT_ANSWER).add(once.session()).add(answer.sequence());
     hash.add(answer.revision()).add(answer.result());
+  }
+
+  /**
+   * Ends a machine's command. The reason for a refusal is not hashed, because the messages of
+   * exceptions differ between JVMs.
+   *
+   * @param once under which the answer is remembered, or null
+   */
+  Result.Written commit(OpResult.Answered answer, Once once) {
+    commit();
+    if (answer.refusal() == null) {
+      hash.add(EFFECT_MACHINE_RESULT).add(answer.value());
+    } else {
+      hash.add(EFFECT_MACHINE_REFUSAL);
+    }
+    if (once != null) {
+      sessions.add(once, revision, answer);
+      hash.add(EFFECT_ANSWER).add(once.session()).add(once.sequence());
+    }
+    return new Result.Written(revision, answer);
+  }
+
+  /** Unlike the estimates of the heap, the same on all members and in all releases. */
+  public Footprint footprint() {
+    return Footprint.of(keys(), liveKeyBytes, live.valueBytes);
   }
 
   private Result compact(long to) {

@@ -68,6 +68,14 @@ public record RefusalCodes(int http, String kind, String title, GrpcCode grpc) {
           codes(412, "precondition-failed", "precondition failed", GrpcCode.FAILED_PRECONDITION);
       case IDEMPOTENCY_KEY_REUSED ->
           codes(422, "idempotency-key-reused", "idempotency key reused", GrpcCode.INVALID_ARGUMENT);
+      case COMMAND_REFUSED ->
+          codes(422, "command-refused", "refused by the machine", GrpcCode.FAILED_PRECONDITION);
+      case COMMAND_LIMIT ->
+          codes(422, "command-limit", "machine exceeded a limit", GrpcCode.FAILED_PRECONDITION);
+      case MACHINE_NOT_FOUND ->
+          codes(404, "machine-not-found", "machine not found", GrpcCode.NOT_FOUND);
+      case MACHINE_INACTIVE ->
+          codes(503, "machine-inactive", "machine not active yet", GrpcCode.UNAVAILABLE);
       case TOO_MANY_REQUESTS ->
           codes(429, "too-many-requests", "too many requests", GrpcCode.RESOURCE_EXHAUSTED);
       case VALUE_CORRUPT -> codes(503, "value-corrupt", "value corrupt", GrpcCode.DATA_LOSS);

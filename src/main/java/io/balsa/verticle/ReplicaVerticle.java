@@ -2,18 +2,26 @@ package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.Replica;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
+import java.util.function.Supplier;
 
-/** Runs the replica of one member on an event loop, and sends it ticks with the time. */
+/**
+ * Runs the replica of one member on an event loop, and sends it ticks with the time. The
+ * application's machines run on two threads beside it. They hold the replica's lock only to read a
+ * key or to commit a command, never while the application's code runs.
+ */
 final class ReplicaVerticle extends VerticleBase {
   private final Replica replica;
   private final Addresses addresses;
   private final long tickMillis;
   private final Handler<Throwable> failed;
   private Turns turns;
+  private MachineThread commands;
+  private MachineThread queries;
 
   ReplicaVerticle(
       Replica replica, Addresses addresses, long tickMillis, Handler<Throwable> failed) {
@@ -25,7 +33,9 @@ final class ReplicaVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    turns = new Turns(context, this::flush, failed, System::nanoTime);
+    turns = new Turns(context, this::flush, this::fail, System::nanoTime);
+    commands = machineThread("commands", replica::nextCommand);
+    queries = machineThread("queries", replica::nextQuery);
     vertx
         .eventBus()
         .<ReplicaInput>localConsumer(addresses.replica(), message -> take(message.body()));
@@ -34,21 +44,53 @@ final class ReplicaVerticle extends VerticleBase {
     return Future.succeededFuture();
   }
 
+  private MachineThread machineThread(String name, Supplier<MachineRun> next) {
+    return new MachineThread(
+        addresses.prefix() + "." + name,
+        replica,
+        next,
+        () -> context.runOnContext(none -> turns.again()),
+        this::fail);
+  }
+
   private void take(ReplicaInput input) {
-    turns.take(() -> replica.handle(input, System.nanoTime()));
+    turns.take(
+        () -> {
+          synchronized (replica) {
+            replica.handle(input, System.nanoTime());
+          }
+        });
   }
 
   private void flush() {
-    replica.flush();
-    if (replica.hasMoreWork()) {
-      turns.again();
+    synchronized (replica) {
+      replica.flush();
+      commands.execute(replica.takeCommand());
+      queries.execute(replica.takeQuery());
+      if (replica.hasMoreWork()) {
+        turns.again();
+      }
+    }
+  }
+
+  /** Any thread. */
+  private void fail(Throwable cause) {
+    closeThreads();
+    failed.handle(cause);
+  }
+
+  private void closeThreads() {
+    synchronized (replica) {
+      commands.close();
+      queries.close();
     }
   }
 
   @Override
   public Future<?> stop() {
-    turns.take(() -> replica.handle(new ReplicaInput.Stop(), System.nanoTime()));
+    take(new ReplicaInput.Stop());
     turns.end();
+    closeThreads();
     return Future.succeededFuture();
   }
 }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
@@ -39,6 +41,8 @@ final class EngineCluster {
   final Random random;
   final TreeMap<Long, EngineMember> members = new TreeMap<>();
   final Map<Long, Integer> priorities = new TreeMap<>(); // Read when a member starts.
+  final Map<Long, MachineCode> machines = new TreeMap<>(); // The same.
+  long quotaBytes = 1 << 30;
   Predicate<Message> loses = message -> false;
   long catchUpEntries = 20;
   long catchUpBytes = 1 << 20;
@@ -102,13 +106,14 @@ final class EngineCluster {
     options.replayEntries = replayEntries;
     return options
         .configured(
-            1 << 30,
+            quotaBytes,
             1 << 26,
             128,
             snapshotEntries,
             1 << 26,
             1_000,
             ReplicaOptions.AutoCompaction.NONE)
+        .withMachines(machines.getOrDefault(self.id(), MachineCode.NONE))
         .withLeaseCheckpointMillis(leaseCheckpointMillis);
   }
 
@@ -226,6 +231,12 @@ final class EngineCluster {
       if (member.alive) {
         member.toRaft(new RaftInput.Tick());
         member.toReplica(new ReplicaInput.Tick());
+        if (!machines.isEmpty()) {
+          long clockMillis = nowMillis + member.clockAheadMillis;
+          member.toReplica(
+              new ReplicaInput.Looked(
+                  new Reply.Surroundings(clockMillis, 0, 0, "", "", List.of(), List.of(), "")));
+        }
       }
     }
   }
@@ -290,15 +301,23 @@ final class EngineCluster {
 
   /** Asks a member, does not wait. */
   long ask(EngineMember member, Request request, long timeoutMillis) {
+    return ask(member, request, timeoutMillis, Credentials.NOBODY);
+  }
+
+  long ask(EngineMember member, Request request, long timeoutMillis, Credentials by) {
     long number = ++nextCall;
     member.toReplica(
-        new ReplicaInput.Calls(CLIENT, List.of(new Call(number, timeoutMillis, request))));
+        new ReplicaInput.Calls(CLIENT, List.of(new Call(number, timeoutMillis, request, by))));
     return number;
   }
 
   /** Asks a member and lets everything happen until it has answered. */
   Reply call(EngineMember member, Request request) throws StorageException {
-    long number = ask(member, request, 7_000);
+    return call(member, request, Credentials.NOBODY);
+  }
+
+  Reply call(EngineMember member, Request request, Credentials by) throws StorageException {
+    long number = ask(member, request, 7_000, by);
     until("an answer to " + request, () -> replies.containsKey(number));
     return replies.get(number);
   }

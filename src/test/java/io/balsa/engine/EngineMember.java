@@ -7,6 +7,7 @@ import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.SnapshotCopy;
 import io.balsa.engine.disk.ValueKeeper;
+import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.request.Answers;
@@ -55,6 +56,8 @@ final class EngineMember implements Outbox {
   boolean alive;
   boolean removed;
   Part stalled; // Takes no inputs; null for none.
+  boolean hangs; // The application's code is begun, and never returns.
+  long clockAheadMillis;
   RaftView view;
   PeerInput.Members told;
   SnapshotIo snapshotAnswer; // The last one for the transport.
@@ -154,9 +157,25 @@ final class EngineMember implements Outbox {
 
   void flushReplica() {
     replica.flush();
-    while (replica.hasMoreWork()) {
+    while (runMachines() || replica.hasMoreWork()) {
       replica.flush();
     }
+  }
+
+  /** Returns whether any code has run. */
+  private boolean runMachines() {
+    MachineRun command = replica.takeCommand();
+    MachineRun query = replica.takeQuery();
+    if (hangs) {
+      return false;
+    }
+    for (MachineRun run = command; run != null; run = replica.nextCommand()) {
+      run.execute(replica);
+    }
+    for (MachineRun run = query; run != null; run = replica.nextQuery()) {
+      run.execute(replica);
+    }
+    return command != null || query != null;
   }
 
   /** A message has arrived from the network. */

@@ -3,6 +3,7 @@ package io.balsa.engine.consensus;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.RaftInput;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.message.Entry;
@@ -172,8 +173,10 @@ final class FullDisks {
       return false;
     }
     try {
-      return Envelope.decode(entry.data()).payload() instanceof Envelope.KeyValueCommand kv
-          && kv.command().isGrowing();
+      Envelope.Payload payload = Envelope.decode(entry.data()).payload();
+      return payload instanceof Envelope.KeyValueCommand kv
+          ? kv.command().isGrowing()
+          : payload instanceof MachineEntry.Work;
     } catch (MalformedException e) {
       return true; // Of a later release, or damaged: nothing says that it frees space.
     }

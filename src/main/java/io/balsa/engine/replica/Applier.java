@@ -1,10 +1,13 @@
 package io.balsa.engine.replica;
 
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
+import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.Machines;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.replica.status.SampleHistory;
@@ -12,6 +15,7 @@ import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.AnswerQueue;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.LeaderDuties;
+import io.balsa.engine.replica.store.MachineDesk;
 import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.replica.store.StateReader;
@@ -51,6 +55,7 @@ final class Applier implements StateMachine.Listener {
   private final Tokens tokens;
   private final StateReader reader;
   private final AnswerQueue unanswered;
+  private final MachineDesk machines;
   private final Notices notices;
 
   /** Takes the notices of members as they are applied. */
@@ -85,7 +90,9 @@ final class Applier implements StateMachine.Listener {
       Tokens tokens,
       StateReader reader,
       AnswerQueue unanswered,
+      MachineDesk machines,
       Notices notices) {
+    this.machines = machines;
     this.unanswered = unanswered;
     this.notices = notices;
     this.self = state.self();
@@ -119,7 +126,13 @@ final class Applier implements StateMachine.Listener {
 
   /** Whether the next entry needs a value that was missing. */
   boolean isWaiting() {
-    return state.store().isWaiting();
+    return state.machine().isWaiting();
+  }
+
+  /** Whether the next entry waits for the application's code. */
+  boolean awaitsMachine() {
+    MachineRun run = state.machines().run();
+    return run != null && (run.isClosed() || !(run.isLoading() || run.isDone()));
   }
 
   /**
@@ -176,6 +189,19 @@ final class Applier implements StateMachine.Listener {
   public void commandApplied(Envelope proposal, Command command, Result result) {
     state.counts().proposalsApplied++;
     follow(command, result);
+    written(proposal, result);
+  }
+
+  @Override
+  public void machineApplied(Envelope proposal, MachineEntry entry, Machines.Applied applied) {
+    if (applied.result() != null) {
+      state.counts().proposalsApplied++;
+    }
+    machines.applied(proposal.origin(), entry, applied);
+    written(proposal, applied.result());
+  }
+
+  private void written(Envelope proposal, Result result) {
     Proposals.Pending pending = waitingFor(proposal);
     if (pending != null) {
       history.written(state.nowNanos() - pending.sinceNanos());

@@ -10,6 +10,7 @@ import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.cluster.ClusterDuties;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.cluster.LeaderContact;
@@ -35,6 +36,7 @@ import io.balsa.engine.replica.store.Hashes;
 import io.balsa.engine.replica.store.IndexQuota;
 import io.balsa.engine.replica.store.LeaderDuties;
 import io.balsa.engine.replica.store.LockWaits;
+import io.balsa.engine.replica.store.MachineDesk;
 import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.replica.store.StateReader;
@@ -58,8 +60,9 @@ import org.slf4j.LoggerFactory;
  * The state machine of one member and the clients that it serves. Applies committed entries,
  * answers proposals, reads and watches, and takes snapshots.
  *
- * <p>One thread only. {@link #flush} must follow each call of {@link #handle}, or several of them,
- * and be called again later while {@link #hasMoreWork}.
+ * <p>One thread at a time: with machines, callers hold this object's monitor. {@link #flush} must
+ * follow each call of {@link #handle}, or several of them, and be called again later while {@link
+ * #hasMoreWork}.
  */
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -80,6 +83,7 @@ public final class Replica {
   private final LeaderContact contact;
   private final WatchDesk watches;
   private final LockWaits lockWaits;
+  private final MachineDesk machines;
   private final LeaderDuties duties;
   private final StateReader reader;
   private final Applier applier;
@@ -140,6 +144,8 @@ public final class Replica {
     this.duties = new LeaderDuties(state, index, recovery.leases());
     this.reader = new StateReader(state, memory, duties::leases);
     Tokens tokens = new Tokens();
+    Admission admission = new Admission(state, quota, index, proposals, keptBytes, random);
+    this.machines = new MachineDesk(state, answers, admission, reader, index, random);
     this.applier =
         new Applier(
             state,
@@ -152,12 +158,13 @@ public final class Replica {
             tokens,
             reader,
             unanswered,
+            machines,
             this::noticed);
     this.files = new StateFiles(state, values, this::installed);
     this.status =
         new StatusReport(
-            state, proposals, answers, memory, watches, lockWaits, quota, index, checks, history,
-            values);
+            state, proposals, answers, memory, watches, lockWaits, machines, quota, index, checks,
+            history, values);
     this.backups = new Backups(state, index);
     this.requests =
         new RequestHandler(
@@ -167,10 +174,11 @@ public final class Replica {
             checks,
             history,
             reader,
-            new Admission(state, quota, index, proposals, keptBytes, random),
+            admission,
             tokens,
             watches,
             lockWaits,
+            machines,
             this::status,
             hashes,
             backups,
@@ -223,6 +231,7 @@ public final class Replica {
     }
     unanswered.step();
     requests.serveReads();
+    machines.step();
     if (!stopped) {
       if (!publication.isDone()) { // Readiness waits for it, so it does not wait for a tick.
         publication.propose(this::proposeOwn);
@@ -264,6 +273,7 @@ public final class Replica {
     Store store = state.store();
     long oldest = Math.min(watches.nextRevision(), unanswered.oldestRevision());
     oldest = Math.min(oldest, Math.min(hashes.oldestRevision(), backups.oldestRevision()));
+    oldest = Math.min(oldest, machines.oldestRevision());
     return store.isApplying() ? Math.min(oldest, store.revision()) : oldest;
   }
 
@@ -275,6 +285,7 @@ public final class Replica {
           new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again"));
       watches.moveTo(state.store());
       lockWaits.restart();
+      machines.restart();
       out.leadership(leadership());
     }
     followVerdict();
@@ -319,20 +330,54 @@ public final class Replica {
         || (hashes.hasWork() && (isHere || !hashes.isWaiting()))
         || (watches.hasWork() && (isHere || !watches.isWaiting()))
         || lockWaits.hasWork()
+        || (isHere && machines.isLoading())
         || unanswered.hasWork()
         || files.hasWork()
         || canApply();
   }
 
   /**
-   * Entries wait for a snapshot that they follow, for values to be read, and for those to be
-   * written.
+   * Entries wait for the application's code, for a snapshot that they follow, for values to be
+   * read, and for those to be written.
    */
   private boolean canApply() {
     return applier.hasWork()
+        && !applier.awaitsMachine()
         && !files.isInstalling()
         && !values.isBehind()
         && !(applier.isWaiting() && values.isFetching());
+  }
+
+  /**
+   * Takes the command that the next entry waits for; null for none. Ask after each flush. The
+   * caller {@linkplain MachineRun#execute executes} it, with this replica as the lock, and flushes
+   * again.
+   */
+  public MachineRun takeCommand() {
+    return stopped ? null : machines.takeCommand();
+  }
+
+  /** The same for the next query, which may run beside a command. */
+  public MachineRun takeQuery() {
+    return stopped ? null : machines.takeQuery();
+  }
+
+  /**
+   * Commits the command that was executed and takes the next one of its batch, without the cost of
+   * a flush for each. Null if a flush is due first.
+   */
+  public MachineRun nextCommand() {
+    if (stopped || !canApply()) {
+      return null;
+    }
+    applier.step();
+    return applier.isWithinBatch() ? takeCommand() : null;
+  }
+
+  /** The same after a query. */
+  public MachineRun nextQuery() {
+    machines.step();
+    return takeQuery();
   }
 
   /** The index of the last entry applied. */
@@ -427,6 +472,7 @@ public final class Replica {
     state.install(restored);
     watches.moveTo(restored.store());
     lockWaits.restart();
+    machines.restart();
     duties.restart(restored.store(), state.nowNanos());
     for (Proposals.Pending overtaken : proposals.overtaken(restored.lastNumber(self))) {
       counts.proposalsFailed++;
@@ -464,11 +510,14 @@ public final class Replica {
     }
     requests.tick(noLeader());
     slow.tick(now);
-    if (contact.tick(canApply(), watches.needsLeader() || lockWaits.needsLeader()) && !stopped) {
+    boolean isApplying =
+        canApply() || (applier.awaitsMachine() && machines.stuckCommand().isEmpty());
+    if (contact.tick(isApplying, watches.needsLeader() || lockWaits.needsLeader()) && !stopped) {
       out.toRaft(new RaftInput.ReadIndex(reads.probe()));
     }
     watches.tick(now);
     lockWaits.tick();
+    machines.tick();
     if (!stopped) {
       for (Command command : duties.due(state.store(), now)) {
         proposeOwn(new Envelope.KeyValueCommand(command));
@@ -479,6 +528,7 @@ public final class Replica {
         checks.propose(this::proposeOwn);
         if (checks.divergedSince() == 0) {
           promotion.propose(this::proposePromotion);
+          machines.propose(this::proposeOwn);
         }
       }
     }
@@ -501,6 +551,9 @@ public final class Replica {
 
   private void stop() {
     stopped = true;
+    if (state.machines().run() != null) {
+      state.machines().run().close();
+    }
     duties.stop();
     files.stop();
     proposals.dropOwn();

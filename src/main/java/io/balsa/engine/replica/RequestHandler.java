@@ -20,6 +20,7 @@ import io.balsa.engine.replica.store.Backups;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.Hashes;
 import io.balsa.engine.replica.store.LockWaits;
+import io.balsa.engine.replica.store.MachineDesk;
 import io.balsa.engine.replica.store.RequestPolicy;
 import io.balsa.engine.replica.store.RequestPolicy.Path;
 import io.balsa.engine.replica.store.SlowRequests;
@@ -63,6 +64,7 @@ final class RequestHandler {
   private final Tokens tokens;
   private final WatchDesk watches;
   private final LockWaits lockWaits;
+  private final MachineDesk machines;
   private final Supplier<Reply.MemberStatus> status;
   private final Hashes hashes;
   private final Backups backups;
@@ -84,6 +86,7 @@ final class RequestHandler {
       Tokens tokens,
       WatchDesk watches,
       LockWaits lockWaits,
+      MachineDesk machines,
       Supplier<Reply.MemberStatus> status,
       Hashes hashes,
       Backups backups,
@@ -99,6 +102,7 @@ final class RequestHandler {
     this.tokens = tokens;
     this.watches = watches;
     this.lockWaits = lockWaits;
+    this.machines = machines;
     this.status = status;
     this.hashes = hashes;
     this.backups = backups;
@@ -277,6 +281,10 @@ final class RequestHandler {
   }
 
   private void propose(ClientRequest asked) {
+    if (asked.request() instanceof Request.OfMachines) {
+      machines.take(asked);
+      return;
+    }
     Reply refusal = admission.propose(asked);
     if (refusal != null) {
       answers.answer(asked.caller(), refusal);
@@ -335,7 +343,8 @@ final class RequestHandler {
     } else if (asked.request() instanceof Request.TransferLeader transfer) {
       reply = transfer(asked, transfer.member());
     } else {
-      reply = admission.propose(asked);
+      propose(asked);
+      return;
     }
     if (reply != null) {
       answers.answer(asked.caller(), reply);
@@ -345,7 +354,9 @@ final class RequestHandler {
   private void serve(ClientRequest asked) {
     Request request = asked.request();
     String address = asked.caller().address();
-    if (request instanceof Request.AnswerNext part) {
+    if (request instanceof Request.OfMachines) {
+      machines.take(asked);
+    } else if (request instanceof Request.AnswerNext part) {
       unanswered.next(asked, part);
     } else if (request instanceof Request.BackupNext part) {
       unanswered.add(asked, backups.next(address, part.backup()));
@@ -472,6 +483,7 @@ final class RequestHandler {
     }
     watches.endAll(refused.detail());
     lockWaits.endAll(refused);
+    machines.endAll(refused);
     endReaders(refused);
   }
 

@@ -12,6 +12,13 @@ import java.util.stream.Stream;
 
 /** The answer of a member to a request. */
 public sealed interface Reply {
+  /** {@link Done}, unless the result is a machine's refusal. */
+  static Reply of(long revision, OpResult result) {
+    return result instanceof OpResult.Answered answer && answer.refusal() != null
+        ? new Refused(answer.refusal(), answer.value().asUtf8().orElse(""))
+        : new Done(revision, result);
+  }
+
   /**
    * An operation on keys is done: a write is committed and applied, now or when it was sent first
    * under its name, or a read is served.
@@ -70,6 +77,28 @@ public sealed interface Reply {
   record Members(long clusterId, long leader, long changed, List<Member> members) implements Reply {
     public Members {
       members = List.copyOf(members);
+    }
+  }
+
+  /** The machines that are installed on this member, in the order of their names. */
+  record Machines(List<Machine> machines) implements Reply {
+    public Machines {
+      machines = List.copyOf(machines);
+    }
+  }
+
+  /**
+   * One machine.
+   *
+   * @param version the active one; 0 for none
+   * @param installed the versions that this member has
+   * @param waitingFor the members that have not reported this member's newest version, while that
+   *     is not the active one
+   */
+  record Machine(String name, int version, List<Integer> installed, List<String> waitingFor) {
+    public Machine {
+      installed = List.copyOf(installed);
+      waitingFor = List.copyOf(waitingFor);
     }
   }
 
@@ -477,6 +506,7 @@ public sealed interface Reply {
     public static final String CERTIFICATE_ENDS = "certificate-ends";
     public static final String CLOCKS_APART = "clocks-apart";
     public static final String NO_DISCOVERY = "no-discovery";
+    public static final String MACHINE_STUCK = "machine-stuck";
 
     /** All that there are. */
     public static final List<String> NAMES =
@@ -491,7 +521,8 @@ public sealed interface Reply {
             CERTIFICATE_ENDED,
             CERTIFICATE_ENDS,
             CLOCKS_APART,
-            NO_DISCOVERY);
+            NO_DISCOVERY,
+            MACHINE_STUCK);
   }
 
   /**

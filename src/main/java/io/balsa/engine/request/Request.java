@@ -9,6 +9,7 @@ import io.balsa.mvcc.command.ItemBytes;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Precondition;
 import io.balsa.mvcc.command.WatchEvent;
 import java.util.List;
@@ -184,6 +185,26 @@ public sealed interface Request {
 
   /** Hands leadership over; answered by {@link Reply.Members} once the new leader is known. */
   record TransferLeader(String member) implements Request {}
+
+  /** A request about the application's machines. */
+  sealed interface OfMachines extends Request {}
+
+  /**
+   * A command; answered by {@link Reply.Done} with an {@link OpResult.Answered} that is no refusal.
+   *
+   * @param command as the machine's codec has encoded it
+   * @param once as of a {@link Write}, but the machine's refusals are remembered too; or null
+   */
+  record MachineCommand(String machine, Bytes command, Once once) implements OfMachines {}
+
+  /** A linearizable query; answered like a {@link MachineCommand}. */
+  record MachineQuery(String machine, Bytes query) implements OfMachines {}
+
+  /** Deletes a machine's keys; answered by {@link Reply.Done} with an {@link OpResult.Deleted}. */
+  record MachineRemove(String machine) implements OfMachines {}
+
+  /** A linearizable list; answered by {@link Reply.Machines}. */
+  record MachineList() implements OfMachines {}
 
   /** A change of users and roles; answered by {@link Reply.Auth}. */
   record Auth(AuthCommand command) implements Request {}

@@ -32,7 +32,7 @@ public record WriteKind(
   public Reply reply(Result.Written written) {
     OpResult outcome = isConditional ? Precondition.unguarded(written.result()) : written.result();
     if (result.isInstance(outcome)) {
-      return new Reply.Done(written.revision(), outcome);
+      return Reply.of(written.revision(), outcome);
     }
     if (isConditional && outcome instanceof OpResult.Ranged found) {
       return new Reply.Refused(

@@ -7,6 +7,7 @@ import io.balsa.mvcc.auth.Permission.Type;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Compare;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.Op;
 import java.util.List;
 
@@ -93,6 +94,18 @@ public record Access(Auth auth, Store store) {
       }
     }
     return null;
+  }
+
+  /**
+   * Why a machine's command must not be applied, or null. It needs write access to all its keys.
+   */
+  public Refusal checkCommand(Credentials by, String machine) {
+    return auth.check(by, new MachineKeys(machine).all(), Type.WRITE);
+  }
+
+  /** Why a machine's query must not be answered, or null. */
+  public Refusal checkQuery(Credentials by, String machine) {
+    return auth.check(by, new MachineKeys(machine).all(), Type.READ);
   }
 
   /** Why a watch must not be opened, or null. */

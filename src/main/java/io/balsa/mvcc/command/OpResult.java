@@ -1,5 +1,7 @@
 package io.balsa.mvcc.command;
 
+import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -57,6 +59,18 @@ public sealed interface OpResult {
   record Deleted(long deleted, List<KeyValue> previous) implements OpResult {
     public Deleted {
       previous = List.copyOf(previous);
+    }
+  }
+
+  /**
+   * Of a machine's command or query.
+   *
+   * @param refusal null if the machine has accepted it
+   * @param value the encoded result, or the reason for the refusal as text
+   */
+  record Answered(Refusal refusal, Bytes value) implements OpResult {
+    public static Answered refused(Refusal refusal, String reason) {
+      return new Answered(refusal, Bytes.utf8(reason));
     }
   }
 

@@ -4,6 +4,7 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.OpResult.Deleted;
 import io.balsa.mvcc.command.OpResult.Put;
 import io.balsa.mvcc.command.OpResult.Ranged;
@@ -23,6 +24,7 @@ public final class OpResultCodec {
   private static final int PUT = 2;
   private static final int DELETED = 3;
   private static final int TXN = 4;
+  private static final int ANSWERED = 5;
 
   private static final int VARINT_BYTES_MAX = 10;
   private static final int RESULT_BYTES_MAX = 3 + 2 * VARINT_BYTES_MAX; // Without items, results.
@@ -64,6 +66,9 @@ public final class OpResultCodec {
     if (result instanceof Ranged ranged) {
       return bytesMax(ranged.items());
     }
+    if (result instanceof OpResult.Answered answered) {
+      return RESULT_BYTES_MAX + name(answered.refusal()).length() + answered.value().length();
+    }
     long bytes = RESULT_BYTES_MAX;
     for (OpResult each : ((Txn) result).results()) {
       bytes += bytesMax(each);
@@ -96,6 +101,8 @@ public final class OpResultCodec {
     } else if (result instanceof Ranged ranged) {
       writer.u8(RANGED).bool(ranged.more()).varint(ranged.count());
       encode(ranged.items(), writer);
+    } else if (result instanceof OpResult.Answered answered) {
+      writer.u8(ANSWERED).text(name(answered.refusal())).bytes(answered.value());
     } else {
       Txn txn = (Txn) result;
       writer.u8(TXN).bool(txn.succeeded()).varint(txn.results().size());
@@ -112,8 +119,21 @@ public final class OpResultCodec {
       case PUT -> decodePut(reader);
       case DELETED -> new Deleted(reader.varint(), decodeItems(reader));
       case TXN -> decodeTxn(reader, depth + 1);
+      case ANSWERED -> new OpResult.Answered(refusal(reader.text()), reader.bytes());
       default -> throw new MalformedException("result: unknown kind " + kind);
     };
+  }
+
+  private static String name(Refusal refusal) {
+    return refusal == null ? "" : refusal.name();
+  }
+
+  private static Refusal refusal(String name) throws MalformedException {
+    try {
+      return name.isEmpty() ? null : Refusal.valueOf(name);
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException("result: unknown refusal");
+    }
   }
 
   private static Ranged decodeRanged(ByteReader reader) throws MalformedException {

@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
 import io.balsa.data.Text;
+import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.Replayed;
 import io.balsa.engine.disk.FirstKeeper;
@@ -124,10 +125,13 @@ public record Recovery(
     return new Recovery(recovered, replayer.replayed(), state, LeaseNote.none(), keeper.values());
   }
 
-  /** False if the entry needs space, or a corrupt value: only a running member can get either. */
+  /**
+   * False if the entry needs space, or a corrupt value: only a running member can get either. Also
+   * if it runs the application's code: only a running member can report that this does not return.
+   */
   private static boolean isApplied(Replayer replayer, Entry entry) throws StorageException {
     try {
-      return replayer.apply(entry);
+      return !Envelope.isMachineWork(entry) && replayer.apply(entry);
     } catch (DamagedException e) {
       return false;
     }

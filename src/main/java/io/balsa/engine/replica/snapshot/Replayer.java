@@ -2,6 +2,7 @@ package io.balsa.engine.replica.snapshot;
 
 import io.balsa.engine.Replayed;
 import io.balsa.engine.disk.FirstKeeper;
+import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.raft.message.Entry;
 import io.balsa.storage.file.StorageException;
@@ -29,6 +30,11 @@ public final class Replayer {
       if (state.apply(entry)) {
         finished(entry, compactRevision);
         return true;
+      }
+      MachineRun run = state.machines().run();
+      if (run != null && run.isReady()) {
+        run.take();
+        run.execute(this);
       }
       keeper.settle(); // Keeps what the step has used if it missed a value.
       keeper.fetch();

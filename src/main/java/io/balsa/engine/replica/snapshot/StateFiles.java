@@ -103,7 +103,8 @@ public final class StateFiles {
   /** Begins a snapshot if one is due. Only between two batches of entries. */
   public void maybeTakeSnapshot() {
     if (!stopped && !isInstalling()) {
-      snapshots.maybeTake(sweep.wantsSnapshot(state.applied().index()));
+      boolean hasOldMachine = state.view().lastSnapshot() < state.machine().machinesChangedIndex();
+      snapshots.maybeTake(sweep.wantsSnapshot(state.applied().index()) || hasOldMachine);
     }
   }
 

@@ -3,6 +3,7 @@ package io.balsa.engine.replica.state;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.machine.MissingMachineException;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
@@ -11,6 +12,7 @@ import io.balsa.raft.message.EntryId;
 import io.balsa.storage.DiskUse;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What all parts of a replica see: the state machine, the latest view of consensus, and the time.
@@ -24,13 +26,14 @@ public final class ReplicaState {
   private StateMachine machine;
   private RaftView view;
   private Reply.Surroundings surroundings = Reply.Surroundings.UNKNOWN;
+  private long lookedNanos;
   private long nowNanos;
 
   /** The state before the raft loop has reported anything. */
   public ReplicaState(ReplicaOptions options, StateMachine machine, Outbox out, long nowNanos) {
     this.options = options;
     this.out = out;
-    this.machine = machine;
+    install(machine);
     this.nowNanos = nowNanos;
     this.view =
         new RaftView(
@@ -62,9 +65,16 @@ public final class ReplicaState {
 
   public void setSurroundings(Reply.Surroundings newer) {
     surroundings = newer;
+    lookedNanos = nowNanos;
   }
 
+  /** Throws {@link MissingMachineException} if the state needs code that this member lacks. */
   public void install(StateMachine restored) {
+    restored.machines().install(options.machines);
+    restored.machines().requireCode();
+    if (machine != null && machine.machines().run() != null) {
+      machine.machines().run().close();
+    }
     machine = restored;
   }
 
@@ -120,6 +130,16 @@ public final class ReplicaState {
   /** The time of the current input, by the caller's monotonic clock. */
   public long nowNanos() {
     return nowNanos;
+  }
+
+  /** The time of day at the current input; 0 until the member has looked at its surroundings. */
+  public long clockMillis() {
+    long looked = surroundings.clockMillis();
+    return looked <= 0 ? 0 : looked + TimeUnit.NANOSECONDS.toMillis(nowNanos - lookedNanos);
+  }
+
+  public Machines machines() {
+    return machine.machines();
   }
 
   public boolean knowsLeader() {

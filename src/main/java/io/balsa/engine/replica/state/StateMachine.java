@@ -9,6 +9,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.disk.ContentFiller;
 import io.balsa.engine.disk.ContentFrames;
@@ -47,6 +48,8 @@ public final class StateMachine {
   private final ClusterState cluster;
   private final Membership membership;
   private final ProposalNumbers numbers;
+  private final Machines machines = new Machines();
+  private long machinesChangedIndex; // 0 unless this process has applied such an entry.
   private Store store; // Replaced when the history of a restored cluster begins.
   private EntryId applied;
   private Envelope underWay; // Of the entry whose command is begun and not finished.
@@ -64,6 +67,7 @@ public final class StateMachine {
     this.membership = membership;
     this.numbers = numbers;
     this.applied = applied;
+    machines.readActive(store);
   }
 
   /** The state before any command, for a cluster of these founders. */
@@ -95,6 +99,8 @@ public final class StateMachine {
     Listener NONE = new Listener() {};
 
     default void commandApplied(Envelope proposal, Command command, Result result) {}
+
+    default void machineApplied(Envelope proposal, MachineEntry entry, Machines.Applied applied) {}
 
     default void authChanged(Envelope proposal, AuthAnswer answer) {}
 
@@ -129,6 +135,23 @@ public final class StateMachine {
   /** Checks permissions by the present state. */
   public Access access() {
     return new Access(auth, store);
+  }
+
+  public Machines machines() {
+    return machines;
+  }
+
+  /**
+   * The last entry that activated or removed a machine, or was skipped, of those that this process
+   * has applied. A start from an older snapshot needs the code and the settings of that time.
+   */
+  public long machinesChangedIndex() {
+    return machinesChangedIndex;
+  }
+
+  /** Whether the entry under way needs a value that was missing. */
+  public boolean isWaiting() {
+    return store.isWaiting() || (machines.run() != null && machines.run().isLoading());
   }
 
   public ClusterState cluster() {
@@ -194,17 +217,18 @@ public final class StateMachine {
       return;
     }
     if (envelope.payload() instanceof Envelope.KeyValueCommand kv) {
-      Refusal denied =
-          auth.isEnabled() && underWay == null ? access().check(kv.by(), kv.command()) : null;
+      Result refused = underWay == null ? check(kv) : null;
       Result result =
-          denied == null
-              ? store.apply(kv.command(), cluster.workLimits(), effort)
-              : new Result.Refused(denied, denied.etcdText());
+          refused == null ? store.apply(kv.command(), cluster.workLimits(), effort) : refused;
       underWay = result == null ? envelope : null;
       if (result != null) {
         took(entry, envelope);
         listener.commandApplied(envelope, kv.command(), result);
       }
+      return;
+    }
+    if (envelope.payload() instanceof MachineEntry ofMachine) {
+      applyMachine(entry, envelope, ofMachine, effort, listener);
       return;
     }
     took(entry, envelope);
@@ -221,9 +245,34 @@ public final class StateMachine {
     }
   }
 
+  /** Why a client's command must not be applied, or null. */
+  private Result check(Envelope.KeyValueCommand kv) {
+    Refusal denied = auth.isEnabled() ? access().check(kv.by(), kv.command()) : null;
+    if (denied != null) {
+      return new Result.Refused(denied, denied.etcdText());
+    }
+    return cluster.isVersioned() ? machines.check(kv.command()) : null;
+  }
+
+  private void applyMachine(
+      Entry entry, Envelope envelope, MachineEntry payload, Effort effort, Listener listener) {
+    Machines.Applied done = machines.apply(payload, store, auth, effort);
+    underWay = done == null ? envelope : null;
+    if (done != null) {
+      took(entry, envelope);
+      if (payload instanceof MachineEntry.Activation
+          || payload instanceof MachineEntry.Removal
+          || machines.skips(payload)) {
+        machinesChangedIndex = entry.index();
+      }
+      listener.machineApplied(envelope, payload, done);
+    }
+  }
+
   private void take(long origin, Envelope.Notice notice) throws MalformedException {
     if (notice instanceof Envelope.Upgrade upgrade) {
       cluster.raise(upgrade.version());
+      machines.readActive(store); // Until now clients could write any key.
     } else if (notice instanceof Envelope.NewHistory history && cluster.awaitsHistory()) {
       cluster.beginHistory(history.id());
       store = StoreLoader.goOnAt(Math.max(history.revision(), store.revision()), store);

@@ -13,6 +13,7 @@ import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.AnswerMemory;
 import io.balsa.engine.replica.store.IndexQuota;
 import io.balsa.engine.replica.store.LockWaits;
+import io.balsa.engine.replica.store.MachineDesk;
 import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.store.WatchDesk;
 import io.balsa.engine.request.Reply;
@@ -32,6 +33,7 @@ public final class StatusReport {
   private final AnswerMemory answerMemory;
   private final WatchDesk watches;
   private final LockWaits lockWaits;
+  private final MachineDesk machines;
   private final Quota quota;
   private final IndexQuota index;
   private final HashChecks checks;
@@ -46,6 +48,7 @@ public final class StatusReport {
       AnswerMemory answerMemory,
       WatchDesk watches,
       LockWaits lockWaits,
+      MachineDesk machines,
       Quota quota,
       IndexQuota index,
       HashChecks checks,
@@ -57,6 +60,7 @@ public final class StatusReport {
     this.answerMemory = answerMemory;
     this.watches = watches;
     this.lockWaits = lockWaits;
+    this.machines = machines;
     this.quota = quota;
     this.index = index;
     this.checks = checks;
@@ -93,6 +97,20 @@ public final class StatusReport {
             view.diskFull());
     Reply.Memory memory = memory(store);
     Reply.Agreement agreement = checks.status();
+    List<Reply.Warning> warnings =
+        new ArrayList<>(
+            SelfCheck.warnings(
+                agreement,
+                size,
+                disk,
+                memory,
+                history.recentSyncMicros(),
+                state.surroundings(),
+                id -> name(membership, id)));
+    machines
+        .stuckCommand()
+        .or(machines::stuckQuery)
+        .ifPresent(detail -> warnings.add(new Reply.Warning(Reply.Warning.MACHINE_STUCK, detail)));
     return new Reply.MemberStatus(
         state.clusterId(),
         state.options().clusterId,
@@ -125,14 +143,7 @@ public final class StatusReport {
             state.counts().snapshotsTaken,
             state.counts().snapshotsInstalled),
         state.surroundings(),
-        SelfCheck.warnings(
-            agreement,
-            size,
-            disk,
-            memory,
-            history.recentSyncMicros(),
-            state.surroundings(),
-            id -> name(membership, id)),
+        warnings,
         view.trouble(),
         ready(agreement, isInstalling, isStopping));
   }
@@ -187,6 +198,9 @@ public final class StatusReport {
     MemberInfo listed = state.membership().members().get(own.id());
     if (state.knowsLeader() && listed != null && !listed.clientUrls().equals(own.clientUrls())) {
       reasons.add("the member's client URLs are not published yet");
+    }
+    if (machines.stuckCommand().isPresent()) { // Without the command: probes need no credentials.
+      reasons.add("a machine's command does not return");
     }
     if (isInstalling) {
       reasons.add("a snapshot is being restored");

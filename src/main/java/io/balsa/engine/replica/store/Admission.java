@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.replica.replication.Client;
 import io.balsa.engine.replica.replication.Membership;
@@ -18,7 +19,9 @@ import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Ops;
+import io.balsa.mvcc.command.Result;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.OperationType;
 import io.balsa.raft.message.Message;
@@ -120,15 +123,24 @@ public final class Admission {
     if (violation.isPresent()) {
       return refused(violation.get());
     }
-    String fault = once == null ? null : fault(once, op);
+    String fault = once == null ? null : fault(once);
+    if (fault == null && once != null && Ops.isReadOnly(op)) {
+      fault = once + " must write: it only reads";
+    }
     if (fault != null) {
       return new Reply.Refused(Refusal.INVALID, fault);
+    }
+    Command command = once == null ? new Command.Write(op) : new Command.WriteOnce(once, op);
+    // Members of an earlier release would not refuse it when they apply it.
+    Result.Refused reserved =
+        state.cluster().isVersioned() ? null : state.machines().check(command);
+    if (reserved != null) {
+      return new Reply.Refused(reserved);
     }
     long growth = Growth.of(op);
     if (growth > 0 && !quota.hasRoom(growth, proposals.bytes()) && !isRepeated(once)) {
       return quota.refuse(growth);
     }
-    Command command = once == null ? new Command.Write(op) : new Command.WriteOnce(once, op);
     long indexBytes = Growth.ofIndex(op, key -> false);
     if (indexBytes > 0
         && !index.hasRoom(indexBytes + proposals.indexBytes())
@@ -167,14 +179,59 @@ public final class Admission {
             bytes, freeBytes));
   }
 
-  private static String fault(Once once, Op op) {
+  private static String fault(Once once) {
     if (once.session() == 0) {
       return "session must be the id of a lease: 0";
     }
     if (once.sequence() < 1) {
       return Text.format("sequence must be from 1 to %d: %d", Long.MAX_VALUE, once.sequence());
     }
-    return Ops.isReadOnly(op) ? once + " must write: it only reads" : null;
+    return null;
+  }
+
+  /**
+   * As {@link #propose}, for an active machine. What a command writes is not known yet: the stamp's
+   * ceiling enforces the quotas, and an estimate of its cost holds it back while memory is short.
+   */
+  Reply command(ClientRequest asked, Request.MachineCommand command, Stamps stamps) {
+    Once once = command.once();
+    String fault = once == null ? null : fault(once);
+    if (fault != null) {
+      return new Reply.Refused(Refusal.INVALID, fault);
+    }
+    if (state.view().diskFull()) {
+      return diskFull();
+    }
+    Cost cost = stamps.cost();
+    Reply refusal = overload(asked.caller().client());
+    if (refusal == null && !index.hasRoom(cost.indexBytes() + proposals.indexBytes())) {
+      refusal = index.check(0, cost.indexBytes(), proposals.indexBytes());
+    }
+    if (refusal == null) {
+      MachineEntry call =
+          new MachineEntry.Call(
+              command.machine(), command.command(), once, inLog(asked.by()), stamps.next());
+      WriteKind kind = new WriteKind(OpResult.Answered.class, false, once, null);
+      proposals.add(pending(asked, Envelope.encode(call), cost, null, kind));
+    }
+    return refusal;
+  }
+
+  /** As {@link #propose}, for an active machine. */
+  Reply removal(ClientRequest asked, String machine) {
+    Reply refusal = overload(asked.caller().client());
+    if (refusal == null) {
+      Bytes payload = Envelope.encode(new MachineEntry.Removal(machine));
+      WriteKind kind = new WriteKind(OpResult.Deleted.class, false, null, null);
+      proposals.add(pending(asked, payload, Cost.NONE, null, kind));
+    }
+    return refusal;
+  }
+
+  private static Reply diskFull() {
+    return new Reply.Refused(
+        Refusal.DISK_FULL,
+        "this member's disk is full: delete keys and compact, or enlarge the disk");
   }
 
   /** Whether the write was applied before, so that it takes no more space. */
@@ -254,9 +311,7 @@ public final class Admission {
 
   private Reply add(ClientRequest asked, Command command, Cost cost, WriteKind kind) {
     if (state.view().diskFull() && command.isGrowing()) {
-      return new Reply.Refused(
-          Refusal.DISK_FULL,
-          "this member's disk is full: delete keys and compact, or enlarge the disk");
+      return diskFull();
     }
     Reply refusal = overload(asked.caller().client());
     if (refusal != null) {

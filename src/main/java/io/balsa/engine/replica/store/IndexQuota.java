@@ -47,6 +47,11 @@ public final class IndexQuota {
     return shareBytes() / 8 * 7;
   }
 
+  /** By how much {@link #keyBytes} may grow; negative if it is over its limit. */
+  long freeKeyBytes() {
+    return keyBytesMax() - keyBytes();
+  }
+
   /** Whether new keys are refused, or a write like the last refused one would be. */
   public boolean isFull() {
     return keyBytes() + Math.max(refusedBytes, keyBytesMax() / 200) > keyBytesMax();

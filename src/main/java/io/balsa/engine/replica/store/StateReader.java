@@ -129,6 +129,9 @@ public final class StateReader {
     if (request instanceof Request.Read ofKeys) {
       return state.machine().access().check(by, ofKeys.op());
     }
+    if (request instanceof Request.MachineQuery query) {
+      return state.machine().access().checkQuery(by, query.machine());
+    }
     if (request instanceof Request.LockWait wait) {
       return state.machine().access().checkWatch(by, KeyRange.prefix(wait.prefix()));
     }
