@@ -45,7 +45,7 @@
     <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/main/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
-    <shaded.api>io/balsa/jdk/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java</shaded.api>
+    <shaded.api>io/balsa/jdk/*.java,io/balsa/machine/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java</shaded.api>
     <!-- The repository that mvn deploy writes both artifacts to, and its id in settings.xml. -->
     <deploy.url>${project.baseUri}target/repository</deploy.url>
     <deploy.id>balsa</deploy.id>
@@ -937,6 +937,7 @@
                 <include>io/balsa/*.java</include>
                 <include>io/balsa/client/*.java</include>
                 <include>io/balsa/jdk/*.java</include>
+                <include>io/balsa/machine/*.java</include>
                 <include>io/balsa/spring/*.java</include>
                 <include>io/balsa/junit5/*.java</include>
                 <include>io/balsa/rxjava3/**/*.java</include>

@@ -40,7 +40,7 @@ class ShadedJarTest {
   private static final Path JAR =
       Path.of("target/shaded/balsa-shaded-" + VERSION + ".jar").toAbsolutePath();
   private static final String API =
-      "io/balsa/(jdk/.+|spring/.+|client/(Balsa|Refused|OutcomeUnknown)Exception)\\.class";
+      "io/balsa/((jdk|machine|spring)/.+|client/(Balsa|Refused|OutcomeUnknown)Exception)\\.class";
 
   private static final String APPLICATION_LIBRARIES =
       "(netty|vertx|jackson|protobuf|micrometer|prometheus|slf4j)-.*";
@@ -134,7 +134,8 @@ class ShadedJarTest {
     assertThat(module.name()).isEqualTo("io.balsa");
     assertThat(module.exports())
         .extracting(ModuleDescriptor.Exports::source)
-        .containsExactlyInAnyOrder("io.balsa.client", "io.balsa.jdk", "io.balsa.spring");
+        .containsExactlyInAnyOrder(
+            "io.balsa.client", "io.balsa.jdk", "io.balsa.machine", "io.balsa.spring");
   }
 
   @Test

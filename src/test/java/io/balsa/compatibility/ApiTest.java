@@ -23,8 +23,8 @@ class ApiTest {
   /** As docs/compatibility.md and the Javadoc plugin have them. */
   private static final Pattern PUBLIC_TYPES =
       Pattern.compile(
-          "io\\.balsa\\.((client|jdk|spring|junit5|rxjava3(\\.client)?|raft(\\.log|\\.message)?)\\.)?"
-              + "(?!Main$)[\\w$]+"
+          "io\\.balsa\\.((client|jdk|machine|spring|junit5|rxjava3(\\.client)?"
+              + "|raft(\\.log|\\.message)?)\\.)?(?!Main$)[\\w$]+"
               + "|io\\.balsa\\.data\\.(Bytes|MalformedException)"
               + "|io\\.balsa\\.raft\\.tracker\\.(Progress|ProgressState|Inflights)");
 

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 final class Relocation {
   static final String JDK_API = "io/balsa/jdk/";
   static final String SPRING = "io/balsa/spring/";
+  private static final String MACHINE = "io/balsa/machine/";
   private static final String BALSA = "io/balsa/";
   private static final String SHADED = "io/balsa/shaded/";
   private static final Pattern EXCEPTIONS =
@@ -51,6 +52,7 @@ final class Relocation {
   /** Whether applications compile against this class. */
   static boolean isApi(String type) {
     return type.startsWith(JDK_API)
+        || type.startsWith(MACHINE)
         || type.startsWith(SPRING)
         || EXCEPTIONS.matcher(type).matches();
   }
