@@ -69,6 +69,8 @@ tests:
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="no-discovery"}
         values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="machine-stuck"}
+        values: 0x80
       - series: balsa_proposals_pending{job="balsa",instance="n1"}
         values: 300x80
       - series: balsa_proposals_failed_total{job="balsa",instance="n1"}
@@ -170,6 +172,9 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaNoDiscovery
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaMachineStuck
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaProposalsPending
@@ -361,6 +366,8 @@ tests:
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n2",warning="certificate-ended"}
         values: 0x3 1x1 0x5 1x60
+      - series: balsa_warning{job="balsa",instance="n2",warning="machine-stuck"}
+        values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n2",warning="clocks-apart"}
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n3",warning="clocks-apart"}
@@ -462,6 +469,18 @@ tests:
               description: >-
                 Clients or other members cannot connect. Replace its files; the
                 member reloads them automatically.
+      - eval_time: 2m
+        alertname: BalsaMachineStuck
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: BalsaMachineStuck
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa, instance: n2, warning: machine-stuck}
+            exp_annotations:
+              summary: a state machine's command or query does not return on n2
+              description: >-
+                A command blocks all writes on that member, a query all its queries. "balsa doctor"
+                names it and prints the steps.
       - eval_time: 2m
         alertname: BalsaClocksApart
         exp_alerts: []

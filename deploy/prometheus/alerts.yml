@@ -214,6 +214,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} runs without discovery"
           description: New members may not find it. It keeps retrying; its log says why Hazelcast fails.
+      - alert: BalsaMachineStuck
+        expr: balsa_warning{warning="machine-stuck"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "a state machine's command or query does not return on {{ $labels.instance }}"
+          description: >-
+            A command blocks all writes on that member, a query all its queries. "balsa doctor" names it
+            and prints the steps.
       - alert: BalsaProposalsPending
         expr: min_over_time(balsa_proposals_pending[2m]) > 1000
         labels:

@@ -182,14 +182,14 @@ public enum Flag {
   /** {@link MemberConfig#machines}. */
   MACHINES(
       null,
-      "CLASSES",
+      "CLASS,...",
       "The application's state machines: public classes that implement io.balsa.machine.Machine and have a constructor without arguments"),
   /** {@link MemberConfig#machines}. */
-  MACHINE_CLASS_PATH(null, "PATHS", "Jars and directories with these classes, separated by commas"),
+  MACHINE_CLASS_PATH(null, "PATH,...", "Jars and directories with the machines' classes"),
   /** {@link MemberConfig#machines}. */
   SKIP_COMMANDS(
       null,
-      "IDS",
+      "ID,...",
       "Machine commands to refuse without running them, because they never return. Must be the same on all members"),
   /** {@link ProcessConfig#logLevel}. */
   LOG_LEVEL("info", "LEVEL", "Minimum log level: debug, info, warn or error"),

@@ -25,9 +25,9 @@ public final class MachineSettings {
    * @throws BadSettingException if a class is no machine, or a version is installed twice
    */
   public static MachineCode read(Settings settings) throws BadSettingException {
-    Setting classes = settings.get(Flag.MACHINES);
-    Set<Long> skipped = commandIds(settings.get(Flag.SKIP_COMMANDS));
-    ClassLoader loader = loader(settings.get(Flag.MACHINE_CLASS_PATH));
+    Setting classes = setting(settings, Flag.MACHINES);
+    Set<Long> skipped = commandIds(setting(settings, Flag.SKIP_COMMANDS));
+    ClassLoader loader = loader(setting(settings, Flag.MACHINE_CLASS_PATH));
     List<Machine<?, ?>> machines = new ArrayList<>(settings.machines());
     for (String name : items(classes)) {
       machines.add(create(name, loader, classes));
@@ -39,8 +39,12 @@ public final class MachineSettings {
     }
   }
 
+  private static Setting setting(Settings settings, Flag flag) {
+    return settings.given(flag).orElse(new Setting(flag.option(), "", false));
+  }
+
   private static List<String> items(Setting setting) throws BadSettingException {
-    return setting.given() && !setting.value().isBlank() ? setting.texts() : List.of();
+    return setting.value().isBlank() ? List.of() : setting.texts();
   }
 
   private static Set<Long> commandIds(Setting setting) throws BadSettingException {
@@ -64,8 +68,7 @@ public final class MachineSettings {
     for (String item : items(classPath)) {
       Path path = new Setting(classPath.origin(), item, true).path();
       if (!Files.isReadable(path)) {
-        throw classPath.refused(
-            "must name readable jars or directories, which " + item + " is not");
+        throw classPath.refused("must name jars or directories, but " + path + " cannot be read");
       }
       try {
         urls.add(path.toUri().toURL());

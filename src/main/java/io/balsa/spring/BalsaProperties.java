@@ -32,7 +32,8 @@ final class BalsaProperties {
           memory-budget-bytes auto-compaction-mode auto-compaction-retention cert-file key-file
           trusted-ca-file client-cert-auth peer-cert-file peer-key-file peer-trusted-ca-file
           peer-client-cert-auth peer-cert-allowed-cn peer-cert-allowed-hostname cors
-          host-whitelist page-writes event-bus auth-token
+          host-whitelist page-writes event-bus auth-token machines machine-class-path
+          skip-commands
           """
               .split("\\s+"));
 
