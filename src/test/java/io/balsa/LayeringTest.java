@@ -165,7 +165,8 @@ class LayeringTest {
               "restore",
               List.of("data", "raft.message", "mvcc..", "storage..", "engine..", "config")),
           entry("doctor", List.of("data.Text")),
-          entry("migration", List.of("data", "net", "api.etcd.proto..")),
+          entry(
+              "migration", List.of("data", "net", "api.etcd.proto..", "mvcc.command.MachineKeys")),
           entry("load", List.of("data", "net", "api.etcd.proto..")),
           entry("discovery", List.of("data", "storage", "storage.file")),
           entry(
@@ -196,6 +197,7 @@ class LayeringTest {
                   "engine.backup.Progress",
                   "engine.ReplicaOptions",
                   "engine.disk.ValueInspector",
+                  "engine.machine.MachineCode",
                   "raft.message.EntryId",
                   "doctor",
                   "load",
