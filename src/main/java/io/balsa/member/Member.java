@@ -15,6 +15,7 @@ import io.balsa.engine.PeerInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.joining.JoinGrants;
+import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.replica.snapshot.AdvertisedUrls;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.net.ListenAddresses;
@@ -182,6 +183,15 @@ public final class Member {
   }
 
   private Future<Void> start() {
+    MachineCode code = config.machines();
+    code.names()
+        .forEach(
+            name -> LOG.info("machine installed name={} versions={}", name, code.versions(name)));
+    if (!code.skipped().isEmpty()) {
+      LOG.warn(
+          "skipping commands ids={}: remove --skip-commands once all members are past them",
+          code.skipped());
+    }
     return failingOnThrow(() -> MemberTls.open(vertx, config))
         .compose(
             opened -> {

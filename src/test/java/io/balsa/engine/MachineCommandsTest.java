@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
+import io.balsa.engine.replica.SoloReplica;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.machine.State;
@@ -154,15 +155,36 @@ class MachineCommandsTest {
   }
 
   @Test
-  void aMemberWhoseResultDiffersStopsServingAndTheOthersGoOn() throws StorageException {
+  void aMemberThatAloneThrowsStopsServingAndNamesTheMachine() throws StorageException {
     cluster.start();
     AtomicInteger runs = new AtomicInteger();
 
-    cluster.run(state -> runs.incrementAndGet() == 3);
+    cluster.run(state -> 0 / (runs.incrementAndGet() % 3));
     engines.ticks(100);
 
-    assertThat(cluster.status(engines.leader()).agreement().diverged()).hasSize(1);
+    List<Reply.Diverged> diverged = cluster.status(engines.leader()).agreement().diverged();
+    assertThat(diverged).hasSize(1);
+    assertThat(
+            cluster
+                .status(engines.members.get(diverged.get(0).member()))
+                .warnings()
+                .get(0)
+                .detail())
+        .contains("machine scripted may not be deterministic", "ArithmeticException");
     assertThat(result(cluster.call(command("add", null)))).isEqualTo("1");
+  }
+
+  @Test
+  void membersWhoseResultsAllDifferNameTheMachineAndServeOtherKeys() throws StorageException {
+    cluster.start();
+    AtomicInteger runs = new AtomicInteger();
+
+    cluster.run(state -> runs.incrementAndGet());
+    engines.ticks(100);
+
+    assertThat(cluster.status(engines.leader()).warnings().get(0).detail())
+        .contains("no majority agrees", "machine scripted may not be deterministic");
+    assertThat(cluster.call(SoloReplica.write("k", "v"))).isInstanceOf(Reply.Done.class);
   }
 
   @Test

@@ -243,7 +243,9 @@ class MachineLifeTest {
     Matcher id = Pattern.compile("--skip-commands (\\w+)").matcher(warning.detail());
     assertThat(id.find()).isTrue();
     assertThat(warning.name()).isEqualTo("machine-stuck");
-    assertThat(warning.detail()).contains("(\"add\") of machine scripted has not returned for 7 s");
+    assertThat(warning.detail())
+        .contains(" of machine scripted has not returned for 7 s")
+        .doesNotContain("\"add\"");
     assertThat(status.ready()).contains("a machine's command does not return");
     assertThat(status.term()).isEqualTo(term);
 
@@ -290,7 +292,7 @@ class MachineLifeTest {
                       throw new NoClassDefFoundError("Prices");
                     }))
         .isInstanceOf(InvariantException.class)
-        .hasMessageContainingAll("of machine scripted failed with", "Prices", "--skip-commands");
+        .hasMessageContainingAll("of machine scripted", "failed with", "Prices", "--skip-commands");
   }
 
   @Test

@@ -40,14 +40,14 @@ public final class Lane {
     return Optional.of(
         Text.format(
             "%s has not returned for %d s. If it never will, %s",
-            taken, TimeUnit.NANOSECONDS.toSeconds(nanos), taken.wayOut()));
+            taken.title(), TimeUnit.NANOSECONDS.toSeconds(nanos), taken.wayOut()));
   }
 
   /** Logs an overdue run with its stack, at growing intervals. */
   public void tick(long nowNanos) {
     if (isBusy() && nowNanos - takenNanos >= logAfterNanos) {
       logAfterNanos = 2 * (nowNanos - takenNanos);
-      Throwable where = new Throwable("the machine's thread is here");
+      Throwable where = new Throwable(taken + " is here");
       where.setStackTrace(taken.stackTrace());
       LOG.error("machine is stuck: {}", overdue(nowNanos).orElseThrow(), where);
     }

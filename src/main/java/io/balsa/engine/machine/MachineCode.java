@@ -65,6 +65,11 @@ public final class MachineCode {
     return skipped.contains(commandId);
   }
 
+  /** The ids of the commands to skip, as operators see them. */
+  public List<String> skipped() {
+    return skipped.stream().map(MachineCode::idText).sorted().toList();
+  }
+
   /** A command's id as operators see it. */
   public static String idText(long commandId) {
     return HexFormat.of().toHexDigits(commandId);

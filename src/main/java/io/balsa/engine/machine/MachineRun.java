@@ -15,6 +15,7 @@ import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.OpResult;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
 /**
  * One command, timer or query on its way through the application's code. It takes several attempts
@@ -203,7 +204,7 @@ public final class MachineRun {
     if (thrown == null) {
       return new Outcome(new OpResult.Answered(null, result), attempt.writes(), null);
     }
-    String reason = isDeliberate(thrown) ? thrown.getMessage() : thrown.toString();
+    String reason = isDeliberate(thrown) ? message(thrown) : describe(thrown);
     reason = reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX));
     return new Outcome(
         OpResult.Answered.refused(Refusal.COMMAND_REFUSED, reason), firstWrites(work), thrown);
@@ -212,12 +213,25 @@ public final class MachineRun {
   /** Whether an exception looks like a rule of the application, and not like a bug. */
   public static boolean isDeliberate(Throwable thrown) {
     Class<?> type = thrown.getClass();
-    boolean isOwn = thrown instanceof Exception && !type.getName().startsWith("java.");
-    return thrown.getMessage() != null
-        && (isOwn
-            || type == IllegalArgumentException.class
-            || type == IllegalStateException.class
-            || type == UnsupportedOperationException.class);
+    return type == IllegalArgumentException.class
+        || type == IllegalStateException.class
+        || type == UnsupportedOperationException.class
+        || (thrown instanceof Exception && !type.getName().startsWith("java."));
+  }
+
+  private static String describe(Throwable thrown) {
+    String name = thrown.getClass().getName();
+    String message = message(thrown);
+    return message.equals(name) ? name : name + ": " + message;
+  }
+
+  /** The exception's own methods are the application's code too, and may throw. */
+  private static String message(Throwable thrown) {
+    try {
+      return Objects.requireNonNullElse(thrown.getMessage(), thrown.getClass().getName());
+    } catch (RuntimeException e) {
+      return thrown.getClass().getName();
+    }
   }
 
   /** Other members may have the memory or the class, so a refusal would make this one diverge. */
@@ -241,7 +255,9 @@ public final class MachineRun {
   public String wayOut() {
     return work == null
         ? "restart this member"
-        : "restart all members with --skip-commands " + MachineCode.idText(work.stamp().seed());
+        : Text.format(
+            "restart all members with --skip-commands %s, but only if no member has finished it: balsa doctor checks that",
+            MachineCode.idText(work.stamp().seed()));
   }
 
   /** Where the code is now; empty if it has not begun. */
@@ -249,17 +265,20 @@ public final class MachineRun {
     return thread == null ? new StackTraceElement[0] : thread.getStackTrace();
   }
 
+  /** Names it without its input, which not every user may read. */
+  public String title() {
+    String what = work == null ? "query" : "command " + MachineCode.idText(work.stamp().seed());
+    return what + " of machine " + name;
+  }
+
+  /** For the log. */
   @Override
   public String toString() {
-    if (work == null) {
-      return Text.format("query %s of machine %s", shown(input), name);
-    }
-    String what =
+    String shown =
         work instanceof MachineEntry.Timer timer
             ? "timer " + shown(keys.timerOf(timer.due()))
             : shown(input);
-    return Text.format(
-        "command %s (%s) of machine %s", MachineCode.idText(work.stamp().seed()), what, name);
+    return title() + " (" + shown + ")";
   }
 
   private static String shown(Bytes bytes) {

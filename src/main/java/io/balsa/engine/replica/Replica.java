@@ -280,6 +280,7 @@ public final class Replica {
   private void noticed(long origin, Envelope.Notice notice) {
     cluster.applied(origin, state.applied().term(), notice);
     checks.applied(origin, notice);
+    machines.judged(checks.status());
     if (notice instanceof Envelope.NewHistory) {
       requests.endReaders(
           new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again"));

@@ -6,12 +6,16 @@ import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.fuzz.Fuzzer;
+import io.balsa.mvcc.Footprint;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.RandomCommands;
+import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.Once;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.Operation;
 import io.balsa.raft.message.ConfChange.OperationType;
@@ -189,12 +193,26 @@ class EngineFuzzTest {
 
   private static Bytes envelope(Random random) {
     Envelope.Payload payload =
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
+          case 4 -> machineEntry(random);
           case 0 -> new Envelope.Publish(member(random.nextInt(4)));
           case 1 -> new Envelope.Change(member(random.nextInt(4)), random.nextBoolean());
           default -> new Envelope.KeyValueCommand(new RandomCommands(random, 10).command(10));
         };
     return Envelope.seal(random.nextInt(4), random.nextInt(1_000), Envelope.encode(payload));
+  }
+
+  private static MachineEntry machineEntry(Random random) {
+    MachineEntry.Stamp stamp =
+        new MachineEntry.Stamp(random.nextInt(1 << 30), random.nextLong(), new Footprint(9, 5));
+    Once once = random.nextBoolean() ? new Once(7, 1) : null;
+    return switch (random.nextInt(5)) {
+      case 0 -> new MachineEntry.Call("m", Bytes.utf8("1"), once, Credentials.NOBODY, stamp);
+      case 1 -> new MachineEntry.Timer("m", Bytes.utf8("due"), random.nextInt(9), stamp);
+      case 2 -> new MachineEntry.Activation("m", 1 + random.nextInt(9));
+      case 3 -> new MachineEntry.Report("m", List.of(1, 2));
+      default -> new MachineEntry.Removal("m");
+    };
   }
 
   private static ConfChange change(Random random) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.mvcc.RandomCommands;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.Whole;
@@ -38,6 +39,8 @@ class OpResultCodecTest {
         List.of(
             new OpResult.Put(-1, -1, item),
             new OpResult.Deleted(-1, List.of(item, item)),
+            new OpResult.Answered(null, Bytes.utf8("1")),
+            OpResult.Answered.refused(Refusal.COMMAND_LIMIT, "too much"),
             new OpResult.Ranged(List.of(item), -1, true),
             new OpResult.Txn(true, List.of()))) {
       Bytes bytes = OpResultCodec.encode(result);

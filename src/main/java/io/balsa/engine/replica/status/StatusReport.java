@@ -107,6 +107,7 @@ public final class StatusReport {
                 history.recentSyncMicros(),
                 state.surroundings(),
                 id -> name(membership, id)));
+    machines.suspects().ifPresent(cause -> warnings.replaceAll(each -> withCause(each, cause)));
     machines
         .stuckCommand()
         .or(machines::stuckQuery)
@@ -146,6 +147,12 @@ public final class StatusReport {
         warnings,
         view.trouble(),
         ready(agreement, isInstalling, isStopping));
+  }
+
+  private static Reply.Warning withCause(Reply.Warning warning, String cause) {
+    return warning.name().equals(Reply.Warning.DIVERGED)
+        ? new Reply.Warning(warning.name(), warning.detail() + "; " + cause)
+        : warning;
   }
 
   private Reply.Memory memory(Store store) {

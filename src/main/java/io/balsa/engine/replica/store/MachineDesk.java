@@ -38,6 +38,7 @@ public final class MachineDesk {
   private final Stamps stamps;
   private final MachineTimers timers;
   private final MachineQueries queries;
+  private final Suspects suspects = new Suspects();
   private final Lane commandLane = new Lane();
   private final Lane queryLane = new Lane();
   private final List<ClientRequest> early = new ArrayList<>();
@@ -138,11 +139,13 @@ public final class MachineDesk {
       return;
     }
     stamps.written(applied.run().outcome().writes());
-    if (origin != state.self()) {
-      return;
+    suspects.ran(entry.machine(), state.applied().index(), applied.run().outcome());
+    if (state.isCatchingUp()) {
+      return; // An earlier process has logged it.
     }
     logBug(applied.run());
-    String refusal = entry instanceof MachineEntry.Timer ? refusalOf(applied.result()) : null;
+    boolean isOwnTimer = origin == state.self() && entry instanceof MachineEntry.Timer;
+    String refusal = isOwnTimer ? refusalOf(applied.result()) : null;
     if (refusal != null && mayLog()) { // No caller sees it.
       LOG.warn("{} was refused: {}", applied.run(), refusal);
     }
@@ -168,6 +171,17 @@ public final class MachineDesk {
     boolean isDue = state.nowNanos() - loggedNanos >= LOG_PERIOD_NANOS;
     loggedNanos = isDue ? state.nowNanos() : loggedNanos;
     return isDue;
+  }
+
+  /** The members have compared their hashes. */
+  public void judged(Reply.Agreement agreement) {
+    boolean differs = agreement.undecided() || agreement.divergedIndex(state.self()) != 0;
+    suspects.judged(differs, agreement.agreedIndex());
+  }
+
+  /** Empty, or the machines that may be the cause of differing hashes. */
+  public Optional<String> suspects() {
+    return suspects.verdict();
   }
 
   // ---- Runs
