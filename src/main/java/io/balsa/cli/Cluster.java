@@ -135,6 +135,11 @@ final class Cluster implements AutoCloseable {
     return link.token(member).compose(token -> link.get(member, path, token, MEMBER_MILLIS));
   }
 
+  /** Asks one member whether it is ready, without a user. On the event loop. */
+  Future<HttpAnswer> readiness(Endpoint member) {
+    return link.get(member, "/readyz", null, MEMBER_MILLIS);
+  }
+
   /** The body of an answer; empty if it is no JSON object. */
   static Optional<JsonObject> json(HttpAnswer answer) {
     try {

@@ -38,7 +38,7 @@ final class ClusterReader {
   }
 
   /** What a URL answered. */
-  private record Answer(Report report, long appliedIndex, List<Member> members) {}
+  private record Answer(Report report, List<Member> members) {}
 
   /**
    * Gathers the facts.
@@ -77,7 +77,7 @@ final class ClusterReader {
   /** As the member knows them that has applied most. */
   private List<Member> members() {
     return answers.values().stream()
-        .max(Comparator.comparingLong(Answer::appliedIndex))
+        .max(Comparator.comparingLong(answer -> answer.report().appliedIndex()))
         .map(Answer::members)
         .orElse(List.of());
   }
@@ -121,14 +121,23 @@ final class ClusterReader {
                       both ->
                           new Answer(
                               report(url, status, texts(ready.result(), "reasons"), receivedMillis),
-                              status.getLong("appliedIndex"),
                               list(members.result(), "members", ClusterReader::member)));
             })
         .recover(
             failure ->
                 failure instanceof ClassCastException || failure instanceof NullPointerException
                     ? Cluster.failed(Cluster.notBalsa(url))
-                    : Future.failedFuture(failure));
+                    : unlessStuck(url, failure));
+  }
+
+  /** A stuck command blocks logins too. Only the readiness probe can tell that without a user. */
+  private Future<Answer> unlessStuck(Endpoint url, Throwable failure) {
+    return cluster
+        .readiness(url)
+        .map(ready -> Cluster.json(ready).orElseThrow())
+        .map(ready -> texts(ready, "reasons").contains(Silence.STUCK))
+        .otherwise(false)
+        .compose(isStuck -> isStuck ? Cluster.failed(Silence.STUCK) : Future.failedFuture(failure));
   }
 
   private Future<JsonObject> ask(Endpoint url, String path) {
@@ -161,6 +170,7 @@ final class ClusterReader {
         clockMillis == 0 ? Optional.empty() : Optional.of(clockMillis - receivedMillis),
         leader == null ? "" : leader.getString("id"),
         status.getLong("commitIndex"),
+        status.getLong("appliedIndex"),
         status.getJsonObject("store").getLong("quotaBytes", 0L),
         list(
             status,

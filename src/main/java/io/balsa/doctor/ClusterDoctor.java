@@ -11,6 +11,7 @@ public final class ClusterDoctor {
   /** Causes stand before what they cause. */
   private static final List<BiFunction<ClusterFacts, Commands, List<Finding>>> CAUSES =
       List.of(
+          MachineChecks::stuck,
           SilenceChecks::nobodyAnswers,
           IdentityChecks::twoProcesses,
           IdentityChecks::otherCluster,

@@ -58,6 +58,7 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
       Optional<Long> clockAheadMillis,
       String leader,
       long commitIndex,
+      long appliedIndex,
       long quotaBytes,
       List<Progress> progress,
       List<Link> links,
@@ -101,7 +102,10 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
   public record Warning(String name, String detail) {}
 
   /** A URL that did not answer as a member does. */
-  public record Silence(String url, String reason) {}
+  public record Silence(String url, String reason) {
+    /** The reason if a member gives no report, but its readiness probe says this. */
+    public static final String STUCK = "a machine's command does not return";
+  }
 
   /** What the member says of itself, if it answers. */
   Optional<Report> report(Member member) {

@@ -78,6 +78,7 @@ final class ConditionChecks {
       case "heap-full" -> finding(failed, warning, names, MORE_HEAP);
       case "heap-small" -> finding(NOTICE, warning, names, MORE_HEAP);
       case "diverged" -> Optional.empty(); // DivergenceCheck has the steps.
+      case MachineChecks.NAME -> Optional.empty();
       case "fsync-slow" ->
           finding(
               NOTICE, warning, names, "Use a faster or less busy disk for " + dataDirs(members));

@@ -24,6 +24,9 @@ final class SilenceChecks {
     }
     List<Finding> findings = new ArrayList<>();
     for (Silence silence : facts.silences()) {
+      if (Trouble.of(silence.reason()) == Trouble.STUCK) {
+        continue;
+      }
       String text = Text.format("%s %s", silence.url(), silence.reason());
       findings.add(
           Trouble.of(silence.reason()) == Trouble.CERTIFICATE
@@ -60,6 +63,7 @@ final class SilenceChecks {
     }
     return facts.silent().stream()
         .filter(member -> trouble(facts, member) != Trouble.CERTIFICATE)
+        .filter(member -> trouble(facts, member) != Trouble.STUCK)
         // One that has just started for the first time has not told its client URLs yet.
         .filter(member -> !member.clientUrls().isEmpty() || !isConnected(facts, member))
         // One that waits to join cannot find members whose discovery is down.

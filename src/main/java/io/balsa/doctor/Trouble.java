@@ -10,9 +10,14 @@ enum Trouble {
   NOBODY,
   /** The process takes connections and says nothing. */
   HANGS,
+  /** A machine's command holds up the member, and the login with it. */
+  STUCK,
   OTHER;
 
   static Trouble of(String reason) {
+    if (reason.equals(ClusterFacts.Silence.STUCK)) {
+      return STUCK;
+    }
     if (reason.contains("certificate has expired") || reason.contains("certificate_expired")) {
       return CERTIFICATE;
     }

@@ -64,6 +64,26 @@ class DoctorCommandTest {
   }
 
   @Test
+  void findsAStuckCommandWithoutALogin() {
+    String stuck =
+        StandIn.serve(
+            vertx,
+            request ->
+                request
+                    .response()
+                    .setStatusCode(request.path().equals("/readyz") ? 503 : 401)
+                    .end("{\"reasons\":[\"a machine's command does not return\"]}"));
+
+    Console console = Console.run("doctor", "--endpoints", stuck);
+
+    assertThat(console.exitCode()).isEqualTo(5);
+    assertThat(console.out())
+        .startsWith("critical: " + stuck + ": a machine's command does not return, so writes and")
+        .containsOnlyOnce("critical:")
+        .contains("in the log of every member", "diverge", "--skip-commands ID");
+  }
+
+  @Test
   void printsJson() {
     answers.put(
         "/v1/status",

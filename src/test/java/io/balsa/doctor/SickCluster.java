@@ -40,6 +40,7 @@ final class SickCluster {
     String version = "0.2.0";
     String listenPeerUrl;
     String leader = "n1id";
+    long appliedIndex = 500;
     Optional<Long> clockAheadMillis = Optional.of(-300L);
     List<Progress> progress = List.of();
     List<Link> links = List.of();
@@ -67,6 +68,7 @@ final class SickCluster {
           clockAheadMillis,
           leader,
           500,
+          appliedIndex,
           1 << 20,
           progress,
           links,

@@ -1,0 +1,189 @@
+package io.balsa.doctor;
+
+import static io.balsa.doctor.Finding.Certainty.CERTAIN;
+import static io.balsa.doctor.Finding.Severity.CRITICAL;
+import static io.balsa.doctor.Finding.Severity.WARNING;
+
+import io.balsa.data.Text;
+import io.balsa.doctor.ClusterFacts.Member;
+import io.balsa.doctor.ClusterFacts.Report;
+import io.balsa.doctor.ClusterFacts.Silence;
+import io.balsa.doctor.ClusterFacts.Warning;
+import io.balsa.doctor.Finding.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Finds a state machine's command or query that does not return. A command may be skipped only if
+ * no member has finished it, so the advice depends on how far the other members are.
+ */
+final class MachineChecks {
+  static final String NAME = "machine-stuck";
+
+  private static final Pattern COMMAND = Pattern.compile("command (\\p{XDigit}{16}) ");
+  private static final String OWN_ADVICE = ". If it never will";
+  private static final String LOG_LINE = "\"machine is stuck\"";
+  private static final String DANGER =
+      "skipping a command that a member has finished makes the members diverge";
+
+  private MachineChecks() {}
+
+  /** Members that wait for the same command. */
+  private record Stuck(String id, String text, List<Report> members) {}
+
+  static List<Finding> stuck(ClusterFacts facts, Commands commands) {
+    List<Finding> findings = new ArrayList<>();
+    Map<Long, Stuck> byIndex = new TreeMap<>();
+    for (Report report : facts.reports()) {
+      for (Warning warning : report.warnings()) {
+        if (warning.name().equals(NAME)) {
+          String text = withoutAdvice(warning.detail());
+          Matcher command = COMMAND.matcher(text);
+          if (command.lookingAt()) {
+            byIndex
+                .computeIfAbsent(
+                    report.appliedIndex(),
+                    first -> new Stuck(command.group(1), text, new ArrayList<>()))
+                .members()
+                .add(report);
+          } else {
+            findings.add(ofQuery(report.name(), text));
+          }
+        }
+      }
+    }
+    byIndex.forEach((index, stuck) -> findings.add(ofCommand(facts, stuck, index)));
+    withoutLogin(facts).ifPresent(findings::add);
+    return findings;
+  }
+
+  /** A member does not know how far the others are. */
+  private static String withoutAdvice(String detail) {
+    int at = detail.lastIndexOf(OWN_ADVICE);
+    return at < 0 ? detail : detail.substring(0, at);
+  }
+
+  private static Finding ofQuery(String member, String text) {
+    return new Finding(
+        WARNING,
+        CERTAIN,
+        NAME,
+        Text.format("%s: %s, so its other queries time out", member, text),
+        List.of(findCode(member), Step.todo("Restart " + member + ". No flag is needed")));
+  }
+
+  private static Finding ofCommand(ClusterFacts facts, Stuck stuck, long appliedIndex) {
+    String names = names(stuck.members());
+    List<Report> past =
+        facts.reports().stream().filter(each -> each.appliedIndex() > appliedIndex).toList();
+    if (!past.isEmpty()) {
+      return finishedElsewhere(names, stuck.text(), past);
+    }
+    List<Step> steps = new ArrayList<>();
+    steps.add(findCode(stuck.members().get(0).name()));
+    List<Member> silent =
+        facts.silent().stream().filter(member -> !member.clientUrls().isEmpty()).toList();
+    if (!silent.isEmpty()) {
+      steps.add(
+          Step.todo(
+              Text.format(
+                  "Start %s with unchanged flags, and run doctor again: %s",
+                  SilenceChecks.labels(silent), DANGER)));
+    }
+    steps.addAll(skip(stuck.id()));
+    return new Finding(
+        CRITICAL,
+        CERTAIN,
+        NAME,
+        Text.format("%s: %s, so all writes are blocked", names, stuck.text()),
+        steps);
+  }
+
+  private static Finding finishedElsewhere(String names, String text, List<Report> past) {
+    return new Finding(
+        WARNING,
+        CERTAIN,
+        NAME,
+        Text.format(
+            "%s: %s, but %s %s past it", names, text, names(past), past.size() == 1 ? "is" : "are"),
+        List.of(
+            Step.todo(
+                Text.format(
+                    "Restart %s with the same machine code as %s, and with --skip-commands only if %2$s has skipped this command: %s",
+                    names, past.get(0).name(), DANGER)),
+            Step.todo(
+                "If a member gets stuck again, replace it: remove it, move its data directory aside and add it as a new member")));
+  }
+
+  /** Of members that need a user. Only their readiness probe answers, and it names no command. */
+  private static Optional<Finding> withoutLogin(ClusterFacts facts) {
+    List<String> stuck =
+        facts.silences().stream()
+            .filter(silence -> Trouble.of(silence.reason()) == Trouble.STUCK)
+            .map(silence -> label(facts, silence.url()))
+            .distinct()
+            .toList();
+    if (stuck.isEmpty()) {
+      return Optional.empty();
+    }
+    String names = String.join(" and ", stuck);
+    List<Report> past =
+        facts.reports().stream().filter(each -> !each.notReady().contains(Silence.STUCK)).toList();
+    if (!past.isEmpty()) { // The login has waited for the entries before it.
+      return Optional.of(finishedElsewhere(names, Silence.STUCK, past));
+    }
+    List<Step> steps = new ArrayList<>();
+    steps.add(
+        Step.todo(
+            Text.format(
+                "Find %s in the log of every member: it gives the command's ID, and where the code is",
+                LOG_LINE)));
+    steps.add(
+        Step.todo(
+            Text.format(
+                "Unless all members log the same ID, only restart or replace the stuck ones: %s",
+                DANGER)));
+    steps.addAll(skip("ID"));
+    return Optional.of(
+        new Finding(
+            CRITICAL,
+            CERTAIN,
+            NAME,
+            Text.format("%s: %s, so writes and logins are blocked", names, Silence.STUCK),
+            steps));
+  }
+
+  private static String label(ClusterFacts facts, String url) {
+    return facts.members().stream()
+        .filter(member -> member.clientUrls().contains(url))
+        .map(Member::label)
+        .findFirst()
+        .orElse(url);
+  }
+
+  private static Step findCode(String member) {
+    return Step.todo(
+        Text.format(
+            "Find %s in the log of %s: it shows where the code is. Wait if it is only slow",
+            LOG_LINE, member));
+  }
+
+  private static List<Step> skip(String id) {
+    return List.of(
+        Step.todo(
+            Text.format(
+                "Stop all members, then start them with --skip-commands %s. Keep any IDs that the flag already has",
+                id)),
+        Step.todo("Fix the machine, and remove the flag with the next rolling restart"));
+  }
+
+  private static String names(List<Report> members) {
+    return members.stream().map(Report::name).sorted().collect(Collectors.joining(" and "));
+  }
+}
