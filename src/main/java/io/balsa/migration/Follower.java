@@ -198,6 +198,9 @@ public final class Follower {
         flush(operations);
       }
       ByteString key = event.getKv().getKey();
+      if (MachinePrefix.covers(key)) {
+        throw MachinePrefix.foundIn(from);
+      }
       if (event.getType() == Event.EventType.DELETE) {
         operations.put(key, Reconciliation.delete(key));
       } else if (leases.copy(event.getKv().getLease())) {

@@ -58,6 +58,7 @@ public final class Reconciliation {
 
   private final EtcdStore from;
   private final EtcdStore to;
+  private final ByteString prefix;
   private final KeySpan span;
   private final Report report;
   private final LeaseCopy leases;
@@ -88,6 +89,7 @@ public final class Reconciliation {
       SourceKeys sourceKeys) {
     this.from = from;
     this.to = to;
+    this.prefix = prefix;
     this.span = KeySpan.of(prefix);
     this.report = report;
     this.leases = leases;
@@ -105,12 +107,13 @@ public final class Reconciliation {
   }
 
   /**
-   * Changes the second store to match the first.
+   * Changes the second store to match the first. It ignores the second store's state machines.
    *
-   * @throws MigrationException if a store cannot be read or written. Changes so far stay, and the
-   *     next run continues from there
+   * @throws MigrationException if the first store has keys of state machines, or if a store cannot
+   *     be read or written. Changes so far stay, and the next run continues from there
    */
   public Summary run(Extra onExtra) throws MigrationException {
+    MachinePrefix.checkSource(from, prefix);
     return walk(0, 0, onExtra);
   }
 
@@ -139,9 +142,11 @@ public final class Reconciliation {
         put(pair, onExtra);
       } else if (order > 0) {
         KeyValue pair = theirs.next();
-        extra++;
-        differs("extra", pair.getKey(), onExtra);
-        delete(pair, onExtra);
+        if (onExtra == null || !MachinePrefix.covers(pair.getKey())) {
+          extra++;
+          differs("extra", pair.getKey(), onExtra);
+          delete(pair, onExtra);
+        }
       } else {
         KeyValue pair = ours.next();
         KeyValue other = theirs.next();

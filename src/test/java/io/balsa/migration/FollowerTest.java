@@ -2,16 +2,19 @@ package io.balsa.migration;
 
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.api.etcd.proto.mvccpb.KeyValue;
 import io.balsa.data.Endpoint;
+import io.balsa.examples.Tally;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestUsers;
+import io.balsa.machine.Machine;
 import io.balsa.migration.Reconciliation.Extra;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FollowerTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long LEASE = 0x77;
+  private static final String VERSION_KEY = "balsa/machine/tally/version/0000000000000001";
 
   @TempVertx private Vertx vertx;
   private final List<String> told = new CopyOnWriteArrayList<>();
@@ -47,12 +52,13 @@ class FollowerTest {
     private final EtcdStore api = connect("test", url);
     private Balsa member;
 
-    Store start(String directory) {
+    Store start(String directory, Machine<?, ?>... machines) {
       BalsaOptions options =
           new BalsaOptions()
               .setDataDir(dir.resolve(directory).toString())
               .setListenClientUrls(List.of(url))
               .setListenPeerUrl(peerUrl);
+      List.of(machines).forEach(options::addMachine);
       member = Balsa.start(vertx, options).await();
       return this;
     }
@@ -215,5 +221,48 @@ class FollowerTest {
     copy.awaitKeys("a", "b", "watched");
     assertThat(copy.api.keepAlive(LEASE)).isTrue();
     assertThat(copy.api.timeToLive(LEASE).getTTL()).isGreaterThan(500);
+  }
+
+  @Test
+  void anImportLeavesTheMachinesOfTheCopyAlone() throws Exception {
+    install(copy, "copy");
+    copy.put("extra", 0);
+    source.put("k", 0);
+    Reconciliation all = new Reconciliation(source.api, copy.api, ByteString.EMPTY, told::add);
+
+    assertThat(all.run(Extra.DELETE).extra()).isEqualTo(1);
+
+    assertThat(copy.keys()).containsExactly(VERSION_KEY, "k");
+    new Reconciliation(source.api, copy.api, ByteString.EMPTY, told::add).compare(0, 0);
+    assertThat(told).contains("extra key=" + VERSION_KEY);
+  }
+
+  @Test
+  void refusesTheMachinesOfTheSourceBeforeItCopiesAnything() throws Exception {
+    follow();
+    install(source, "source");
+
+    assertThatThrownBy(() -> following.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+        .hasMessageContainingAll("from: has keys with the prefix balsa/machine/", "snapshot save");
+
+    source.put("a", 0);
+    for (String prefix : List.of("", "balsa/", "balsa/machine/tally/")) {
+      assertThatThrownBy(() -> copy(prefix)).hasMessageContaining("snapshot restore");
+    }
+    assertThat(copy.keys()).containsExactly("watched");
+    copy("a");
+    assertThat(copy.keys()).containsExactly("a", "watched");
+  }
+
+  private void install(Store store, String directory) {
+    store.member.stop().await();
+    store.start(directory, new Tally());
+    mayRetry.complete(null);
+    until("an active machine", () -> store.keys().contains(VERSION_KEY));
+  }
+
+  private void copy(String prefix) throws MigrationException {
+    new Reconciliation(source.api, copy.api, ByteString.copyFromUtf8(prefix), told::add)
+        .run(Extra.KEEP);
   }
 }
