@@ -148,7 +148,7 @@ public final class BalsaCommand {
     Map<String, Map<String, Supplier<Object>>> groups = new LinkedHashMap<>();
     Map<String, Supplier<Object>> group = group(groups, "Run members");
     group.put("server", () -> ServerCommand.spec(environment));
-    group.put("dev", () -> new DevCommand(environment));
+    group.put("dev", () -> DevCommand.spec(environment));
     group = group(groups, "Use keys");
     group.put("get", () -> command(environment, options -> new GetCommand(options, streams)));
     group.put("put", () -> command(environment, options -> new PutCommand(options, streams)));
@@ -164,7 +164,7 @@ public final class BalsaCommand {
     group = group(groups, "Back up and repair");
     group.put("snapshot", () -> SnapshotCommand.line(environment, streams));
     group.put("wal", () -> new WalCommand(environment));
-    group.put("recover", () -> new RecoverCommand(environment, streams));
+    group.put("recover", () -> RecoverCommand.spec(environment, streams));
     group = group(groups, "Migrate from etcd");
     group.put("import", () -> MigrationCommands.spec(new MigrationCommands.Import(streams)));
     group.put("compare", () -> MigrationCommands.spec(new MigrationCommands.Compare(streams)));

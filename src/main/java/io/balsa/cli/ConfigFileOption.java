@@ -8,6 +8,6 @@ final class ConfigFileOption {
   @Option(
       names = "--config-file",
       paramLabel = "FILE",
-      description = "Server configuration file to read data-dir from.")
+      description = "Server configuration file to read settings from, such as data-dir.")
   private Path file;
 }

@@ -3,9 +3,11 @@ package io.balsa.cli;
 import io.balsa.cli.server.Launch;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
+import io.balsa.config.MachineSettings;
 import io.balsa.config.MemberConfig;
 import io.balsa.config.Setting;
 import io.balsa.config.Settings;
+import io.balsa.engine.machine.MachineCode;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,14 +22,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs three members in one process. Of the server's settings it takes only two. */
+/** Runs three members in one process. Of the server's settings it takes only a few. */
 @Command(
     name = "dev",
     description = "Run a three-member cluster in this process, on loopback.",
     sortOptions = false,
     footer = {
       "",
-      "BALSA_DATA_DIR and BALSA_LOG_LEVEL apply as for the server. Other settings are ignored."
+      "BALSA_DATA_DIR, BALSA_LOG_LEVEL and the settings of state machines apply as for the server.",
+      "Other settings are ignored."
     })
 final class DevCommand implements Callable<Integer> {
   private static final int MEMBERS = 3;
@@ -57,8 +60,14 @@ final class DevCommand implements Callable<Integer> {
 
   private final Map<String, String> environment;
 
-  DevCommand(Map<String, String> environment) {
+  private DevCommand(Map<String, String> environment) {
     this.environment = environment;
+  }
+
+  static CommandSpec spec(Map<String, String> environment) {
+    CommandSpec spec = CommandSpec.forAnnotatedObject(new DevCommand(environment));
+    FlagOptions.add(spec, MachineSettings.FLAGS);
+    return spec;
   }
 
   /**
@@ -96,31 +105,33 @@ final class DevCommand implements Callable<Integer> {
             .collect(Collectors.joining(","));
     List<MemberConfig> members = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
-      members.add(
-          MemberConfig.of(
-              Settings.of(
-                      Map.of(
-                          Flag.NAME,
-                          name(i),
-                          Flag.DATA_DIR,
-                          dataDir.resolve(name(i)).toString(),
-                          Flag.LISTEN_CLIENT_URLS,
-                          URL + clientPorts.get(i),
-                          Flag.LISTEN_PEER_URLS,
-                          URL + (clientPorts.get(i) + 1),
-                          Flag.INITIAL_CLUSTER,
-                          cluster,
-                          Flag.INITIAL_CLUSTER_TOKEN,
-                          "balsa-dev"),
-                      Map.of())
-                  .with(Flag.LOG_LEVEL, logLevel)
-                  .sharingHeap(MEMBERS)));
+      Settings own =
+          Settings.of(
+                  Map.of(
+                      Flag.NAME,
+                      name(i),
+                      Flag.DATA_DIR,
+                      dataDir.resolve(name(i)).toString(),
+                      Flag.LISTEN_CLIENT_URLS,
+                      URL + clientPorts.get(i),
+                      Flag.LISTEN_PEER_URLS,
+                      URL + (clientPorts.get(i) + 1),
+                      Flag.INITIAL_CLUSTER,
+                      cluster,
+                      Flag.INITIAL_CLUSTER_TOKEN,
+                      "balsa-dev"),
+                  Map.of())
+              .with(Flag.LOG_LEVEL, logLevel)
+              .sharingHeap(MEMBERS);
+      MachineSettings.FLAGS.forEach(
+          flag -> settings.given(flag).ifPresent(given -> own.with(flag, given)));
+      members.add(MemberConfig.of(own));
     }
     Launch.run(
         members,
         Launch.logger(members.get(0).process(), null),
         spec.commandLine().getErr(),
-        () -> greet(clientPorts, dataDir));
+        () -> greet(clientPorts, dataDir, members.get(0).machines()));
     return BalsaCommand.OK;
   }
 
@@ -152,12 +163,15 @@ final class DevCommand implements Callable<Integer> {
     return numbers;
   }
 
-  private void greet(List<Integer> clientPorts, Path dataDir) {
+  private void greet(List<Integer> clientPorts, Path dataDir, MachineCode machines) {
     String first = URL + clientPorts.get(0);
     String last = URL + clientPorts.get(MEMBERS - 1);
     PrintWriter out = spec.commandLine().getOut();
     out.println("three members serve clients on 127.0.0.1, ports " + ports);
     out.println("their data is kept in " + dataDir);
+    for (String name : machines.names()) {
+      out.println("machine " + name + " is installed, versions " + machines.versions(name));
+    }
     out.println("the live page is at " + first + "/");
     out.println();
     out.println("  curl -X PUT --data-binary hello " + first + "/v1/kv/greeting");

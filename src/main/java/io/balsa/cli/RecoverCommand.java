@@ -1,7 +1,9 @@
 package io.balsa.cli;
 
 import io.balsa.config.BadSettingException;
+import io.balsa.config.MachineSettings;
 import io.balsa.engine.disk.ValueInspector;
+import io.balsa.engine.machine.MachineCode;
 import io.balsa.restore.LostMajority;
 import io.balsa.restore.LostMajority.Contents;
 import io.balsa.storage.DataDir;
@@ -33,7 +35,12 @@ import picocli.CommandLine.Spec;
       "Recover from permanent quorum loss: turn a surviving member into a new cluster.",
       "The member must be stopped. Shows what may be lost, and asks for confirmation."
     },
-    sortOptions = false)
+    sortOptions = false,
+    footer = {
+      "",
+      "If the log has commands of state machines, it needs their code. Like the server, it reads",
+      "flags, variables (BALSA_MACHINES) and the configuration file."
+    })
 final class RecoverCommand implements Callable<Integer> {
   private static final String CONSENT = "yes";
 
@@ -56,17 +63,24 @@ final class RecoverCommand implements Callable<Integer> {
   private final Map<String, String> environment;
   private final Streams streams;
 
-  RecoverCommand(Map<String, String> environment, Streams streams) {
+  private RecoverCommand(Map<String, String> environment, Streams streams) {
     this.environment = environment;
     this.streams = streams;
+  }
+
+  static CommandSpec spec(Map<String, String> environment, Streams streams) {
+    CommandSpec spec = CommandSpec.forAnnotatedObject(new RecoverCommand(environment, streams));
+    FlagOptions.add(spec, MachineSettings.FLAGS);
+    return spec;
   }
 
   @Override
   public Integer call() throws BadSettingException, StorageException, CommandException {
     Path directory = FlagOptions.dataDir(spec, argument, environment);
+    MachineCode code = MachineSettings.read(FlagOptions.settings(spec, environment));
     PrintWriter out = spec.commandLine().getOut();
     ProgressLines progress = new ProgressLines(spec, streams, progressWanted, "reading the log");
-    try (LostMajority lost = LostMajority.open(directory, progress)) {
+    try (LostMajority lost = LostMajority.open(directory, code, progress)) {
       Identity old = lost.old();
       Contents contents = lost.contents();
       if (contents.voters().equals(List.of(old.name()))) {
@@ -88,6 +102,7 @@ final class RecoverCommand implements Callable<Integer> {
           contents.keys(),
           contents.revision(),
           now);
+      SnapshotCommand.printMachines(out, contents.machines());
       out.printf(
           Locale.ROOT, "start %s with its previous flags, then add new members%n", now.name());
     }

@@ -6,10 +6,12 @@ import io.balsa.restore.Restoration.Contents;
 import io.balsa.restore.Restoration.Reading;
 import io.balsa.storage.file.StorageException;
 import io.vertx.core.json.JsonObject;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,9 +70,11 @@ final class SnapshotCommand {
                   .put("keys", contents.keys())
                   .put("bytes", contents.bytes())
                   .put("sha256", contents.sha256())
+                  .put("machines", new JsonObject(new TreeMap<String, Object>(contents.machines())))
                   .encodePrettily());
     } else {
       print(spec, contents, "snapshot " + file);
+      printMachines(spec.commandLine().getOut(), contents.machines());
     }
     return BalsaCommand.OK;
   }
@@ -87,6 +91,13 @@ final class SnapshotCommand {
     if (!Files.isRegularFile(file)) { // To open a pipe would wait for its writer.
       throw BadSettingException.of("FILE", file.toString(), "must be a regular file");
     }
+  }
+
+  /** Prints the code that a new cluster with this data needs, one line for each machine. */
+  static void printMachines(PrintWriter out, Map<String, Integer> active) {
+    active.forEach(
+        (name, version) ->
+            out.println("every member needs version " + version + " of machine " + name));
   }
 
   /** Prints one line about a snapshot. */

@@ -82,6 +82,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
             "keys keep their revisions; new ones begin at about "
                 + contents.nextRevision(System.currentTimeMillis())
                 + ", by the clock at the cluster's first start");
+    SnapshotCommand.printMachines(spec.commandLine().getOut(), contents.machines());
     return BalsaCommand.OK;
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.config;
 
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.machine.Machine;
+import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -13,10 +14,15 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** Loads the application's machines that the settings name. */
 public final class MachineSettings {
+  /** The settings that {@link #read} reads. */
+  public static final List<Flag> FLAGS =
+      List.of(Flag.MACHINES, Flag.MACHINE_CLASS_PATH, Flag.SKIP_COMMANDS);
+
   private MachineSettings() {}
 
   /**
@@ -29,13 +35,21 @@ public final class MachineSettings {
     Set<Long> skipped = commandIds(setting(settings, Flag.SKIP_COMMANDS));
     ClassLoader loader = loader(setting(settings, Flag.MACHINE_CLASS_PATH));
     List<Machine<?, ?>> machines = new ArrayList<>(settings.machines());
+    for (Machine<?, ?> added : machines) {
+      Optional<String> fault = fault(added);
+      if (fault.isPresent()) {
+        throw new BadSettingException("machine " + added.getClass().getName() + " " + fault.get());
+      }
+    }
     for (String name : items(classes)) {
       machines.add(create(name, loader, classes));
     }
     try {
       return new MachineCode(machines, skipped);
     } catch (IllegalArgumentException e) {
-      throw new BadSettingException(e.getMessage());
+      throw items(classes).isEmpty()
+          ? new BadSettingException(e.getMessage())
+          : classes.refused(e.getMessage());
     }
   }
 
@@ -65,8 +79,7 @@ public final class MachineSettings {
         Objects.requireNonNullElse(
             Thread.currentThread().getContextClassLoader(), Machine.class.getClassLoader());
     List<URL> urls = new ArrayList<>();
-    for (String item : items(classPath)) {
-      Path path = new Setting(classPath.origin(), item, true).path();
+    for (Path path : paths(classPath)) {
       if (!Files.isReadable(path)) {
         throw classPath.refused("must name jars or directories, but " + path + " cannot be read");
       }
@@ -79,24 +92,71 @@ public final class MachineSettings {
     return urls.isEmpty() ? parent : new URLClassLoader(urls.toArray(URL[]::new), parent);
   }
 
+  /** They may also be separated as in Java's own class path. */
+  private static List<Path> paths(Setting classPath) throws BadSettingException {
+    List<Path> paths = new ArrayList<>();
+    for (String item : items(classPath)) {
+      for (String part : item.split(File.pathSeparator)) {
+        if (!part.isEmpty()) {
+          paths.add(new Setting(classPath.origin(), part, true).path());
+        }
+      }
+    }
+    return paths;
+  }
+
   private static Machine<?, ?> create(String name, ClassLoader loader, Setting setting)
       throws BadSettingException {
     String rule;
     try {
-      Class<?> type = Class.forName(name, false, loader);
+      Class<?> type = load(name, loader);
       if (Machine.class.isAssignableFrom(type)) {
-        return (Machine<?, ?>) type.getConstructor().newInstance();
+        Machine<?, ?> machine = (Machine<?, ?>) type.getConstructor().newInstance();
+        Optional<String> fault = fault(machine);
+        if (fault.isEmpty()) {
+          return machine;
+        }
+        rule = fault.get();
+      } else {
+        rule = "does not implement " + Machine.class.getName();
       }
-      rule = "does not implement " + Machine.class.getName();
     } catch (ClassNotFoundException e) {
       rule = "is not on the class path or the machine class path";
     } catch (InvocationTargetException e) {
-      rule = "has thrown " + e.getCause();
+      rule = "has a constructor that throws " + e.getCause();
+    } catch (ExceptionInInitializerError e) {
+      rule = "has a static initializer that throws " + e.getCause();
     } catch (ReflectiveOperationException e) {
       rule = "is not a public class with a public constructor without arguments";
     } catch (LinkageError e) {
       rule = "cannot be loaded: " + e;
     }
     throw setting.refused("must name machines, but " + name + " " + rule);
+  }
+
+  /** A nested class may be named as in source code, since shells expand its dollar sign. */
+  private static Class<?> load(String name, ClassLoader loader) throws ClassNotFoundException {
+    String binaryName = name;
+    while (true) {
+      try {
+        return Class.forName(binaryName, false, loader);
+      } catch (ClassNotFoundException e) {
+        int dot = binaryName.lastIndexOf('.');
+        if (dot < 0) {
+          throw e;
+        }
+        binaryName = binaryName.substring(0, dot) + '$' + binaryName.substring(dot + 1);
+      }
+    }
+  }
+
+  /** Empty if the machine can tell its name and version. */
+  private static Optional<String> fault(Machine<?, ?> machine) {
+    try {
+      machine.version();
+      return machine.type() == null ? Optional.of("returns null from type()") : Optional.empty();
+    } catch (RuntimeException | LinkageError e) {
+      return Optional.of("has a type() or version() that throws " + e);
+    }
   }
 }

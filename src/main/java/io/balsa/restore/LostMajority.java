@@ -7,6 +7,7 @@ import io.balsa.data.Text;
 import io.balsa.engine.DiskInput.KeepLeaderLoss;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.backup.Progress;
+import io.balsa.engine.machine.MachineCode;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
@@ -21,6 +22,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
@@ -56,10 +58,12 @@ public final class LostMajority implements AutoCloseable {
   /**
    * Takes the data directory of a stopped member and reads it.
    *
-   * @throws StorageException if it has no data of a member, or damaged data, or a process uses it;
-   *     then nothing is changed
+   * @param code runs the machine commands in its log
+   * @throws StorageException if it has no data of a member, or damaged data, or a process uses it,
+   *     or a command cannot be run; then nothing is changed
    */
-  public static LostMajority open(Path dataDir, Progress progress) throws StorageException {
+  public static LostMajority open(Path dataDir, MachineCode code, Progress progress)
+      throws StorageException {
     LocalFileSystem files = new LocalFileSystem();
     try {
       if (!DataDir.isUsed(files, dataDir)) {
@@ -78,7 +82,7 @@ public final class LostMajority implements AutoCloseable {
       throw e;
     }
     try {
-      opened.read(progress);
+      opened.read(code, progress);
       return opened;
     } catch (OutOfMemoryError e) {
       opened.close();
@@ -95,7 +99,7 @@ public final class LostMajority implements AutoCloseable {
     }
   }
 
-  private void read(Progress progress) throws IOException, StorageException {
+  private void read(MachineCode code, Progress progress) throws IOException, StorageException {
     Drafts.delete(draft); // Left by an interrupted run.
     Path data = directory.root().resolve("member");
     Path copy = draft.resolve("old").resolve("member");
@@ -106,7 +110,7 @@ public final class LostMajority implements AutoCloseable {
     copy(data.resolve("values"), draft.resolve("new").resolve("member").resolve("values"), true);
     Optional<Instant> leaderLost;
     try (MemberStore log = Drafts.open(draft.resolve("old"), old)) {
-      survivor = Survivor.read(log, store, progress);
+      survivor = Survivor.read(log, store, code, progress);
       leaderLost = leaderLost(log);
     }
     if (!survivor.hasState()) {
@@ -121,7 +125,8 @@ public final class LostMajority implements AutoCloseable {
             survivor.committedIndex(),
             leaderLost,
             survivor.revision(),
-            survivor.keys());
+            survivor.keys(),
+            survivor.machines());
   }
 
   /** Empty if there was a leader when the member ended, or nothing was kept. */
@@ -182,6 +187,7 @@ public final class LostMajority implements AutoCloseable {
    * @param lastIndex of the last entry of its log
    * @param committedIndex of the last entry that it knows to be committed
    * @param leaderLost when it lost its last leader, if it was running then
+   * @param machines the active version of each state machine
    */
   public record Contents(
       List<String> voters,
@@ -190,7 +196,8 @@ public final class LostMajority implements AutoCloseable {
       long committedIndex,
       Optional<Instant> leaderLost,
       long revision,
-      long keys) {
+      long keys,
+      SortedMap<String, Integer> machines) {
     public Contents {
       voters = List.copyOf(voters);
     }

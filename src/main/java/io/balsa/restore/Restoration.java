@@ -15,6 +15,7 @@ import io.balsa.storage.file.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.SortedMap;
 
 /**
  * Creates the data directories of a new cluster from a snapshot file: one of Balsa, or one of etcd
@@ -33,9 +34,16 @@ public final class Restoration {
    * @param index of the last log entry whose effect is in the file
    * @param bytes of the file
    * @param sha256 in hexadecimal
+   * @param machines the active version of each state machine
    */
   public record Contents(
-      long clusterId, long index, long revision, long keys, long bytes, String sha256) {
+      long clusterId,
+      long index,
+      long revision,
+      long keys,
+      long bytes,
+      String sha256,
+      SortedMap<String, Integer> machines) {
     /** Roughly the first revision of a cluster that is restored from it and starts at this time. */
     public long nextRevision(long clockMillis) {
       return Math.max(
@@ -83,7 +91,8 @@ public final class Restoration {
           backup.revision(),
           backup.keys(),
           file.fileBytes(),
-          sha256);
+          sha256,
+          backup.state().machines().active());
     } catch (MalformedException e) {
       throw unreadable(path, e);
     } catch (IOException e) {

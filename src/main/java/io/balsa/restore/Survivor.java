@@ -1,9 +1,11 @@
 package io.balsa.restore;
 
+import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.disk.FirstKeeper;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.replica.snapshot.Replayer;
@@ -20,6 +22,7 @@ import io.balsa.storage.file.StorageException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 
 /**
@@ -56,28 +59,36 @@ public final class Survivor {
    *
    * @param store of the member
    * @param fresh a blank one for the new cluster, which has the value segments of {@code store}
+   * @param code runs the machine commands in its log
    * @param progress follows how the log is applied
    */
-  public static Survivor read(MemberStore store, MemberStore fresh, Progress progress)
+  public static Survivor read(
+      MemberStore store, MemberStore fresh, MachineCode code, Progress progress)
       throws StorageException {
     FirstKeeper keeper = new FirstKeeper(fresh.values(), ValueOptions.of(0));
     Survivor survivor = new Survivor(fresh, keeper, Recovery.of(store, keeper));
-    survivor.apply(progress);
+    survivor.apply(code, progress);
     return survivor;
   }
 
-  private void apply(Progress progress) throws StorageException {
+  private void apply(MachineCode code, Progress progress) throws StorageException {
     long total = recovered.entries().stream().mapToLong(Entry::encodedBytes).sum();
     long done = 0;
     Replayer replayer = new Replayer(state, keeper);
-    for (Entry entry : recovered.entries()) {
-      replayer.apply(entry);
-      keeper.check();
-      if (entry.type() != EntryType.NORMAL && entry.index() <= committedIndex()) {
-        voters = votersNow();
+    try (CommandReplay commands = new CommandReplay(replayer, state.machines(), code)) {
+      for (Entry entry : recovered.entries()) {
+        if (Envelope.isMachineWork(entry)) {
+          commands.apply(entry);
+        } else {
+          replayer.apply(entry);
+        }
+        keeper.check();
+        if (entry.type() != EntryType.NORMAL && entry.index() <= committedIndex()) {
+          voters = votersNow();
+        }
+        done += entry.encodedBytes();
+        progress.reached(done, total);
       }
-      done += entry.encodedBytes();
-      progress.reached(done, total);
     }
   }
 
@@ -112,6 +123,11 @@ public final class Survivor {
 
   public long keys() {
     return state.store().keys();
+  }
+
+  /** The active version of each state machine. */
+  public SortedMap<String, Integer> machines() {
+    return state.machines().active();
   }
 
   /**

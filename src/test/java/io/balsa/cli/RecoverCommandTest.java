@@ -28,7 +28,7 @@ class RecoverCommandTest {
             .toArray(String[]::new));
   }
 
-  private static Map<String, String> files(Path directory) throws IOException {
+  static Map<String, String> files(Path directory) throws IOException {
     Map<String, String> files = new TreeMap<>();
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {

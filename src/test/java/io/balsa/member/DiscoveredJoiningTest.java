@@ -14,6 +14,7 @@ import io.balsa.config.Settings;
 import io.balsa.discovery.Discovery;
 import io.balsa.discovery.Sighting;
 import io.balsa.engine.backup.Progress;
+import io.balsa.engine.machine.MachineCode;
 import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
@@ -204,7 +205,7 @@ class DiscoveredJoiningTest {
     Process survivor = formed().get(0);
     processes.forEach(Process::end);
     long recovered;
-    try (LostMajority lost = LostMajority.open(survivor.data, Progress.NONE)) {
+    try (LostMajority lost = LostMajority.open(survivor.data, MachineCode.NONE, Progress.NONE)) {
       recovered = lost.found().clusterId();
     }
 
