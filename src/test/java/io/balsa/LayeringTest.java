@@ -50,7 +50,7 @@ class LayeringTest {
           entry("BalsaOptions", List.of("config", "machine")),
           entry("machine", List.of("data", "mvcc.command.MachineKeys")),
           entry("rxjava3..", List.of("machine", "client..", "rxjava3..", "Balsa", "BalsaOptions")),
-          entry("junit5", List.of("data.Libraries", "client", "Balsa", "BalsaOptions")),
+          entry("junit5", List.of("data.Libraries", "machine", "client", "Balsa", "BalsaOptions")),
           entry(
               "jdk",
               List.of(

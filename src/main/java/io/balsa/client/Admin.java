@@ -8,14 +8,14 @@ import io.vertx.core.streams.ReadStream;
 import java.util.List;
 
 /**
- * The administration of a cluster: its members, its leader and backups. Where users are enforced,
- * changes and backups need the role root. A client over the event bus refuses all of it as {@code
- * not-on-event-bus}.
+ * The administration of a cluster: its members, its leader, its machines and backups. Where users
+ * are enforced, changes and backups need the role root. A client over the event bus refuses all but
+ * {@link #machines} as {@code not-on-event-bus}.
  *
  * <p>A member is given by its name or its id; an unknown one is refused as {@code
  * member-not-found}. A change that is not safe now, such as one that would lose the quorum, is
  * refused as {@code conflict}. A change whose outcome is unknown is not retried, not even in a
- * session. Each change returns the members after it.
+ * session. Each change of members returns the members after it.
  */
 @VertxGen
 public interface Admin {
@@ -58,6 +58,17 @@ public interface Admin {
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<MemberStatus> status();
+
+  /** The state machines that are installed on the member that answers, by name. Needs a quorum. */
+  @GenIgnore(GenIgnore.PERMITTED_TYPE)
+  Future<List<MachineInfo>> machines();
+
+  /**
+   * Deletes all keys and timers of a state machine. Refused as {@code machine-not-found} unless it
+   * is active.
+   */
+  @GenIgnore(GenIgnore.PERMITTED_TYPE)
+  Future<DeleteResult> removeMachine(String name);
 
   /**
    * The bytes of a snapshot file for {@code balsa snapshot restore}, with every write that was

@@ -4,6 +4,7 @@ import io.balsa.client.link.EventBusLink;
 import io.balsa.client.link.HttpLink;
 import io.balsa.client.recipe.StandardClient;
 import io.balsa.data.Libraries;
+import io.balsa.machine.MachineType;
 import io.vertx.codegen.annotations.GenIgnore;
 import io.vertx.codegen.annotations.Nullable;
 import io.vertx.codegen.annotations.VertxGen;
@@ -237,6 +238,17 @@ public interface BalsaClient {
   Service service(String name);
 
   /**
+   * The application's state machine of this type, which must be installed on the members.
+   *
+   * @throws UnsupportedOperationException if this client is not Balsa's own, and predates the
+   *     method
+   */
+  @GenIgnore(GenIgnore.PERMITTED_TYPE)
+  default <C, R> MachineClient<C, R> machine(MachineType<C, R> type) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement machine()");
+  }
+
+  /**
    * A client with a session: each of its writes takes effect once however often it has to be sent.
    * One whose outcome is not known is sent again for as long as the session lives, and for its time
    * to live at most; only then it ends as {@link OutcomeUnknownException}. At most 128 writes are
@@ -260,7 +272,7 @@ public interface BalsaClient {
   Future<Identity> whoAmI();
 
   /**
-   * The cluster's members, status and backups.
+   * The cluster's members, machines, status and backups.
    *
    * @throws UnsupportedOperationException if this client is not Balsa's own, and predates the
    *     method

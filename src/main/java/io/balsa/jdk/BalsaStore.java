@@ -10,6 +10,7 @@ import io.balsa.client.PutResult;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.recipe.StandardClient;
+import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -340,6 +341,11 @@ public class BalsaStore implements AutoCloseable {
   /** Returns the counter with this name, which is 0 until it is changed. */
   public Counter counter(String name) {
     return new Counter(loop, client.counter(name));
+  }
+
+  /** Returns the application's state machine of this type, which the members must have. */
+  public <C, R> MachineClient<C, R> machine(MachineType<C, R> type) {
+    return new MachineClient<>(loop, client.machine(type));
   }
 
   /**

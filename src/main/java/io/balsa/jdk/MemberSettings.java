@@ -2,12 +2,15 @@ package io.balsa.jdk;
 
 import io.balsa.BalsaOptions;
 import io.balsa.data.Libraries;
+import io.balsa.machine.Machine;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -20,6 +23,7 @@ public final class MemberSettings {
   private static final Pattern DASHED = Pattern.compile("-([a-z])");
 
   private final JsonObject values;
+  private final List<Machine<?, ?>> machines = new ArrayList<>();
 
   /**
    * The defaults: a single-member cluster in {@code ./balsa-data}, on ports 2379 and 2380.
@@ -57,6 +61,12 @@ public final class MemberSettings {
     return set("initialCluster", founders);
   }
 
+  /** Installs a state machine, or one more version of it. Every member needs the same machines. */
+  public MemberSettings addMachine(Machine<?, ?> machine) {
+    machines.add(Objects.requireNonNull(machine, "machine"));
+    return this;
+  }
+
   /**
    * Sets any setting.
    *
@@ -86,6 +96,8 @@ public final class MemberSettings {
   }
 
   BalsaOptions options() {
-    return new BalsaOptions(values);
+    BalsaOptions options = new BalsaOptions(values);
+    machines.forEach(options::addMachine);
+    return options;
   }
 }

@@ -3,6 +3,7 @@ package io.balsa.junit5;
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
+import io.balsa.machine.Machine;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -45,12 +46,14 @@ public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResour
    *
    * @throws IllegalStateException if that fails
    */
-  static BalsaEndpoint start(Vertx vertx) {
+  static BalsaEndpoint start(Vertx vertx, List<Machine<?, ?>> machines) {
     IllegalStateException failure = null;
     for (int i = 0; i < STARTS_MAX; i++) { // Another process may take a free port before us.
       Path directory = temporaryDirectory();
       try {
-        return new BalsaEndpoint(directory, await(Balsa.start(vertx, options(directory))));
+        BalsaOptions options = options(directory);
+        machines.forEach(options::addMachine);
+        return new BalsaEndpoint(directory, await(Balsa.start(vertx, options)));
       } catch (IllegalStateException e) {
         delete(directory);
         failure = e;

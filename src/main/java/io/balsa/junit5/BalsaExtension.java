@@ -2,7 +2,9 @@ package io.balsa.junit5;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.data.Libraries;
+import io.balsa.machine.Machine;
 import io.vertx.core.Vertx;
+import java.util.List;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
@@ -31,8 +33,24 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 public final class BalsaExtension implements ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(BalsaExtension.class);
 
+  private final List<Machine<?, ?>> machines;
+
   /** Public, as JUnit needs it. */
-  public BalsaExtension() {}
+  public BalsaExtension() {
+    this(List.of());
+  }
+
+  private BalsaExtension(List<Machine<?, ?>> machines) {
+    this.machines = machines;
+  }
+
+  /**
+   * An extension whose member has these state machines. Put it in a static field with {@code
+   * RegisterExtension}, in place of {@code ExtendWith}.
+   */
+  public static BalsaExtension withMachines(Machine<?, ?>... machines) {
+    return new BalsaExtension(List.of(machines));
+  }
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -53,7 +71,9 @@ public final class BalsaExtension implements ParameterResolver {
         context
             .getStore(NAMESPACE)
             .getOrComputeIfAbsent(
-                BalsaEndpoint.class, type -> BalsaEndpoint.start(vertx), BalsaEndpoint.class);
+                BalsaEndpoint.class,
+                type -> BalsaEndpoint.start(vertx, machines),
+                BalsaEndpoint.class);
     return parameter.getParameter().getType() == BalsaClient.class ? endpoint.client() : endpoint;
   }
 

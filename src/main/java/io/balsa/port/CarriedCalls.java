@@ -6,6 +6,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.port.netty.ReadShare;
+import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpVersion;
@@ -36,7 +37,7 @@ public final class CarriedCalls {
     loop.admission().enterRequest(client.requests, STREAM_BYTES);
     client.requests++;
     ReadShare.addCarried(connection, 1);
-    boolean isInBacklog = isHttp2 && asked instanceof Request.Write;
+    boolean isInBacklog = isHttp2 && Requests.writesKeys(asked);
     if (isInBacklog) {
       client.backlog(loop).add();
     }

@@ -5,6 +5,7 @@ import static io.balsa.port.netty.OpenStreams.STREAM_BYTES;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
+import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -132,7 +133,7 @@ public abstract class InboundCall {
 
   /** Asks the replica, in the turn of this client. A refusal is a reply like others. */
   protected final Future<Reply> askReplica(Request asked, long timeoutMillis, Credentials by) {
-    if (asked instanceof Request.Write && !isWrite && !isClosed()) {
+    if (Requests.writesKeys(asked) && !isWrite && !isClosed()) {
       isWrite = true;
       if (request.version() == HttpVersion.HTTP_2) {
         client.backlog(loop).add();

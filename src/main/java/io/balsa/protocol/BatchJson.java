@@ -58,7 +58,7 @@ public final class BatchJson {
   public record Answer(int call, JsonObject result, Problem problem) {}
 
   private static boolean carries(RequestKind kind) {
-    return kind == RequestKind.GET || kind.writesKeys();
+    return kind == RequestKind.GET || kind == RequestKind.QUERY || kind.writesKeys();
   }
 
   // ---- Clients

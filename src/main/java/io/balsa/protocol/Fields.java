@@ -3,6 +3,8 @@ package io.balsa.protocol;
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.command.Precondition;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.EncodeException;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -189,6 +191,16 @@ public class Fields {
       }
     }
     return utf8(text(name), path(name));
+  }
+
+  /** Any JSON value, as JSON text. */
+  Bytes json(String name) {
+    Object value = take(name);
+    try {
+      return Bytes.wrap(Json.encodeToBuffer(value).getBytes());
+    } catch (EncodeException e) { // Only where the body never was text.
+      throw wrong(path(name), value, "only JSON values in it");
+    }
   }
 
   /** A list of texts. */

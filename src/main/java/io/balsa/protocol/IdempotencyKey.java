@@ -48,7 +48,7 @@ public final class IdempotencyKey {
     return invalid(
         "found on a request that writes no key: "
             + once
-            + ", expected with PUT and DELETE of keys and with a transaction that may write");
+            + ", expected with PUT and DELETE of keys, a transaction that may write, or a machine's command");
   }
 
   private static ProblemException invalid(String detail) {

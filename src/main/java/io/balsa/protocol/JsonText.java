@@ -2,6 +2,7 @@ package io.balsa.protocol;
 
 import io.balsa.data.Bytes;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -90,6 +91,13 @@ public final class JsonText implements JsonWriter {
   public void flag(String name, boolean value) {
     field(name);
     append((value ? "true" : "false").getBytes(StandardCharsets.ISO_8859_1));
+    comma = true;
+  }
+
+  @Override
+  public void value(String name, Object value) {
+    field(name);
+    append(Json.encodeToBuffer(value).getBytes());
     comma = true;
   }
 

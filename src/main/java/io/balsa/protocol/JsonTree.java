@@ -84,6 +84,11 @@ public final class JsonTree implements JsonWriter {
   }
 
   @Override
+  public void value(String name, Object value) {
+    put(name, value);
+  }
+
+  @Override
   public void absent(String name) {
     put(name, null);
   }

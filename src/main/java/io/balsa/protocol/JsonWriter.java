@@ -22,6 +22,9 @@ public interface JsonWriter {
 
   void text(String name, String value);
 
+  /** Any JSON value: a map, list, string, number, boolean or null. */
+  void value(String name, Object value);
+
   /** A field that is null. */
   void absent(String name);
 

@@ -8,6 +8,7 @@ import io.balsa.mvcc.command.OpResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Writes the answer to each {@link RequestKind}. A document is a list of pieces. */
@@ -169,6 +170,38 @@ public final class ReplyJson {
           }
           texts(json, "roles", identity.roles());
           json.flag("unrestricted", identity.unrestricted());
+        });
+  }
+
+  /** A machine's result as a JSON value; as base64 if that is asked for, or if it is not JSON. */
+  static List<Consumer<JsonWriter>> result(Reply reply, boolean isBase64) {
+    Reply.Done done = (Reply.Done) reply;
+    Bytes result = ((OpResult.Answered) done.result()).value();
+    Optional<JsonResult> parsed = isBase64 ? Optional.empty() : JsonResult.of(result);
+    return one(
+        json -> {
+          json.number("revision", done.revision());
+          if (parsed.isPresent()) {
+            json.value("result", parsed.get().value());
+          } else {
+            json.text("result" + JsonField.BASE64, JsonField.base64(result));
+          }
+        });
+  }
+
+  static List<Consumer<JsonWriter>> machines(Reply reply) {
+    return one(
+        json -> {
+          json.array("machines");
+          for (Reply.Machine machine : ((Reply.Machines) reply).machines()) {
+            json.object();
+            json.text("name", machine.name());
+            json.number("version", machine.version());
+            json.value("installed", machine.installed());
+            texts(json, "waitingFor", machine.waitingFor());
+            json.endObject();
+          }
+          json.endArray();
         });
   }
 

@@ -6,10 +6,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The kinds of requests of {@code /v1} about keys, leases, locks, the caller and the members.
- * {@link Requests} reads what each asks and {@link ReplyJson} writes what it answers, over HTTP and
- * the event bus alike. The event bus does not carry those about members, because any code in a
- * Vert.x can send on it.
+ * The kinds of requests of {@code /v1} about keys, leases, locks, machines, the caller and the
+ * members. {@link Requests} reads what each asks and {@link ReplyJson} writes what it answers, over
+ * HTTP and the event bus alike. The event bus does not carry those about members or the removal of
+ * a machine, because any code in a Vert.x can send on it.
  *
  * <p>Over HTTP the fields of a request stand in the path where it names them, in the body, or else
  * in the query.
@@ -29,6 +29,10 @@ public enum RequestKind {
   LEASE_REVOKE("leaseRevoke", "DELETE", "/v1/leases/{id}", Body.NONE),
   LOCK_WAIT("lockWait", "POST", "/v1/locks/wait", Body.DOCUMENT),
   WHO_AM_I("whoAmI", "GET", "/v1/whoami", Body.NONE),
+  COMMAND("command", "POST", "/v1/machines/{machine}/commands", Body.ENCODED),
+  QUERY("query", "POST", "/v1/machines/{machine}/queries", Body.ENCODED),
+  MACHINES("machines", "GET", "/v1/machines", Body.NONE),
+  MACHINE_REMOVE(null, "DELETE", "/v1/machines/{machine}", Body.NONE),
   MEMBERS(null, "GET", "/v1/members", Body.NONE),
   MEMBER_ADD(null, "POST", "/v1/members", Body.DOCUMENT),
   MEMBER_PROMOTE(null, "POST", "/v1/members/{id}/promote", Body.NONE),
@@ -41,6 +45,8 @@ public enum RequestKind {
     NONE,
     /** The field {@code value}, as it is. */
     VALUE,
+    /** The field {@code command} or {@code query}, as it is. So is the result in the response. */
+    ENCODED,
     /** All fields, as a JSON object. */
     DOCUMENT
   }
@@ -80,7 +86,7 @@ public enum RequestKind {
     return method;
   }
 
-  /** The HTTP path, with the fields {@code {key}} and {@code {id}}. */
+  /** The HTTP path, with the fields {@code {key}}, {@code {id}} and {@code {machine}}. */
   public String path() {
     return path;
   }
@@ -91,6 +97,6 @@ public enum RequestKind {
 
   /** Whether it may write keys, so that an idempotency key has an effect. */
   public boolean writesKeys() {
-    return this == PUT || this == DELETE || this == DELETE_PREFIX || this == TXN;
+    return this == PUT || this == DELETE || this == DELETE_PREFIX || this == TXN || this == COMMAND;
   }
 }

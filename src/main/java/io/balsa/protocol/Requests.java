@@ -40,11 +40,16 @@ public final class Requests {
    */
   public record Limits(int valueBytesMax, int txnOpsMax) {
     void checkValueBytes(long bytes) {
+      checkBytes("value", bytes);
+    }
+
+    private void checkBytes(String what, long bytes) {
       if (bytes > valueBytesMax) {
         throw new ProblemException(
             Problem.tooLarge(
                 Text.format(
-                    "value: %d bytes, expected at most %d in one request", bytes, valueBytesMax)));
+                    "%s: %d bytes, expected at most %d in one request",
+                    what, bytes, valueBytesMax)));
       }
     }
   }
@@ -111,6 +116,10 @@ public final class Requests {
       case LEASE_REVOKE -> change(new Command.LeaseRevoke(fields.id("id")), ReplyJson::leaseEnded);
       case LOCK_WAIT -> new Asked(lockWait(fields), ReplyJson::lockPlace);
       case WHO_AM_I -> new Asked(new Request.WhoAmI(), ReplyJson::identity);
+      case COMMAND, QUERY -> machineCall(kind, fields, once, limits);
+      case MACHINES -> new Asked(new Request.MachineList(), ReplyJson::machines);
+      case MACHINE_REMOVE ->
+          new Asked(new Request.MachineRemove(machine(fields)), ReplyJson::deleted);
       case MEMBERS -> new Asked(new Request.MemberList(), ReplyJson::members);
       case MEMBER_ADD ->
           new Asked(
@@ -129,6 +138,34 @@ public final class Requests {
           new Asked(new Request.TransferLeader(member(fields, "member")), ReplyJson::members);
       case STATUS -> new Asked(new Request.Status(), ReplyJson::status);
     };
+  }
+
+  /** Whether a request is a write of keys, directly or through a machine's command. */
+  public static boolean writesKeys(Request request) {
+    return request instanceof Request.Write || request instanceof Request.MachineCommand;
+  }
+
+  /** The result has the form of the input: a JSON value, or base64, which keeps the exact bytes. */
+  private static Asked machineCall(RequestKind kind, Fields fields, Once once, Limits limits) {
+    String machine = machine(fields);
+    String field = kind.busName();
+    boolean isBase64 = fields.has(field + JsonField.BASE64);
+    Bytes input = isBase64 ? fields.bytes(field) : fields.json(field);
+    limits.checkBytes(field, input.length());
+    return new Asked(
+        machineCall(kind, machine, input, once), reply -> ReplyJson.result(reply, isBase64));
+  }
+
+  /** A command or a query, whose input the machine's codec will decode. */
+  public static Request machineCall(RequestKind kind, String machine, Bytes input, Once once) {
+    return kind == RequestKind.COMMAND
+        ? new Request.MachineCommand(machine, input, once)
+        : new Request.MachineQuery(machine, input);
+  }
+
+  /** Reads the name of a machine. */
+  public static String machine(Fields fields) {
+    return name(fields.text("machine"), "machine");
   }
 
   private static Asked change(Command command, Function<Reply, List<Consumer<JsonWriter>>> answer) {

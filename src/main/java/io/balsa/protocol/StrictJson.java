@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.balsa.data.Bytes;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -93,12 +94,23 @@ final class StrictJson {
       case START_ARRAY -> array();
       case VALUE_STRING -> parser.getText();
       case VALUE_NUMBER_INT -> parser.getNumberValue();
-      case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+      case VALUE_NUMBER_FLOAT -> fraction();
       case VALUE_TRUE -> Boolean.TRUE;
       case VALUE_FALSE -> Boolean.FALSE;
       case VALUE_NULL -> null;
       default -> throw refused("unexpected text", parser.currentTokenLocation());
     };
+  }
+
+  /** A double, unless that would change the digits: a machine's command may hold money. */
+  private Number fraction() throws IOException {
+    String text = parser.getText();
+    Double rounded = Double.valueOf(text);
+    try {
+      return rounded.toString().equals(text) ? rounded : new BigDecimal(text);
+    } catch (NumberFormatException e) {
+      throw refused("exponent out of range", parser.currentTokenLocation());
+    }
   }
 
   private Map<String, Object> object() throws IOException {

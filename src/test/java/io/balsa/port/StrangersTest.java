@@ -10,6 +10,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.balsa.api.etcd.EtcdPaths;
 import io.balsa.api.http.HttpPaths;
+import io.balsa.kit.Echo;
 import io.balsa.kit.Ports;
 import io.balsa.kit.RawGrpc;
 import io.balsa.kit.TempVertx;
@@ -86,6 +87,8 @@ class StrangersTest {
           "HEAD /v1/members",
           "GET /v1/whoami",
           "HEAD /v1/whoami",
+          "GET /v1/machines",
+          "HEAD /v1/machines",
           "GET /v1/leases",
           "HEAD /v1/leases",
           "POST /v1/leases",
@@ -102,6 +105,7 @@ class StrangersTest {
           "etcdserverpb.LeaseTimeToLiveRequest",
           "etcdserverpb.LeaseLeasesRequest",
           "balsa.kv whoAmI",
+          "balsa.kv machines",
           "balsa.kv leases",
           "balsa.kv leaseGet",
           "balsa.kv leaseGrant",
@@ -142,16 +146,18 @@ class StrangersTest {
           Map.entry("ResignRequest", LEADER));
 
   private final Map<String, String> bodies =
-      Map.of(
-          "PUT /v1/kv/{key}", "v",
-          "POST /v1/txn", "{\"then\":[{\"put\":{\"key\":\"x\",\"value\":\"v\"}}]}",
-          "POST /v1/locks/wait", "{\"key\":\"x/1\",\"createRevision\":1}",
-          "POST /v1/batch", "{\"op\":\"put\",\"key\":\"x\",\"value\":\"v\"}",
-          "POST /v1/compact", "{\"revision\":1}",
-          "POST /v1/leases", "{\"ttlSeconds\":60}",
-          "POST /v1/members", "{\"name\":\"m\",\"peerUrls\":[\"" + peerUrl + "\"]}",
-          "POST /v1/leader", "{\"member\":\"4d\"}",
-          "PUT /v1/loggers/{id}", "{\"level\":\"debug\"}");
+      Map.ofEntries(
+          Map.entry("PUT /v1/kv/{key}", "v"),
+          Map.entry("POST /v1/txn", "{\"then\":[{\"put\":{\"key\":\"x\",\"value\":\"v\"}}]}"),
+          Map.entry("POST /v1/locks/wait", "{\"key\":\"x/1\",\"createRevision\":1}"),
+          Map.entry("POST /v1/batch", "{\"op\":\"put\",\"key\":\"x\",\"value\":\"v\"}"),
+          Map.entry("POST /v1/machines/{machine}/commands", "1"),
+          Map.entry("POST /v1/machines/{machine}/queries", "1"),
+          Map.entry("POST /v1/compact", "{\"revision\":1}"),
+          Map.entry("POST /v1/leases", "{\"ttlSeconds\":60}"),
+          Map.entry("POST /v1/members", "{\"name\":\"m\",\"peerUrls\":[\"" + peerUrl + "\"]}"),
+          Map.entry("POST /v1/leader", "{\"member\":\"4d\"}"),
+          Map.entry("PUT /v1/loggers/{id}", "{\"level\":\"debug\"}"));
 
   private static final Map<String, String> OPERATIONS =
       Map.ofEntries(
@@ -166,6 +172,8 @@ class StrangersTest {
           Map.entry("leaseGet", "{\"id\":\"4d\"}"),
           Map.entry("leaseRevoke", "{\"id\":\"4d\"}"),
           Map.entry("lockWait", "{\"key\":\"x/1\",\"createRevision\":1}"),
+          Map.entry("command", "{\"machine\":\"x\",\"command\":1}"),
+          Map.entry("query", "{\"machine\":\"x\",\"query\":1}"),
           Map.entry("open", "{\"address\":\"events\"}"),
           Map.entry("close", "{\"watch\":\"none\"}"));
 
@@ -183,6 +191,7 @@ class StrangersTest {
     TestMember.start(
         vertx,
         TestMember.options(directory)
+            .addMachine(new Echo("x"))
             .setListenClientUrls(List.of("http://127.0.0.1:" + port))
             .setListenPeerUrl(peerUrl));
     // What is watched stays open until the end.

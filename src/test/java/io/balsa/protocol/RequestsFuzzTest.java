@@ -26,7 +26,9 @@ class RequestsFuzzTest {
               + "\"else\":[{\"txn\":{\"then\":[]}}]}",
           "g{\"revision\":7}",
           "i{\"ttlSeconds\":60}",
-          "j{\"id\":\"7f\"}");
+          "j{\"id\":\"7f\"}",
+          "o{\"machine\":\"m\",\"command\":{\"Add\":{\"by\":[1.50,null,\"x\"]}}}",
+          "p{\"machine\":\"m\",\"queryBase64\":\"AAE=\"}");
 
   @Test
   void bodies() {

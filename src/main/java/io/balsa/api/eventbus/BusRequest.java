@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 record BusRequest(Message<Object> message) {
   private static final Logger LOG = LoggerFactory.getLogger(BusRequest.class);
   private static final int DEPTH_MAX = 200;
+  private static final int SCALAR_BYTES = 8;
 
   /** The name of the operation. */
   String op() {
@@ -66,7 +67,7 @@ record BusRequest(Message<Object> message) {
   }
 
   /**
-   * About as many bytes as the texts of the body take, which are all of it that can be large.
+   * About as many bytes as the values in the body take.
    *
    * @throws ProblemException if the body is nested deeper than one over HTTP may be
    */
@@ -80,6 +81,9 @@ record BusRequest(Message<Object> message) {
     }
     if (value instanceof String text) {
       return text.length();
+    }
+    if (value == null || value instanceof Number || value instanceof Boolean) {
+      return SCALAR_BYTES; // A machine's command may be a long array of them.
     }
     Object plain = value instanceof JsonObject json ? json.getMap() : value;
     plain = plain instanceof JsonArray json ? json.getList() : plain;

@@ -19,7 +19,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Requests about keys, leases and locks: each is read, asked of the replica, and answered once. */
+/**
+ * Requests about keys, leases, locks and machines: each is read, asked of the replica, and answered
+ * once.
+ */
 final class KvRequests {
   private final EventBusOptions options;
   private final Collector collector;

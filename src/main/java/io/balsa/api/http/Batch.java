@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * in the turn in which it comes, so a slow call delays no other.
  *
  * <p>Answers never wait for memory here. A call whose answer may be long, or finds no room, is sent
- * back to come alone; a write only before the replica has seen it.
+ * back to come alone; a write only before the replica has seen it. So the result of a command,
+ * which is at most 32 KiB, is sent even if there is no room left.
  */
 final class Batch {
   private static final int VALUE_BYTES_MAX = 32 << 10;
@@ -89,14 +90,13 @@ final class Batch {
       return;
     }
     Request request = call.asked().request();
-    Op op = request instanceof Request.Write write ? write.op() : ((Request.Read) request).op();
-    if (call.kind() == RequestKind.TXN && hasGet(op)) {
+    if (call.kind() == RequestKind.TXN && hasGet(txn(request))) {
       answer(BatchJson.alone(number));
       return;
     }
     try {
       carried.ask(request, call.timeoutMillis(), by).onSuccess(reply -> take(number, call, reply));
-      hasWrite |= request instanceof Request.Write;
+      hasWrite |= Requests.writesKeys(request);
     } catch (ProblemException notAdmitted) {
       refuse(number, call.kind(), notAdmitted.problem());
     }
@@ -120,12 +120,7 @@ final class Batch {
     if (!found.items().isEmpty() && found.items().get(0).value().length() > VALUE_BYTES_MAX) {
       return BatchJson.alone(number);
     }
-    Buffer line = BatchJson.result(number, call.asked(), reply);
-    if (line.length() > SHORT_ANSWER_BYTES && !hasRoomFor(line.length())) {
-      return BatchJson.alone(number);
-    }
-    exchange.countCarried(call.kind(), found.items().isEmpty() ? NOT_FOUND : OK);
-    return line;
+    return line(number, call, reply, found.items().isEmpty() ? NOT_FOUND : OK);
   }
 
   private Buffer done(int number, BatchJson.Call call, Reply reply) {
@@ -135,9 +130,22 @@ final class Batch {
               Refusal.IDEMPOTENCY_KEY_REUSED,
               "the idempotency key was used for a transaction that reads keys"));
     }
+    return line(number, call, reply, OK);
+  }
+
+  private Buffer line(int number, BatchJson.Call call, Reply reply, int status) {
     Buffer line = BatchJson.result(number, call.asked(), reply);
-    exchange.countCarried(call.kind(), OK);
+    if (!call.kind().writesKeys()
+        && line.length() > SHORT_ANSWER_BYTES
+        && !hasRoomFor(line.length())) {
+      return BatchJson.alone(number);
+    }
+    exchange.countCarried(call.kind(), status);
     return line;
+  }
+
+  private static Op txn(Request request) {
+    return request instanceof Request.Write write ? write.op() : ((Request.Read) request).op();
   }
 
   private static boolean hasGet(Op op) {

@@ -16,6 +16,7 @@ import io.balsa.protocol.JsonText;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.RequestKind;
+import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -206,7 +207,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
             reply ->
                 run(
                     () -> {
-                      if (asked instanceof Request.Write) {
+                      if (Requests.writesKeys(asked)) {
                         tellLeadership();
                       }
                       if (reply instanceof Reply.Refused refused) {

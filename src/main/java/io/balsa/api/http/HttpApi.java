@@ -31,6 +31,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.refuseOtherMethods();
     router.delegate(gateway);
     routeData();
+    routeMachines(new MachineResource(documents));
     routeMembers();
     StatusResource status = new StatusResource(loop);
     routeMonitoring(router, status);
@@ -66,6 +67,13 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.route(POST, Route.LEASE_KEEPALIVE, document(RequestKind.LEASE_KEEP_ALIVE));
     router.route(POST, Route.LOCK_WAIT, document(RequestKind.LOCK_WAIT));
     router.get(Route.WHO_AM_I, document(RequestKind.WHO_AM_I));
+  }
+
+  private void routeMachines(MachineResource machine) {
+    router.route(POST, Route.COMMANDS, exchange -> machine.call(exchange, RequestKind.COMMAND));
+    router.route(POST, Route.QUERIES, exchange -> machine.call(exchange, RequestKind.QUERY));
+    router.get(Route.MACHINES, document(RequestKind.MACHINES));
+    router.route(DELETE, Route.MACHINE, machine::remove);
   }
 
   private void routeMembers() {

@@ -27,18 +27,16 @@ import java.util.List;
  * headers.
  */
 final class KeyResource {
-  private static final CharSequence BALSA_REVISION = HttpHeaders.createOptimized("Balsa-Revision");
+  static final CharSequence BALSA_REVISION = HttpHeaders.createOptimized("Balsa-Revision");
   private static final CharSequence ETAG = HttpHeaders.createOptimized("ETag");
   private static final CharSequence BALSA_CREATE_REVISION =
       HttpHeaders.createOptimized("Balsa-Create-Revision");
   private static final CharSequence BALSA_VERSION = HttpHeaders.createOptimized("Balsa-Version");
   private static final CharSequence BALSA_LEASE = HttpHeaders.createOptimized("Balsa-Lease");
-  private static final CharSequence NO_SNIFF =
-      HttpHeaders.createOptimized("X-Content-Type-Options");
-  private static final CharSequence NO_SNIFF_VALUE = HttpHeaders.createOptimized("nosniff");
+  static final CharSequence NO_SNIFF = HttpHeaders.createOptimized("X-Content-Type-Options");
+  static final CharSequence NO_SNIFF_VALUE = HttpHeaders.createOptimized("nosniff");
   private static final CharSequence NO_CACHE = HttpHeaders.createOptimized("no-cache");
-  private static final CharSequence OCTETS =
-      HttpHeaders.createOptimized("application/octet-stream");
+  static final CharSequence OCTETS = HttpHeaders.createOptimized("application/octet-stream");
   private static final int KEY_OFFSET = Route.KEY.template().indexOf("{key}");
   private static final int OK = 200;
   private static final int NOT_MODIFIED = 304;

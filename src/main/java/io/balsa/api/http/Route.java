@@ -4,6 +4,7 @@ import io.balsa.protocol.BatchJson;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +22,10 @@ enum Route {
   LEASE_KEEPALIVE(RequestKind.LEASE_KEEP_ALIVE),
   LOCK_WAIT(RequestKind.LOCK_WAIT),
   WHO_AM_I(RequestKind.WHO_AM_I),
+  COMMANDS(RequestKind.COMMAND),
+  QUERIES(RequestKind.QUERY),
+  MACHINES(RequestKind.MACHINES),
+  MACHINE(RequestKind.MACHINE_REMOVE),
   MEMBERS(RequestKind.MEMBERS),
   MEMBER(RequestKind.MEMBER_REMOVE),
   MEMBER_PROMOTE(RequestKind.MEMBER_PROMOTE),
@@ -41,6 +46,16 @@ enum Route {
   /** Any other path. */
   NONE("none");
 
+  private static final Map<RequestKind, Route> CARRIED =
+      Map.of(
+          RequestKind.GET, KEY,
+          RequestKind.PUT, KEY,
+          RequestKind.DELETE, KEY,
+          RequestKind.DELETE_PREFIX, KEYS,
+          RequestKind.TXN, TXN,
+          RequestKind.COMMAND, COMMANDS,
+          RequestKind.QUERY, QUERIES);
+
   private final String template;
   private final Set<String> methodsWritingKeys;
 
@@ -59,7 +74,7 @@ enum Route {
 
   /** Where a call in a batch would go if it came alone. */
   static Route ofCarried(RequestKind kind) {
-    return kind == RequestKind.TXN ? TXN : kind == RequestKind.DELETE_PREFIX ? KEYS : KEY;
+    return CARRIED.get(kind);
   }
 
   /** As people and metrics see it. */
@@ -72,6 +87,7 @@ enum Route {
     return switch (this) {
       case KEY, KEYS, TXN, COMPACT, LEASES, LEASE, LEASE_KEEPALIVE, WHO_AM_I -> true;
       case BATCH, LOCK_WAIT, MEMBERS, MEMBER, MEMBER_PROMOTE, LEADER -> true;
+      case COMMANDS, QUERIES, MACHINES, MACHINE -> true;
       case LIVEZ, LIVEZ_CHECK, READYZ, READYZ_CHECK, HEALTH -> false;
       case WATCH, LOGGERS, LOGGER, STATUS, HISTORY, METRICS, VERSION -> false;
       case PAGE, PAGE_FILE, NONE -> false;
@@ -91,6 +107,9 @@ enum Route {
       case KEY ->
           router.routeWithRegex("(?s)" + template.replace("{key}", ".*")).useNormalizedPath(false);
       case KEYS -> router.route(template).useNormalizedPath(false);
+      // Likewise a name, which may be ".." or come as UTF-8 without escapes.
+      case COMMANDS, QUERIES, MACHINE ->
+          router.routeWithRegex(template.replace("{machine}", "[^/]+")).useNormalizedPath(false);
       default -> router.route(template.replace("{id}", ":id"));
     };
   }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * and its own fault to all calls that have none. It is never repeated: the calls are.
  */
 final class BatchAttempt extends Attempt<Void> {
-  private static final long RESPONSE_BYTES_MAX = 4 << 20; // A member sends little above 1 MiB.
+  private static final long RESPONSE_BYTES_MAX = 8 << 20; // 128 results of machines take 5.4 MiB.
   // Not found, method not allowed, too large: from a member or a proxy, nothing was done.
   private static final Set<Integer> NOT_TAKEN = Set.of(404, 405, 413);
 

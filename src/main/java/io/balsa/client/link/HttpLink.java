@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 
 /**
  * A cluster over the network: its HTTP API at any of several endpoints. It asks one of them as long
- * as that works, then the next. Calls about keys travel in {@link Batches}, and go where the {@link
- * LeaderPreference} says.
+ * as that works, then the next. Calls about keys and machines travel in {@link Batches}, and go
+ * where the {@link LeaderPreference} says.
  */
 public sealed class HttpLink extends RemoteLink permits CommandLink {
   private static final String ANY = "*";
@@ -98,6 +98,9 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
               null,
               reply -> item(JsonField.get(document, "key"), reply.ok()))
           .recover(HttpLink::notFound);
+    }
+    if (kind.body() == RequestKind.Body.ENCODED) {
+      return sendForKeys(kind, document, ask, effect, once, reply -> result(reply.ok()));
     }
     AnswerAttempt.Reader<JsonObject> reader = reply -> new JsonObject(reply.ok().body());
     return kind.writesKeys() || kind == RequestKind.RANGE
@@ -209,7 +212,7 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
   private static Ask ask(RequestKind kind, JsonObject document) {
     Set<String> rest = new LinkedHashSet<>(document.getMap().keySet());
     String path = kind.path();
-    for (String name : List.of("key", "id")) {
+    for (String name : List.of("key", "id", "machine")) {
       if (path.contains('{' + name + '}')) {
         path = path.replace('{' + name + '}', PercentEncoding.encode(take(document, name, rest)));
       }
@@ -220,6 +223,9 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     }
     if (kind.body() == RequestKind.Body.VALUE) {
       ask.body(take(document, "value", rest));
+    }
+    if (kind.body() == RequestKind.Body.ENCODED) {
+      ask.body(take(document, kind.busName(), rest));
     }
     if (rest.remove("ifModRevision")) { // A missing key has no entity tag, but mod revision 0.
       long revision = document.getLong("ifModRevision");
@@ -263,6 +269,12 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
             .put("version", Long.parseLong(headers.get("balsa-version")))
             .put("lease", headers.get("balsa-lease"));
     return new JsonObject().put("found", true).put("item", item);
+  }
+
+  /** The answer of a machine. Without its header, it is some other server's response. */
+  private static JsonObject result(HttpAnswer reply) {
+    long revision = Long.parseLong(reply.headers().get("balsa-revision"));
+    return new JsonObject().put("revision", revision).put("result", reply.body());
   }
 
   private static Future<JsonObject> notFound(Throwable failure) {

@@ -21,6 +21,7 @@ import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.Base64;
 import java.util.List;
 
 /**
@@ -104,6 +105,23 @@ public interface Link {
     JsonObject document = new JsonObject().put("key", key).put("createRevision", createRevision);
     return call(RequestKind.LOCK_WAIT, document, Effect.WAIT, null)
         .map(answer -> answer.getString("state"));
+  }
+
+  /** Sends a machine's encoded command, and returns the encoded result. */
+  default Future<Buffer> submit(String machine, byte[] command, OnceKey once) {
+    return write(RequestKind.COMMAND, machineCall(machine, "commandBase64", command), once)
+        .map(answer -> JsonField.get(answer, "result"));
+  }
+
+  /** The same for a query. */
+  default Future<Buffer> query(String machine, byte[] query) {
+    return call(RequestKind.QUERY, machineCall(machine, "queryBase64", query), Effect.READ, null)
+        .map(answer -> JsonField.get(answer, "result"));
+  }
+
+  /** In base64, so that input and result keep their exact bytes on every link. */
+  private static JsonObject machineCall(String machine, String field, byte[] input) {
+    return JsonObject.of("machine", machine, field, Base64.getEncoder().encodeToString(input));
   }
 
   /** Makes a lease. */

@@ -1,6 +1,7 @@
 package io.balsa.client.link;
 
 import io.balsa.client.BalsaException;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -16,6 +17,7 @@ final class Repetition {
   private static final int PRECONDITION_FAILED = 412;
   private static final int TOO_LARGE = 413;
   private static final int SPACE_EXCEEDED = 507;
+  private static final Set<String> OF_MACHINE = Set.of("command-refused", "command-limit");
 
   private final Effect effect;
   private final int endpoints;
@@ -130,7 +132,8 @@ final class Repetition {
   private static boolean isFinal(Fault refusal) {
     return refusal.status() == INVALID
         || refusal.status() == PRECONDITION_FAILED
-        || refusal.status() == TOO_LARGE;
+        || refusal.status() == TOO_LARGE
+        || OF_MACHINE.contains(refusal.kind());
   }
 
   private long backoffMillis(RandomGenerator random) {

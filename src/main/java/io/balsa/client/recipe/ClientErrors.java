@@ -13,6 +13,7 @@ final class ClientErrors {
 
   private static final String TOO_LARGE_KIND = "too-large";
   private static final String INVALID_KIND = "invalid";
+  private static final String BAD_RESULT = "bad-result";
   private static final String FUTURE_REVISION = "future-revision";
   private static final Set<String> USED_UP =
       Set.of("answer-forgotten", "answer-lost", "idempotency-key-reused");
@@ -28,6 +29,7 @@ final class ClientErrors {
   private static final int LOCKED = 423;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERROR = 500;
+  private static final int BAD_GATEWAY = 502;
   private static final int TIMEOUT = 504;
 
   private ClientErrors() {}
@@ -76,6 +78,24 @@ final class ClientErrors {
   static RefusedException sessionEnded(String session) {
     return new RefusedException(
         NOT_FOUND, LEASE_NOT_FOUND, "the session " + session + " has ended: create a new client");
+  }
+
+  static RefusedException queuedTooLong() {
+    return new RefusedException(
+        TIMEOUT, "timeout", "waited too long behind other commands to be sent");
+  }
+
+  /** Not a refusal: its caller would submit the command again. */
+  static OutcomeUnknownException badResultOfCommand(String reason) {
+    return new OutcomeUnknownException(
+        BAD_GATEWAY,
+        BAD_RESULT,
+        "the command was applied, but its result does not decode: " + reason);
+  }
+
+  static RefusedException badResultOfQuery(String reason) {
+    return new RefusedException(
+        BAD_GATEWAY, BAD_RESULT, "the query's result does not decode: " + reason);
   }
 
   static RefusedException deregistered(String key) {
@@ -134,6 +154,12 @@ final class ClientErrors {
   /** Whether nothing more will be applied under the idempotency key of the write that failed. */
   static boolean isUsedUp(Throwable failure) {
     return failure instanceof BalsaException known && USED_UP.contains(known.kind());
+  }
+
+  /** Whether the cluster refuses so before it looks for an outcome that a session remembers. */
+  static boolean precedesSession(Throwable failure) {
+    return failure instanceof RefusedException refused
+        && (isDenied(refused) || needsToken(refused) || refused.kind().equals("machine-not-found"));
   }
 
   static boolean isOverload(Throwable failure) {

@@ -28,6 +28,8 @@ import java.util.function.Function;
  *       about the earlier attempts, so the write is repeated as above.
  *   <li>A repetition is refused because the session has ended: the cluster has forgotten the
  *       outcome; unknown.
+ *   <li>A repetition is refused because its machine is gone or its user is denied: the cluster has
+ *       not looked for an earlier outcome; unknown.
  *   <li>A repetition is refused for another reason: this is the outcome that the cluster
  *       remembered.
  * </ul>
@@ -38,6 +40,12 @@ final class Session implements WriteSender {
 
   /** The most writes that wait to be sent. */
   static final int WAITING_MAX = 1_024;
+
+  /** The same for the commands of machines, whose callers have not asked for a session. */
+  static final int COMMANDS_WAITING_MAX = 65_536;
+
+  // Else a long queue would go on for hours while each command is refused after a timeout.
+  private static final long COMMAND_WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
   private final ClientContext clientContext;
   private final KeptLease lease;
@@ -60,6 +68,10 @@ final class Session implements WriteSender {
     return ended;
   }
 
+  boolean isOver() {
+    return lease.isOver();
+  }
+
   private BalsaException over() {
     return clientContext.isClosed()
         ? clientContext.closedError()
@@ -74,19 +86,29 @@ final class Session implements WriteSender {
 
   @Override
   public <T> Future<T> send(Function<OnceKey, Future<T>> request) {
+    return send(request, WAITING_MAX, Long.MAX_VALUE);
+  }
+
+  /** Sends the command of a machine. Any thread. */
+  <T> Future<T> sendCommand(Function<OnceKey, Future<T>> command) {
+    return send(command, COMMANDS_WAITING_MAX, COMMAND_WAIT_NANOS_MAX);
+  }
+
+  private <T> Future<T> send(
+      Function<OnceKey, Future<T>> request, int waitingMax, long waitNanosMax) {
     return clientContext.call(
         () -> {
           if (lease.isOver()) {
             return Future.failedFuture(over());
           }
-          if (waiting.size() == WAITING_MAX) {
+          if (waiting.size() >= waitingMax) {
             return Future.failedFuture(
                 ClientErrors.tooMany(
                     Text.format(
                         "session: %d writes are queued, %d are in flight",
-                        WAITING_MAX, underWay.size())));
+                        waiting.size(), underWay.size())));
           }
-          Write<T> write = new Write<>(request);
+          Write<T> write = new Write<>(request, waitNanosMax);
           waiting.add(write);
           sendWaiting();
           return write.promise.future();
@@ -96,7 +118,12 @@ final class Session implements WriteSender {
   private void sendWaiting() {
     // The cluster forgets writes outside of the window, so they must be answered first.
     while (!waiting.isEmpty() && (underWay.isEmpty() || sequence + 1 - underWay.first() < WINDOW)) {
-      waiting.poll().start(++sequence);
+      Write<?> next = waiting.poll();
+      if (System.nanoTime() - next.queuedNanos > next.waitNanosMax) {
+        next.promise.fail(ClientErrors.queuedTooLong());
+      } else {
+        next.start(++sequence);
+      }
     }
   }
 
@@ -104,12 +131,15 @@ final class Session implements WriteSender {
     private final Function<OnceKey, Future<T>> request;
     private final Promise<T> promise = Promise.promise();
     private final Backoff backoff = Backoff.ofFailures();
+    private final long queuedNanos = System.nanoTime();
+    private final long waitNanosMax;
     private OnceKey key;
     private long startedNanos;
     private BalsaException doubt; // The last unknown outcome; null if there was none.
 
-    Write(Function<OnceKey, Future<T>> request) {
+    Write(Function<OnceKey, Future<T>> request, long waitNanosMax) {
       this.request = request;
+      this.waitNanosMax = waitNanosMax;
     }
 
     void start(long number) {
@@ -142,6 +172,8 @@ final class Session implements WriteSender {
             .onFailure(reason -> refusedWithoutLease(failure, reason));
       } else if (doubt != null && ClientErrors.isTemporary(failure)) {
         repeat();
+      } else if (doubt != null && ClientErrors.precedesSession(failure)) {
+        fail(unknown("then refused: " + failure.getMessage()));
       } else {
         fail(failure);
       }
@@ -177,8 +209,11 @@ final class Session implements WriteSender {
     }
 
     private OutcomeUnknownException unknown() {
-      String why =
-          lease.isOver() ? "the session ended first" : "no response within its time to live";
+      return unknown(
+          lease.isOver() ? "the session ended first" : "no response within its time to live");
+    }
+
+    private OutcomeUnknownException unknown(String why) {
       return new OutcomeUnknownException(
           doubt.status(),
           doubt.kind(),

@@ -1,9 +1,13 @@
 package io.balsa.client.recipe;
 
 import io.balsa.client.Admin;
+import io.balsa.client.DeleteResult;
+import io.balsa.client.MachineInfo;
 import io.balsa.client.MemberStatus;
 import io.balsa.client.Membership;
 import io.balsa.client.link.Effect;
+import io.balsa.data.Names;
+import io.balsa.protocol.Problem;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -48,6 +52,27 @@ record StandardAdmin(StandardClient client) implements Admin {
   @Override
   public Future<MemberStatus> status() {
     return call(RequestKind.STATUS, new JsonObject(), Effect.READ).map(MemberStatus::new);
+  }
+
+  @Override
+  public Future<List<MachineInfo>> machines() {
+    return call(RequestKind.MACHINES, new JsonObject(), Effect.READ)
+        .map(
+            answer ->
+                answer.getJsonArray("machines").stream()
+                    .map(machine -> new MachineInfo((JsonObject) machine))
+                    .toList());
+  }
+
+  @Override
+  public Future<DeleteResult> removeMachine(String name) {
+    if (!Names.isName(name)) { // It might change the route.
+      return Future.failedFuture(
+          ClientErrors.invalid(
+              "machine: found " + Problem.quote(name) + ", expected " + Names.RULE));
+    }
+    return call(RequestKind.MACHINE_REMOVE, JsonObject.of("machine", name), Effect.WRITE)
+        .map(DeleteResult::new);
   }
 
   @Override

@@ -28,6 +28,7 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.OnceKey;
+import io.balsa.machine.MachineType;
 import io.vertx.core.Closeable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -40,6 +41,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -58,6 +60,7 @@ public final class StandardClient implements BalsaClient {
   private final ClientContext clientContext;
   private final Link link;
   private final WriteSender writer;
+  private final CommandSession commands; // Unused if the writer is a session.
   private final Supplier<Future<Void>> release; // Called last by close.
   // Each with the hook that ends it with the verticle that reads it.
   private final Map<ResumingWatch, Closeable> watches = new ConcurrentHashMap<>();
@@ -74,6 +77,8 @@ public final class StandardClient implements BalsaClient {
     this.clientContext = clientContext;
     this.link = link;
     this.writer = writer;
+    this.commands =
+        new CommandSession(clientContext, () -> grant(clientContext, CommandSession.TTL_SECONDS));
     this.release = release;
   }
 
@@ -164,6 +169,20 @@ public final class StandardClient implements BalsaClient {
     Promise<T> promise = ClientContext.promise();
     promise.fail(clientContext.closedError());
     return promise.future();
+  }
+
+  // ---- Machines
+
+  @Override
+  public <C, R> TypedMachine<C, R> machine(MachineType<C, R> type) {
+    return new TypedMachine<>(this, Objects.requireNonNull(type, "type"));
+  }
+
+  /** Sends the command of a machine, always in a session. */
+  <T> Future<T> command(Function<OnceKey, Future<T>> request) {
+    return writer instanceof Session session
+        ? session.sendCommand(request)
+        : commands.send(request);
   }
 
   // ---- Watches
@@ -421,6 +440,7 @@ public final class StandardClient implements BalsaClient {
 
   private Future<Void> end() {
     clientContext.close();
+    commands.end();
     List<Future<?>> ending = new ArrayList<>();
     watches.keySet().forEach(watch -> ending.add(watch.cut()));
     List.copyOf(sessions).forEach(session -> ending.add(session.close()));

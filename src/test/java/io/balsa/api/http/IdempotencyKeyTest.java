@@ -256,7 +256,7 @@ class IdempotencyKeyTest {
 
   private static String misplaced() {
     return "Idempotency-Key: found on a request that writes no key: write 1 of session 7000,"
-        + " expected with PUT and DELETE of keys and with a transaction that may write";
+        + " expected with PUT and DELETE of keys, a transaction that may write, or a machine's command";
   }
 
   private static String key(long sequence) {

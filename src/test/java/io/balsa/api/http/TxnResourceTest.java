@@ -163,7 +163,7 @@ class TxnResourceTest {
         "{'then':[{'get':{'key':'a','limit':0}}]} | then[0].get.limit: found 0, expected a whole number from 1 to 1000",
         "{'then':[{'get':{'key':'a','limit':1001}}]} | then[0].get.limit: found 1001, expected a whole number from 1 to 1000",
         "{'then':[{'get':{'key':'a','limit':1.5}}]} | then[0].get.limit: found 1.5, expected a whole number from 1 to 1000",
-        "{'then':[{'get':{'key':'a','limit':1e400}}]} | then[0].get.limit: found Infinity, expected a whole number from 1 to 1000",
+        "{'then':[{'get':{'key':'a','limit':1e400}}]} | then[0].get.limit: found 1E+400, expected a whole number from 1 to 1000",
         "{'else':[{'txn':{'then':[{'get':{}}]}}]} | else[0].txn.then[0].get.key and else[0].txn.then[0].get.prefix: expected one of them",
         "{'compare':[{'key':'a','target':'size','op':'=','value':1}]} | compare[0].target: found 'size', expected one of value version createRevision modRevision lease",
         "{'compare':[{'key':'a','target':'version','op':'==','value':1}]} | compare[0].op: found '==', expected one of = != < >",
