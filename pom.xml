@@ -949,6 +949,7 @@
                 <include>io/balsa/raft/tracker/Inflights.java</include>
                 <include>io/balsa/data/Bytes.java</include>
                 <include>io/balsa/data/MalformedException.java</include>
+                <include>io/balsa/wire/MessageCodec.java</include>
               </sourceFileIncludes>
               <sourceFileExcludes>io/balsa/Main.java</sourceFileExcludes>
             </configuration>

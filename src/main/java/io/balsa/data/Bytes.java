@@ -53,9 +53,10 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * The {@code count} bytes from {@code from} on. They stay where they are if they are at least
-   * half of what is in memory there, and are copied otherwise: no small part keeps a large whole
-   * alive.
+   * The {@code count} bytes starting at {@code from}. The result shares the backing array only if
+   * it covers at least half of it, so a small slice never keeps a large array alive.
+   *
+   * @throws IndexOutOfBoundsException if the range is not within these bytes
    */
   public Bytes slice(int from, int count) {
     Objects.checkFromIndexSize(from, count, length);
@@ -82,7 +83,7 @@ public final class Bytes implements Comparable<Bytes> {
     return array[offset + Objects.checkIndex(index, length)] & 0xff;
   }
 
-  /** The eight bytes from {@code index} on as a number, the lowest first. */
+  /** The eight bytes starting at {@code index}, as a little-endian number. */
   public long longAt(int index) {
     Objects.checkFromIndexSize(index, Long.BYTES, length);
     return (long) LONGS.get(array, offset + index);
@@ -137,18 +138,21 @@ public final class Bytes implements Comparable<Bytes> {
     return wrap(longer);
   }
 
-  /** How many bytes are the same, from the first on, as those of a part of {@code other}. */
+  /** The length of the common prefix of these bytes and {@code other[from, to)}. */
   public int commonLength(byte[] other, int from, int to) {
     int different = Arrays.mismatch(array, offset, offset + length, other, from, to);
     return different < 0 ? length : different;
   }
 
-  /** The same with all of {@code other}. */
+  /** The length of the common prefix of these bytes and {@code other}. */
   public int commonLength(Bytes other) {
     return commonLength(other.array, other.offset, other.offset + other.length);
   }
 
-  /** Compares the bytes from {@code index} on with a part of {@code other}, as all are compared. */
+  /**
+   * Compares the bytes starting at {@code index} with {@code other[from, to)}, in the order of
+   * {@link #compareTo}.
+   */
   public int compareFrom(int index, byte[] other, int from, int to) {
     int at = offset + index;
     int common = Math.min(length - index, to - from);

@@ -1,13 +1,10 @@
 package io.balsa.data;
 
-/**
- * Bytes from outside (a file, a peer) are not what their format says. Checked, because every reader
- * must decide what it means there.
- */
+/** Bytes from a file or a peer do not match their format. */
 public class MalformedException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** Says what was read, what was found and what was expected. */
+  /** Creates the exception. The message should say what was read, found and expected. */
   public MalformedException(String message) {
     super(message);
   }

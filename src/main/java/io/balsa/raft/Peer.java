@@ -4,9 +4,11 @@ import io.balsa.data.Bytes;
 import io.balsa.raft.message.Message;
 
 /**
- * A founder of a cluster: see {@link RawNode#bootstrap}.
+ * A founding member of a cluster, for {@link RawNode#bootstrap}.
  *
- * @param context bytes of the application that its configuration change carries
+ * @param member its id
+ * @param context application data, such as its address, for the context of the configuration change
+ *     that adds it; may be empty
  */
 public record Peer(long member, Bytes context) {
   @Override

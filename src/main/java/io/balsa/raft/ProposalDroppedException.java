@@ -1,25 +1,25 @@
 package io.balsa.raft;
 
 /**
- * A proposal was not taken: nothing of it is in any log, nor will be by this call. May be tried
- * again, unless the reason says otherwise.
+ * A proposal was refused and is in no log, so it is safe to retry, here or on another member. Has
+ * no stack trace.
  */
 public final class ProposalDroppedException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final Reason reason;
 
-  /** Why a proposal was not taken. */
+  /** Why a proposal was refused. */
   public enum Reason {
     /** No leader is known. */
     NO_LEADER,
-    /** This leader is handing over. */
+    /** This leader is transferring leadership. */
     TRANSFERRING,
-    /** This leader is no member any more. */
+    /** This leader has been removed from the configuration. */
     NOT_A_MEMBER,
-    /** The leader's uncommitted entries have reached their limit. */
+    /** The proposal would exceed {@link RaftConfig#maxUncommittedBytes()}. */
     UNCOMMITTED_LIMIT,
-    /** This member does not lead and must not hand proposals on. */
+    /** This member is a follower, and {@link RaftConfig#disableProposalForwarding()} is set. */
     FORWARDING_DISABLED
   }
 
@@ -29,7 +29,7 @@ public final class ProposalDroppedException extends Exception {
     this.reason = reason;
   }
 
-  /** Why it was not taken. */
+  /** Why the proposal was refused. */
   public Reason reason() {
     return reason;
   }

@@ -8,31 +8,42 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
- * What a member starts with. Sizes are in bytes of {@link io.balsa.raft.message.Entry#encodedBytes}
- * unless said otherwise; {@link #UNLIMITED} lifts a limit.
+ * The settings of a {@link RawNode}; create them with {@link #builder}. Sizes are sums of {@link
+ * io.balsa.raft.message.Entry#encodedBytes} unless stated otherwise, and {@link #UNLIMITED} lifts a
+ * limit in bytes.
  *
- * @param id of this member, neither 0 nor that of a storage thread
- * @param electionTicks a follower campaigns after electionTicks to 2 × electionTicks − 1 ticks
- *     without a leader, drawn at random; must exceed heartbeatTicks
- * @param heartbeatTicks a leader sends heartbeats every so many ticks; at least 1
- * @param storage what is durable at the start, and later
- * @param applied up to where the application has applied; 0 for the storage's snapshot
- * @param asyncStorageWrites which of the two contracts holds: see the package
- * @param maxMessageBytes entries in one append; at least one entry goes in
- * @param maxCommittedBytesPerReady committed entries handed out and not acknowledged as applied
- * @param maxUncommittedBytes data of a leader's entries not yet applied; a proposal beyond it is
- *     dropped, unless there are none
- * @param maxInflightMessages appends on their way to one member; at least 1
- * @param maxInflightBytes entries on their way to one member; at least 1, not below maxMessageBytes
- * @param checkQuorum a leader that hears of no quorum for an election timeout steps down, and
- *     members that hear of a leader do not vote
- * @param preVote members ask whether they would win before they raise their term
- * @param readOnlyOption LEASE_BASED needs checkQuorum
- * @param disableProposalForwarding followers drop proposals instead of handing them to the leader
- * @param disableConfChangeValidation a leader appends every configuration change; for callers that
- *     check changes when they apply them
- * @param stepDownOnRemoval a leader that applies its own removal or demotion becomes follower
- * @param random draws the election timeouts
+ * @param id this member's id: any value except 0, −1 and −2. Never reuse the id of a member that
+ *     was removed or has lost its storage.
+ * @param electionTicks a follower campaigns after a random timeout of electionTicks to 2 ×
+ *     electionTicks − 1 ticks without hearing from a leader; must exceed heartbeatTicks
+ * @param heartbeatTicks the interval between a leader's heartbeats; at least 1
+ * @param storage the durable log, which the core reads and the application writes
+ * @param applied the last index that the application's state includes at the start; committed
+ *     entries after it are handed out. 0 means the index before the storage's first entry, so set
+ *     it if the log keeps entries from before the snapshot.
+ * @param asyncStorageWrites whether storing and applying are requested by messages: see the
+ *     {@linkplain io.balsa.raft package description}
+ * @param maxMessageBytes the limit on entries in one append; a larger entry is sent alone
+ * @param maxCommittedBytesPerReady the limit on committed entries that are handed out and not yet
+ *     acknowledged as applied; positive
+ * @param maxUncommittedBytes the limit on the data of entries that a leader has appended and not
+ *     yet applied; positive. A proposal that would exceed it is dropped, unless no such data is
+ *     pending.
+ * @param maxInflightMessages the limit on unacknowledged appends to one member; at least 1
+ * @param maxInflightBytes the limit on unacknowledged entries to one member; at least 1, and at
+ *     least maxMessageBytes
+ * @param checkQuorum whether a leader steps down after an election timeout without hearing from a
+ *     quorum, and members ignore vote requests while they hear from a leader
+ * @param preVote whether a member asks if it would win before it raises its term
+ * @param readOnlyOption how reads are confirmed; {@code LEASE_BASED} needs checkQuorum
+ * @param disableProposalForwarding whether a follower drops proposals instead of forwarding them to
+ *     the leader
+ * @param disableConfChangeValidation whether a leader appends every well-formed configuration
+ *     change, even while another is pending; for applications that check changes themselves
+ * @param stepDownOnRemoval whether a leader becomes a follower when it applies its own removal or
+ *     demotion
+ * @param random draws the election timeouts; seed it differently on each member
+ * @param observer receives the core's events
  */
 public record RaftConfig(
     long id,
@@ -100,7 +111,7 @@ public record RaftConfig(
     Objects.requireNonNull(observer, "config: observer is missing");
   }
 
-  /** Starts with the defaults of {@link Builder}. */
+  /** Returns a builder with the required settings, and defaults for the others. */
   public static Builder builder(long id, LogStorage storage, RandomGenerator random) {
     return new Builder(id, storage, random);
   }
@@ -109,7 +120,7 @@ public record RaftConfig(
     return new ProgressTracker.Limits(maxInflightMessages, maxInflightBytes);
   }
 
-  /** Sets what differs from the defaults; each method is named as its component. */
+  /** Builds a {@link RaftConfig}. Values are checked by {@link #build}. */
   public static final class Builder {
     private final long id;
     private final LogStorage storage;
@@ -137,106 +148,107 @@ public record RaftConfig(
       this.random = random;
     }
 
-    /** 10 by default. */
+    /** Sets {@link RaftConfig#electionTicks()}; 10 by default. */
     public Builder electionTicks(int value) {
       electionTicks = value;
       return this;
     }
 
-    /** 1 by default. */
+    /** Sets {@link RaftConfig#heartbeatTicks()}; 1 by default. */
     public Builder heartbeatTicks(int value) {
       heartbeatTicks = value;
       return this;
     }
 
-    /** 0 by default. */
+    /** Sets {@link RaftConfig#applied()}; 0 by default. */
     public Builder applied(long value) {
       applied = value;
       return this;
     }
 
-    /** False by default. */
+    /** Sets {@link RaftConfig#asyncStorageWrites()}; false by default. */
     public Builder asyncStorageWrites(boolean value) {
       asyncStorageWrites = value;
       return this;
     }
 
-    /** 1 MiB by default. */
+    /** Sets {@link RaftConfig#maxMessageBytes()}; 1 MiB by default. */
     public Builder maxMessageBytes(long value) {
       maxMessageBytes = value;
       return this;
     }
 
-    /** 64 MiB by default. */
+    /** Sets {@link RaftConfig#maxCommittedBytesPerReady()}; 64 MiB by default. */
     public Builder maxCommittedBytesPerReady(long value) {
       maxCommittedBytesPerReady = value;
       return this;
     }
 
-    /** 256 MiB by default. */
+    /** Sets {@link RaftConfig#maxUncommittedBytes()}; 256 MiB by default. */
     public Builder maxUncommittedBytes(long value) {
       maxUncommittedBytes = value;
       return this;
     }
 
-    /** 256 by default. */
+    /** Sets {@link RaftConfig#maxInflightMessages()}; 256 by default. */
     public Builder maxInflightMessages(int value) {
       maxInflightMessages = value;
       return this;
     }
 
-    /** 64 MiB by default. */
+    /** Sets {@link RaftConfig#maxInflightBytes()}; 64 MiB by default. */
     public Builder maxInflightBytes(long value) {
       maxInflightBytes = value;
       return this;
     }
 
-    /** True by default. */
+    /** Sets {@link RaftConfig#checkQuorum()}; true by default. */
     public Builder checkQuorum(boolean value) {
       checkQuorum = value;
       return this;
     }
 
-    /** True by default. */
+    /** Sets {@link RaftConfig#preVote()}; true by default. */
     public Builder preVote(boolean value) {
       preVote = value;
       return this;
     }
 
-    /** SAFE by default. */
+    /** Sets {@link RaftConfig#readOnlyOption()}; {@code SAFE} by default. */
     public Builder readOnlyOption(ReadOnlyOption value) {
       readOnlyOption = value;
       return this;
     }
 
-    /** False by default. */
+    /** Sets {@link RaftConfig#disableProposalForwarding()}; false by default. */
     public Builder disableProposalForwarding(boolean value) {
       disableProposalForwarding = value;
       return this;
     }
 
-    /** False by default. */
+    /** Sets {@link RaftConfig#disableConfChangeValidation()}; false by default. */
     public Builder disableConfChangeValidation(boolean value) {
       disableConfChangeValidation = value;
       return this;
     }
 
-    /** True by default. */
+    /** Sets {@link RaftConfig#stepDownOnRemoval()}; true by default. */
     public Builder stepDownOnRemoval(boolean value) {
       stepDownOnRemoval = value;
       return this;
     }
 
-    /** None by default. */
+    /** Sets {@link RaftConfig#observer()}; none by default. */
     public Builder observer(RaftObserver value) {
       observer = value;
       return this;
     }
 
     /**
-     * Checks everything.
+     * Checks the settings and returns them.
      *
-     * @throws IllegalArgumentException with the component, its value and the rule
+     * @throws IllegalArgumentException if a setting is invalid; the message names it and the rule
+     * @throws NullPointerException if a setting is null
      */
     public RaftConfig build() {
       return new RaftConfig(

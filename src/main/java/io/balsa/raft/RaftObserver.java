@@ -8,14 +8,15 @@ import io.balsa.raft.message.Snapshot;
 import io.balsa.raft.tracker.Progress;
 
 /**
- * Told every change of the core's state and what the core decides not to do, for logs, metrics and
- * answers to clients. Called on the core's thread in the middle of an input: it must not call back.
+ * Receives the core's changes of state and its refusals, for logs, metrics and answers to clients.
+ * Methods are called on the core's thread in the middle of an input, so they must not block, throw
+ * or call the {@link RawNode}. What they report may not be durable yet.
  *
- * <p>Together with what a member starts from, these calls tell its {@link Status} at any time, but
- * for the positions of its peers.
+ * <p>Together with a member's initial state, these events determine its {@link Status}, except for
+ * its peers' log positions.
  */
 public interface RaftObserver {
-  /** Does not care. */
+  /** Ignores all events. */
   RaftObserver NONE = new RaftObserver() {};
 
   /**
@@ -25,10 +26,10 @@ public interface RaftObserver {
    */
   default void stateChanged(long term, Role role, long leader) {}
 
-  /** This member gave its vote of {@code term}, perhaps to itself; still to be stored. */
+  /** This member voted for {@code member}, possibly itself. The vote is not yet stored. */
   default void voted(long term, long member) {}
 
-  /** This leader was heard by no quorum for an election timeout, and is about to step down. */
+  /** This leader has not heard from a quorum for an election timeout, and is about to step down. */
   default void quorumLost(long term) {}
 
   /** Everything up to {@code index} is committed. */
@@ -41,20 +42,19 @@ public interface RaftObserver {
   default void configurationApplied(ConfState configuration) {}
 
   /**
-   * This leader put an empty entry in the place of a proposed configuration change. Told when the
-   * empty entry is in the log.
+   * This leader refused a proposed configuration change and appended an empty entry instead.
    *
-   * @param proposal the change's entry as it was proposed
-   * @param place the empty entry's place
-   * @param detail the values found, for people
+   * @param proposal the entry as it was proposed
+   * @param place the term and index of the empty entry
+   * @param detail an explanation for logs
    */
   default void confChangeReplaced(
       Entry proposal, EntryId place, ConfChangeRefusal reason, String detail) {}
 
   /**
-   * None of the proposed entries was taken.
+   * This member refused a proposal.
    *
-   * @param count of the entries
+   * @param count the number of entries in it
    */
   default void proposalDropped(ProposalDroppedException.Reason reason, int count) {}
 
@@ -65,40 +65,39 @@ public interface RaftObserver {
   default void snapshotStored(Snapshot snapshot) {}
 
   /**
-   * This leader sends to {@code member} in another way; for a snapshot that it sends, {@link
-   * Progress#pendingSnapshot} says which. A term begins with every member but itself in probe
-   * state.
+   * The {@linkplain Progress#state() replication state} of {@code member} changed on this leader.
+   * At the start of a term every other member is in the probe state, without a call.
    *
-   * @param progress to be read during this call only
+   * @param progress the core's own object: read it during this call only, and do not change it
    */
   default void progressChanged(long member, Progress progress) {}
 
   /**
-   * This leader hands over.
+   * A leadership transfer started or ended on this leader.
    *
-   * @param transferee the member that shall lead, 0 when the transfer is over: it took too long,
-   *     was called off, or this member leads no more
+   * @param transferee the target, or 0 if the transfer timed out, was cancelled, or this member is
+   *     no longer the leader
    */
   default void transferChanged(long transferee) {}
 
   /**
-   * Heartbeats of this leader ask whether it still leads, for a read.
+   * This leader sent heartbeats to confirm its leadership for a read.
    *
-   * @param position counts the reads of this leader's term
-   * @param index what the read will get
+   * @param position the read's sequence number in this term
+   * @param index the read index that it will get
    */
   default void readRoundStarted(long position, long index) {}
 
-  /** A quorum confirmed that this leader led: {@code reads} reads up to a position are answered. */
+  /** A quorum confirmed this leader, and {@code reads} reads are answered. */
   default void readRoundConfirmed(int reads) {}
 
-  /** This member leads no more: {@code reads} reads will not be answered. */
+  /** This member is no longer the leader, and {@code reads} pending reads will not be answered. */
   default void readsLost(int reads) {}
 
   /**
    * A message had no effect.
    *
-   * @param reason for people
+   * @param reason an explanation for logs
    */
   default void messageIgnored(Message message, String reason) {}
 }

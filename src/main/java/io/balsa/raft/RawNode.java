@@ -18,8 +18,11 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * One member of a Raft group. One thread only; nothing here waits. What the caller must do with a
- * {@link Ready} is told by the package.
+ * One member of a Raft group. Inputs change only its memory; the resulting work comes out in the
+ * next {@link Ready}, which the caller must handle as the {@linkplain io.balsa.raft package
+ * description} says.
+ *
+ * <p>Not thread-safe. No method blocks.
  */
 public final class RawNode {
   private final Raft raft;
@@ -30,9 +33,12 @@ public final class RawNode {
   private List<Message> stepsOnAdvance = List.of();
 
   /**
-   * Starts as a follower from what the storage holds.
+   * Starts as a follower, from the state in the configured storage. With an empty storage, either
+   * call {@link #bootstrap} or wait for the leader of an existing cluster to add this member.
    *
-   * @throws InvariantException if the storage lacks entries that were committed
+   * @throws IllegalStateException if the commit or applied index is beyond the storage's last entry
+   * @throws IllegalArgumentException if the applied index is not 0 and entries after it are
+   *     compacted
    */
   public RawNode(RaftConfig config) {
     this.raft = new Raft(config);
@@ -42,11 +48,14 @@ public final class RawNode {
   }
 
   /**
-   * Begins a new cluster: every founder is given the same list and writes one committed entry for
-   * each founder, which adds it as voter. These come again as committed entries.
+   * Creates a new cluster. Call it on every founder, with the same list in the same order, before
+   * any other input. It appends one committed configuration change for each founder, which the next
+   * Readys hand out to be stored and applied like any others.
    *
-   * @throws IllegalArgumentException without founders
-   * @throws IllegalStateException if the storage holds anything
+   * <p>Do not call it after a restart, or on a member that joins an existing cluster.
+   *
+   * @throws IllegalArgumentException if the list is empty
+   * @throws IllegalStateException if the log is not empty
    */
   public void bootstrap(List<Peer> founders) {
     Checks.argument(!founders.isEmpty(), "raft: bootstrap needs at least one founder");
@@ -73,31 +82,42 @@ public final class RawNode {
 
   // ---- Inputs
 
-  /** One tick of the clock has passed. */
+  /**
+   * Advances the logical clock by one tick. Call it at a fixed interval: election timeouts and
+   * heartbeats are measured in ticks.
+   */
   public void tick() {
     raft.tick();
   }
 
-  /** Campaigns now; nothing happens if this member leads already or may not lead. */
+  /**
+   * Starts an election without waiting for the timeout. Does nothing if this member is the leader,
+   * is not a voter, or has yet to store a snapshot or apply a committed configuration change.
+   */
   public void campaign() {
     raft.campaign();
   }
 
   /**
-   * Proposes one entry of data.
+   * Proposes one entry. A follower forwards it to the leader. The proposal has succeeded when it
+   * appears in {@link Ready#committedEntries()}; until then it can be lost without notice. To
+   * recognize it there, put a unique id in the data.
    *
-   * @throws ProposalDroppedException if it was not taken. Otherwise it may still be lost.
+   * @throws ProposalDroppedException if this member refuses the proposal
    */
   public void propose(Bytes data) throws ProposalDroppedException {
     propose(List.of(Entry.proposal(EntryType.NORMAL, data)));
   }
 
   /**
-   * Proposes entries that shall stand in a row in the log; all or none is taken. A configuration
-   * change that is refused becomes an empty entry: {@link RaftObserver#confChangeReplaced}.
+   * Proposes consecutive entries. The leader appends all or none, but a change of leader may commit
+   * only a prefix. A refused configuration change becomes an empty entry: see {@link
+   * RaftObserver#confChangeReplaced}.
    *
-   * @param entries at least one, of any type, term and index 0
-   * @throws ProposalDroppedException if none was taken. Otherwise they may still be lost.
+   * @param entries made by {@link Entry#proposal}
+   * @throws IllegalArgumentException if the list is empty
+   * @throws ProposalDroppedException if this member refuses them. Accepted entries can still be
+   *     lost.
    */
   public void propose(List<Entry> entries) throws ProposalDroppedException {
     Checks.argument(!entries.isEmpty(), "raft: proposal without entries");
@@ -105,20 +125,23 @@ public final class RawNode {
   }
 
   /**
-   * Proposes a change of the configuration.
+   * Proposes a change of members. It takes effect when its committed entry is passed to {@link
+   * #applyConfChange}. Like any proposal it can be lost. The leader replaces it with an empty entry
+   * if it is invalid or an earlier change is pending: see {@link RaftObserver#confChangeReplaced}.
    *
-   * @throws ProposalDroppedException if it was not taken. Otherwise it may still be lost, or
-   *     replaced by an empty entry: {@link RaftObserver#confChangeReplaced}.
+   * @throws ProposalDroppedException if this member refuses the proposal
    */
   public void proposeConfChange(ConfChange change) throws ProposalDroppedException {
     propose(List.of(Entry.proposal(EntryType.CONF_CHANGE_V2, change.encode())));
   }
 
   /**
-   * Proposes a change in etcd's first form.
+   * Like {@link #proposeConfChange}, but the entry's type is {@link EntryType#CONF_CHANGE}, as in
+   * etcd's original API.
    *
-   * @throws IllegalArgumentException unless it has just one operation and transition auto
-   * @throws ProposalDroppedException as {@link #proposeConfChange}
+   * @throws IllegalArgumentException unless the change has one operation and the transition {@code
+   *     AUTO}
+   * @throws ProposalDroppedException if this member refuses the proposal
    */
   public void proposeConfChangeV1(ConfChange change) throws ProposalDroppedException {
     Checks.argument(
@@ -128,26 +151,28 @@ public final class RawNode {
   }
 
   /**
-   * The caller applies this committed change; it takes effect now. To be called for every entry of
-   * a configuration change, in the order of the log and before the entry is acknowledged as
-   * applied; an operation that the application rejects has its member set to 0.
+   * Puts a committed configuration change into effect. Call it for every committed entry whose type
+   * is not {@link EntryType#NORMAL}, in log order, before acknowledging the entry as applied. To
+   * reject an operation, pass it with member 0; all members must decide alike.
    *
-   * @param index of the change's entry. A leader's snapshot brings its configuration as soon as it
-   *     is stepped, perhaps while older entries are still being applied: a change from before it
-   *     must not change that configuration once more.
+   * @param index the entry's index. If a leader's snapshot has overtaken the entry, the change does
+   *     not affect the current configuration.
+   * @param change the entry's data, from {@link ConfChange#decode}
    * @return the configuration as of {@code index}, for the application's snapshots
-   * @throws io.balsa.raft.confchange.ConfChangeException if the change does not fit the
-   *     configuration, which then stays as it is, on every member alike
+   * @throws IllegalArgumentException if the change does not fit the configuration, which then stays
+   *     unchanged on every member
    */
   public ConfState applyConfChange(long index, ConfChange change) {
     return raft.applyConfChange(index, change);
   }
 
   /**
-   * Feeds in a message from another member, or a response of a storage thread.
+   * Processes a message from another member, or a response from a local storage thread. The node
+   * remains usable after either checked exception.
    *
-   * @throws StepException if it must not be fed in
-   * @throws ProposalDroppedException if it is a proposal of another member that was not taken
+   * @throws StepException if the message is refused, such as a response from a removed member
+   * @throws ProposalDroppedException if the message is a forwarded proposal that this member
+   *     refuses
    */
   public void step(Message message) throws StepException, ProposalDroppedException {
     boolean fromThread =
@@ -164,21 +189,30 @@ public final class RawNode {
   }
 
   /**
-   * Asks for an index that makes a read linearizable; it comes as a {@link ReadState} with the same
-   * context. Without a leader, or when leadership changes, it is lost: the caller must ask again.
+   * Starts a linearizable read, on the leader or a follower. A later Ready has a {@link ReadState}
+   * with the same context. The request can be lost without notice, for example when there is no
+   * leader, so the caller needs a timeout.
+   *
+   * @param context identifies the read. Do not reuse it for a later read, even after a restart: a
+   *     delayed response would make that read stale.
    */
   public void readIndex(long context) {
     stepOwn(new Message.ReadIndexRequest(Message.NOBODY, raft.id, 0, context));
   }
 
-  /** Hands leadership to {@code member}, which must be a voter; lost without a leader. */
+  /**
+   * Asks the leader to transfer leadership to {@code member}. Ignored if no leader is known or
+   * {@code member} is not a voter. The leader drops proposals during the transfer, and gives up
+   * after an election timeout.
+   */
   public void transferLeader(long member) {
     stepOwn(new Message.TransferLeader(member, raft.id, raft.term()));
   }
 
   /**
-   * A follower stops following its leader, but does not campaign, so that it may vote for another.
-   * Nothing happens on a leader, nor with lease-based reads, which rely on the followers.
+   * Makes a follower forget its leader without campaigning, so that it can vote at once. Useful
+   * when the application knows that the leader is down. Does nothing in other roles, or with {@link
+   * ReadOnlyOption#LEASE_BASED}.
    */
   public void forgetLeader() {
     if (raft.role() instanceof Follower follower) {
@@ -186,7 +220,10 @@ public final class RawNode {
     }
   }
 
-  /** Messages to {@code member} are being lost. */
+  /**
+   * Reports that a message to {@code member} could not be sent. A leader then stops pipelining
+   * appends to it until it responds. Calling this is optional.
+   */
   public void reportUnreachable(long member) {
     if (raft.role() instanceof Leader leader) {
       leader.unreachable(member);
@@ -194,8 +231,9 @@ public final class RawNode {
   }
 
   /**
-   * The snapshot to {@code member} is delivered or lost. Must be reported for every one: nothing
-   * else is sent to that member before.
+   * Reports whether a snapshot reached {@code member}. Call it for every {@link
+   * Message.InstallSnapshot}: while a snapshot is pending, the leader sends that member no entries
+   * and no other snapshot.
    */
   public void reportSnapshot(long member, boolean delivered) {
     if (raft.role() instanceof Leader leader) {
@@ -204,13 +242,13 @@ public final class RawNode {
   }
 
   /**
-   * Hands over the entries that {@link io.balsa.raft.log.LogStorage#load} asked for. A leader holds
+   * Supplies the entries that {@link io.balsa.raft.log.LogStorage#load} asked for. A leader holds
    * one such list for each member, and asks for the next when the member has acknowledged all of
-   * it. They may come late, even in another term: committed entries are the same for every leader.
+   * it. The call may come late, even in another term.
    *
-   * @param entries the one at the index asked for, which only gives its term, and one or more after
-   *     it
-   * @throws IllegalArgumentException unless they are two or more, consecutive and committed
+   * @param entries the entry at the requested index, of which only the term is used, and one or
+   *     more after it
+   * @throws IllegalArgumentException unless there are two or more, consecutive and committed
    */
   public void entriesLoaded(long member, List<Entry> entries) {
     Checks.argument(entries.size() >= 2, "raft: fewer than 2 entries loaded: %d", entries.size());
@@ -230,7 +268,7 @@ public final class RawNode {
 
   // ---- Ready
 
-  /** Whether {@link #ready} has anything. */
+  /** Whether {@link #ready} would return any work. */
   public boolean hasReady() {
     return softStateChanged()
         || hardStateChanged()
@@ -243,10 +281,10 @@ public final class RawNode {
   }
 
   /**
-   * Everything that the inputs so far led to. It counts as taken.
+   * Takes the work that the inputs so far have caused. It is returned only once, so the caller must
+   * handle all of it.
    *
-   * @throws IllegalStateException under the plain contract, before the last one was acknowledged by
-   *     {@link #advance}
+   * @throws IllegalStateException if the previous Ready still needs its {@link #advance}
    */
   public Ready ready() {
     if (!stepsOnAdvance.isEmpty()) {
@@ -348,9 +386,10 @@ public final class RawNode {
   }
 
   /**
-   * The last Ready is stored, sent and applied. For the plain contract only.
+   * Acknowledges that the last Ready is stored, sent and applied. This can cause more work, so
+   * check {@link #hasReady} again.
    *
-   * @throws IllegalStateException with asynchronous storage writes
+   * @throws IllegalStateException if asynchronous storage writes are enabled
    */
   public void advance() {
     if (async) {
@@ -388,17 +427,23 @@ public final class RawNode {
     return raft.leader();
   }
 
-  /** Whether this member leads. */
+  /**
+   * Whether this member considers itself the leader. A newer leader may exist, so reads need {@link
+   * #readIndex}.
+   */
   public boolean isLeader() {
     return raft.role() instanceof Leader;
   }
 
-  /** What this member does. */
+  /** This member's current role. */
   public Role role() {
     return raft.role().role();
   }
 
-  /** A picture of everything; costs more than the single questions. */
+  /**
+   * A copy of this member's state. On a leader it copies every member's progress, so it costs more
+   * than the single accessors.
+   */
   public Status status() {
     SortedMap<Long, Progress> progress =
         isLeader() ? raft.tracker().copies() : Collections.emptySortedMap();

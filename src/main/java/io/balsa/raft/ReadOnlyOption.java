@@ -1,16 +1,17 @@
 package io.balsa.raft;
 
-/** How a leader makes sure that it still leads before it answers a read. */
+/** How a leader confirms its leadership before it answers {@link RawNode#readIndex}. */
 public enum ReadOnlyOption {
-  /** By a round of heartbeats after the request (Raft thesis §6.4). */
+  /** By a round of heartbeats after the request (Raft thesis §6.4). Does not depend on clocks. */
   SAFE,
   /**
-   * By the lease that CheckQuorum gives it: no round, until the leader tells a successor to
-   * campaign, which ends the lease for the rest of the term (Raft thesis §6.4.1).
+   * By the lease that {@link RaftConfig#checkQuorum()} implies, without a round trip (Raft thesis
+   * §6.4.1). Once the leader has told a successor to campaign, it uses heartbeats for the rest of
+   * its term.
    *
-   * <p>Weaker than the thesis, as in etcd. A read may be stale where clocks drift apart or stop;
-   * where a leader is cut off, since it looks for its quorum once per election timeout and may go
-   * on for nearly two; and where followers restart, since they vote at once.
+   * <p>As in etcd, reads can be stale: if clocks drift or stop; if the leader is partitioned,
+   * because it may take nearly two election timeouts to step down; and if followers restart,
+   * because they then vote at once.
    */
   LEASE_BASED
 }

@@ -1,9 +1,11 @@
 package io.balsa.raft;
 
 /**
- * The read of {@code context} may be served once {@code index} is applied (Raft thesis §6.4).
+ * The answer to {@link RawNode#readIndex}. The read is linearizable if it is served after this
+ * member has applied {@code index} (Raft thesis §6.4).
  *
- * @param context what was given to {@link RawNode#readIndex}
+ * @param index the leader's commit index when it took the request
+ * @param context the value passed to {@code readIndex}
  */
 public record ReadState(long index, long context) {
   @Override

@@ -9,18 +9,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Everything that the inputs so far led to. What to do with it, and in which order, is told by the
- * package; with asynchronous storage writes the messages say everything that is to be done.
+ * A batch of work for the application. The {@linkplain io.balsa.raft package description} gives the
+ * order in which to do it. Immutable.
  *
- * @param softState null if unchanged
- * @param hardState to be stored, {@link HardState#EMPTY} if unchanged
- * @param readStates reads that may be served
- * @param entries to be stored; the first replaces any earlier at its index and all after it
- * @param snapshot to be stored in the place of the log, {@link Snapshot#EMPTY} for none
- * @param committedEntries to be applied
- * @param messages to be sent
- * @param mustSync whether storing must reach the disk: entries, or term or vote changed. A commit
- *     index alone need not; a snapshot is made durable on its own
+ * @param softState the new role and leader, or null if both are unchanged
+ * @param hardState the state to store, or {@link HardState#EMPTY} if it is unchanged
+ * @param readStates confirmed reads, each to be served once its index is applied
+ * @param entries entries to store; the first replaces any stored entry at its index and all after
+ *     it
+ * @param snapshot a leader's snapshot, which replaces the log and the application's state, or
+ *     {@link Snapshot#EMPTY}
+ * @param committedEntries entries to apply, in order
+ * @param messages messages to send, each to {@link Message#to}
+ * @param mustSync whether there are entries, or the term or vote changed. A new commit index alone
+ *     needs no sync. A snapshot must be made durable even if this is false.
  */
 public record Ready(
     SoftState softState,
@@ -38,7 +40,7 @@ public record Ready(
     messages = List.copyOf(messages);
   }
 
-  /** Only what is there. */
+  /** Describes the parts that are not empty, for logs. */
   @Override
   public String toString() {
     List<String> parts = new ArrayList<>();

@@ -1,13 +1,13 @@
 package io.balsa.raft;
 
-/** What a member does in its term. */
+/** A member's role in its current term. A learner is a follower. */
 public enum Role {
-  /** Takes what the leader sends, and votes. */
+  /** Replicates the leader's log and answers vote requests. */
   FOLLOWER,
   /** Asks whether it would win, without raising its term (Raft thesis §9.6). */
   PRE_CANDIDATE,
   /** Asks for votes in its term. */
   CANDIDATE,
-  /** Orders the log. */
+  /** Appends proposals to the log and replicates them. */
   LEADER
 }

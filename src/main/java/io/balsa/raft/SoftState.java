@@ -3,9 +3,9 @@ package io.balsa.raft;
 import io.balsa.raft.message.Message;
 
 /**
- * What need not be stored.
+ * A member's role and known leader. Unlike the hard state, it is not stored.
  *
- * @param leader 0 if none is known
+ * @param leader the leader's id, or 0 if none is known
  */
 public record SoftState(long leader, Role role) {
   @Override

@@ -7,12 +7,19 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /**
- * A picture of a member that changes no more.
+ * A copy of a member's state at one moment, from {@link RawNode#status}.
  *
- * @param vote the member voted for in this term, 0 for none
- * @param leader 0 if none is known
- * @param transferee the member that leadership is being handed to, 0 for none
- * @param progress of each member, ascending by unsigned id; empty unless this member leads
+ * @param id this member's id
+ * @param term the current term
+ * @param vote the member voted for in this term, or 0
+ * @param commit the highest index known to be committed
+ * @param applied the highest index acknowledged as applied
+ * @param leader the leader's id, or 0 if none is known
+ * @param role this member's role
+ * @param transferee the target of a leadership transfer in progress, or 0
+ * @param configuration the voters and learners in effect on this member
+ * @param progress each member's replication progress, by ascending unsigned id; empty unless this
+ *     member is the leader
  */
 public record Status(
     long id,
@@ -49,18 +56,18 @@ public record Status(
             .collect(Collectors.joining());
   }
 
-  /** Whether two halves decide. */
+  /** Whether the configuration is {@linkplain ConfState#isJoint joint}. */
   public boolean isJoint() {
     return configuration.isJoint();
   }
 
-  /** Whether {@code member} votes in either half. */
+  /** Whether {@code member} is a voter, incoming or outgoing. */
   public boolean isVoter(long member) {
     return configuration.voters().contains(member)
         || configuration.votersOutgoing().contains(member);
   }
 
-  /** Whether {@code member} gets the log without a vote. */
+  /** Whether {@code member} is a learner: it receives the log, but counts for no quorum. */
   public boolean isLearner(long member) {
     return configuration.learners().contains(member);
   }

@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-/** A message was refused before the core looked at it. Nothing has changed. */
+/** {@link RawNode#step} refused a message and changed nothing. Has no stack trace. */
 public final class StepException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,7 @@ public final class StepException extends Exception {
 
   /** Why a message was refused. */
   public enum Reason {
-    /** A message of the local storage threads that does not come from them. */
+    /** A storage message whose sender is not a local storage thread. */
     LOCAL_MESSAGE("raft: cannot step raft local message"),
     /** A response from a member that is not in the configuration. */
     PEER_NOT_FOUND("raft: cannot step as peer not found");

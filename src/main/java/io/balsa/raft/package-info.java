@@ -1,38 +1,63 @@
 /**
- * The Raft consensus core: messages, ticks and proposals in, one {@link io.balsa.raft.Ready} out.
+ * The Raft consensus core, for applications that bring their own state, storage and transport.
+ * Messages, ticks and proposals go in, and a {@link io.balsa.raft.Ready} comes out with the work to
+ * do. Start with {@link io.balsa.raft.RawNode}.
  *
- * <p>Pure and single-threaded: no clock, IO, thread or logger, and no randomness but the generator
- * it is given. The same inputs in the same order give the same outputs.
+ * <p>The core is deterministic and single-threaded. It has no clock, I/O, thread or logger, and no
+ * randomness except the generator it is given. {@link io.balsa.raft.RaftObserver} reports its
+ * changes of state.
  *
- * <p>The caller asks {@link io.balsa.raft.RawNode#hasReady} after its inputs and takes a Ready if
- * there is one. There are two contracts:
+ * <h2>Handling a Ready</h2>
+ *
+ * <p>After an input or a batch of inputs, repeat these steps while {@link
+ * io.balsa.raft.RawNode#hasReady} is true:
+ *
+ * <ol>
+ *   <li>Take the {@link io.balsa.raft.RawNode#ready Ready}.
+ *   <li>Store its snapshot, entries and hard state. Sync if there is a snapshot or {@link
+ *       io.balsa.raft.Ready#mustSync()} is true. A crash must never leave a stored commit index
+ *       beyond the stored log.
+ *   <li>Put them into the {@link io.balsa.raft.log.LogStorage} that the core reads.
+ *   <li>Send the messages.
+ *   <li>Restore the application's state from the snapshot, if any. Then apply the committed entries
+ *       in order, and pass each configuration change to {@link
+ *       io.balsa.raft.RawNode#applyConfChange}.
+ *   <li>Call {@link io.balsa.raft.RawNode#advance}.
+ * </ol>
+ *
+ * <h2>Asynchronous storage writes</h2>
+ *
+ * <p>With {@link io.balsa.raft.RaftConfig#asyncStorageWrites()}, several Readys may be in progress
+ * and {@code advance} is not called. Storing and applying are requested by messages to two local
+ * threads, each of which must work in order. The Ready's entries, hard state, snapshot and
+ * committed entries need no other handling.
  *
  * <ul>
- *   <li><b>Plain.</b> For each Ready, in this order: store entries, hard state and snapshot and
- *       sync if it says so; put them into the storage that the core reads; send the messages; apply
- *       the snapshot, then the committed entries, and hand each configuration change to {@link
- *       io.balsa.raft.RawNode#applyConfChange}; call {@link io.balsa.raft.RawNode#advance}. One
- *       Ready at a time.
- *   <li><b>Asynchronous storage writes.</b> Only the messages count. All but those to the two
- *       storage threads may be sent at once, before anything is stored, with one exception: a vote
- *       request that is no pre-vote must wait until the storage append of its Ready is durable. A
- *       crash could otherwise lose term and log that the request speaks of, and a late grant would
- *       count for a second campaign in the same term, with less in the log. A {@link
- *       io.balsa.raft.message.Message.StorageAppend} is stored and synced; then its content is put
- *       into the storage that the core reads, and its responses are sent, those to this member by
- *       {@link io.balsa.raft.RawNode#step}, all in order. A {@link
- *       io.balsa.raft.message.Message.StorageApply} is applied and its responses are stepped. Each
- *       of the two threads works in order; several Readys may be under way. {@link
- *       io.balsa.raft.RawNode#advance} is not called.
+ *   <li>For a {@link io.balsa.raft.message.Message.StorageAppend}, store and sync its content.
+ *       Then, on the core's thread, put the content into the {@code LogStorage} and deliver the
+ *       responses in order: those to this member by {@link io.balsa.raft.RawNode#step}, the others
+ *       by the transport.
+ *   <li>For a {@link io.balsa.raft.message.Message.StorageApply}, apply its entries. Then, on the
+ *       core's thread, call {@code applyConfChange} for each configuration change and step the
+ *       responses.
+ *   <li>Send all other messages at once, with one exception: a vote request that is not a pre-vote
+ *       must wait until the {@code StorageAppend} of its Ready is durable. Otherwise a crash could
+ *       lose the term and log that the request describes, and a late grant would count for a second
+ *       campaign in the same term, with a shorter log.
  * </ul>
  *
- * <p>A member that lacks entries from before the storage's first index gets a snapshot, unless the
- * storage can {@link io.balsa.raft.log.LogStorage#load} them.
+ * <h2>Transport</h2>
  *
- * <p>Start with {@link io.balsa.raft.RawNode}, then {@code Raft} (terms, votes, what all roles
- * share); one class per role beside it: {@code Follower}, {@code Candidate}, {@code Leader}, with
- * {@code ConfChangeGate} for the changes that a leader takes. {@link io.balsa.raft.RaftObserver} is
- * told every change of state. What the core can do, and the test of each, stands in a table: the
- * description of this package among the tests.
+ * <p>Messages may be lost, delayed, reordered or duplicated, but not altered. A duplicate of a
+ * {@link io.balsa.raft.message.Message.Propose} is appended again. {@link
+ * io.balsa.wire.MessageCodec} converts messages to bytes and back.
+ *
+ * <p>A member that needs entries from before the storage's first index is sent a snapshot, unless
+ * the storage can {@link io.balsa.raft.log.LogStorage#load} them.
+ *
+ * <h2>Failures</h2>
+ *
+ * <p>An {@link java.lang.IllegalStateException} means that this contract or an invariant is broken,
+ * for example because acknowledged entries were lost. Stop using the node.
  */
 package io.balsa.raft;

@@ -13,5 +13,8 @@
  * <p>Pure and without state. Bytes from outside end in a {@code MalformedException}, never in
  * another exception, and cost memory only in proportion to their own length. Start with {@link
  * io.balsa.wire.Frame}, then {@link io.balsa.wire.Wire}.
+ *
+ * <p>{@link io.balsa.wire.MessageCodec} offers the encoding of raft messages to applications. It is
+ * public API, and must go on decoding what any release encoded.
  */
 package io.balsa.wire;

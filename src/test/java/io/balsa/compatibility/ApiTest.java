@@ -26,6 +26,7 @@ class ApiTest {
           "io\\.balsa\\.((client|jdk|machine|spring|junit5|rxjava3(\\.client)?"
               + "|raft(\\.log|\\.message)?)\\.)?(?!Main$)[\\w$]+"
               + "|io\\.balsa\\.data\\.(Bytes|MalformedException)"
+              + "|io\\.balsa\\.wire\\.MessageCodec"
               + "|io\\.balsa\\.raft\\.tracker\\.(Progress|ProgressState|Inflights)");
 
   private static Api today;

@@ -2,5 +2,7 @@
  * How an application uses Balsa. The pages {@code docs/embed.md} and {@code docs/event-bus.md} show
  * parts of it. {@link io.balsa.examples.ExamplesTest} and {@link io.balsa.examples.EveryClientTest}
  * run each example against a real member.
+ *
+ * <p>{@link io.balsa.examples.RaftMap} uses the Raft core alone, for {@code docs/raft.md}.
  */
 package io.balsa.examples;

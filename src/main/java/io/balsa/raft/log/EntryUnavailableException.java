@@ -1,6 +1,6 @@
 package io.balsa.raft.log;
 
-/** An index was asked for that the log does not hold, or holds no more. */
+/** The requested index is compacted, or beyond the end of the log. */
 public final class EntryUnavailableException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
@@ -11,19 +11,19 @@ public final class EntryUnavailableException extends IllegalArgumentException {
     this.compacted = compacted;
   }
 
-  /** {@code index} lies before the first entry that is still there. */
+  /** Creates the exception for an index before the first available entry. */
   public static EntryUnavailableException compacted(long index, long firstIndex) {
     return new EntryUnavailableException(
         "log: entry is compacted: " + index + " < " + firstIndex, true);
   }
 
-  /** {@code index} lies behind the last entry. */
+  /** Creates the exception for an index after the last entry. */
   public static EntryUnavailableException beyondLast(long index, long lastIndex) {
     return new EntryUnavailableException(
         "log: entry is beyond the last: " + index + " > " + lastIndex, false);
   }
 
-  /** Whether a snapshot has replaced the entry; otherwise it was never there. */
+  /** Whether the entry is compacted, rather than beyond the end of the log. */
   public boolean isCompacted() {
     return compacted;
   }

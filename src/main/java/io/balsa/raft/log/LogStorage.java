@@ -8,19 +8,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The durable part of the log, for reading. Called on the core's thread; it may change only between
- * calls of the core. Nothing here may wait for a disk: the core reads it for every message.
+ * The core's read access to the durable log. It is called on the core's thread, and its content may
+ * change only between calls of the core. No method may block on I/O, because the core reads it for
+ * nearly every message.
  */
 public interface LogStorage {
-  /** What a member starts from. */
+  /**
+   * The state that a member starts from.
+   *
+   * @param hardState the last one stored, or {@link HardState#EMPTY}
+   * @param confState the configuration as of the applied index at the start, usually the
+   *     snapshot's, or {@link ConfState#EMPTY}
+   */
   record InitialState(HardState hardState, ConfState confState) {}
 
-  /** What was stored last, and the configuration of the snapshot. */
+  /** The state to start from. Called once, when the node is created. */
   InitialState initialState();
 
   /**
-   * The entries from {@code low} inclusive to {@code high} exclusive, or the first of them whose
-   * encoded sizes stay within {@code bytesMax} together, but at least one.
+   * The entries from {@code low} inclusive to {@code high} exclusive. If their {@link
+   * Entry#encodedBytes} exceed {@code bytesMax}, the longest prefix that fits, but at least one
+   * entry. The list must not change afterwards.
    *
    * @throws EntryUnavailableException unless firstIndex ≤ low ≤ high ≤ lastIndex + 1
    */
@@ -34,13 +42,16 @@ public interface LogStorage {
    */
   long term(long index);
 
-  /** The index of the first entry that is not compacted, or would be there. */
+  /** The index after the last compacted entry; 1 if nothing is compacted. */
   long firstIndex();
 
   /** The index of the last entry, firstIndex − 1 if there is none. */
   long lastIndex();
 
-  /** The newest snapshot to send, empty while there is none to be had: the core asks again. */
+  /**
+   * The newest snapshot, for a member that needs compacted entries. It must cover all of them. If
+   * this is empty, the core asks again later.
+   */
   Optional<Snapshot> snapshot();
 
   /**

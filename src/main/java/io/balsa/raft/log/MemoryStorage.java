@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The log in memory: the picture that the core reads of what a disk keeps. Its owner changes it as
- * soon as the disk reports something durable. One thread only.
+ * A {@link LogStorage} in memory. It makes nothing durable: the application fills it from its own
+ * files at the start, and updates it with each Ready that it stores. Use it from the core's thread
+ * only.
  */
 public class MemoryStorage implements LogStorage {
   private HardState hardState = HardState.EMPTY;
@@ -65,16 +66,19 @@ public class MemoryStorage implements LogStorage {
     return snapshot.isEmpty() ? Optional.empty() : Optional.of(snapshot);
   }
 
-  /** Replaces the hard state. */
+  /**
+   * Replaces the hard state. Do not pass a Ready's {@linkplain HardState#isEmpty empty} one, which
+   * means "unchanged".
+   */
   public void setHardState(HardState state) {
     hardState = state;
   }
 
   /**
-   * Appends; the first of {@code added} replaces an entry at its index and all after it. What is
-   * compacted already is left out.
+   * Appends consecutive entries. The first replaces any entry at its index and all after it.
+   * Entries before {@link #firstIndex} are skipped.
    *
-   * @throws io.balsa.data.InvariantException if entries between would be missing
+   * @throws IllegalStateException if they would leave a gap after the last entry
    */
   public void append(List<Entry> added) {
     int known = 0;
@@ -92,10 +96,12 @@ public class MemoryStorage implements LogStorage {
   }
 
   /**
-   * Drops the entries up to and including {@code index}; costs as much as is dropped.
+   * Drops the entries up to and including {@code index}, in time proportional to their number. The
+   * index must not exceed {@link io.balsa.raft.RawNode#applied} or that of the latest {@linkplain
+   * #createSnapshot snapshot}.
    *
-   * @return false if they were dropped before
-   * @throws EntryUnavailableException beyond the last entry
+   * @return false if they were already dropped
+   * @throws EntryUnavailableException if {@code index} is beyond the last entry
    */
   public boolean compact(long index) {
     if (index <= before.index()) {
@@ -108,11 +114,12 @@ public class MemoryStorage implements LogStorage {
   }
 
   /**
-   * Notes that the application's state up to {@code index} is stored, to be sent to members that
-   * lag behind. The log stays until {@link #compact}.
+   * Records that the application has stored its state as of {@code index}, so that the snapshot can
+   * be sent to lagging members. The entries stay until {@link #compact}.
    *
-   * @return the newest snapshot: an older one than that changes nothing
-   * @throws EntryUnavailableException beyond the last entry
+   * @param confState the configuration as of {@code index}
+   * @return the newest snapshot, which is the existing one unless {@code index} is beyond it
+   * @throws EntryUnavailableException if {@code index} is beyond the last entry
    */
   public Snapshot createSnapshot(long index, ConfState confState) {
     if (index > snapshot.last().index()) {
@@ -122,9 +129,10 @@ public class MemoryStorage implements LogStorage {
   }
 
   /**
-   * Replaces the log by a snapshot.
+   * Replaces the whole log with a snapshot from a Ready or, at the start, from the application's
+   * files.
    *
-   * @throws io.balsa.data.InvariantException if it is not newer than the one there
+   * @throws IllegalStateException if it is not newer than the current snapshot
    */
   public void applySnapshot(Snapshot newer) {
     Checks.invariant(

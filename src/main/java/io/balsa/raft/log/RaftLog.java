@@ -8,7 +8,15 @@ import io.balsa.raft.message.Snapshot;
 import java.util.List;
 import java.util.Optional;
 
-/** The whole log of one member, durable or not, with the positions that move through it. */
+/**
+ * The core's view of a member's log: the <em>stable</em> entries in a {@link LogStorage}, followed
+ * by the <em>unstable</em> ones that are not yet durable, with the commit and applied indexes.
+ * Entries are <em>handed out</em> when a Ready carries them to the application.
+ *
+ * <p>A {@link io.balsa.raft.RawNode} creates and drives its own, so applications do not need this
+ * class. Not thread-safe. A call that would break an invariant throws {@link
+ * IllegalStateException}.
+ */
 public final class RaftLog {
   private final LogStorage storage;
   private final Unstable unstable;
@@ -55,7 +63,7 @@ public final class RaftLog {
     return snapshot.isEmpty() ? storage.lastIndex() : snapshot.last().index();
   }
 
-  /** The last entry's place. */
+  /** The term and index of the last entry. */
   public EntryId last() {
     long index = lastIndex();
     return new EntryId(term(index), index);
@@ -97,7 +105,7 @@ public final class RaftLog {
     return index >= firstIndex() - 1 && index <= lastIndex();
   }
 
-  /** Whether the log has just this entry. */
+  /** Whether the log has an entry with this term and index. */
   public boolean matches(EntryId id) {
     return hasTerm(id.index(), id.term());
   }
@@ -108,7 +116,8 @@ public final class RaftLog {
   }
 
   /**
-   * Whether a log that ends with {@code other} has all that may be committed (Raft paper §5.4.1).
+   * Whether a log that ends with {@code other} is at least as up to date as this one (Raft paper
+   * §5.4.1).
    */
   public boolean isUpToDate(EntryId other) {
     EntryId own = last();
@@ -116,9 +125,9 @@ public final class RaftLog {
   }
 
   /**
-   * The last place at or before {@code index} whose term is not above {@code term}: a log with an
-   * entry of that term at {@code index} can agree with this one at most up to there. The term is 0
-   * where it is unknown.
+   * The last entry at or before {@code index} whose term is at most {@code term}. A log with an
+   * entry of that term at {@code index} cannot match this one beyond it. The result's term is 0 if
+   * it is unknown.
    */
   public EntryId lastAtMostTerm(long index, long term) {
     long place = index;
@@ -166,7 +175,7 @@ public final class RaftLog {
     return Entries.concat(stable, newer);
   }
 
-  /** The newest snapshot to send, empty while there is none to be had. */
+  /** The newest snapshot, stable or not, if there is one. */
   public Optional<Snapshot> snapshot() {
     return unstable.snapshot().isEmpty() ? storage.snapshot() : Optional.of(unstable.snapshot());
   }
@@ -205,10 +214,11 @@ public final class RaftLog {
   }
 
   /**
-   * Stores what follows {@code previous}, if the log has that entry, and commits. Only a real
-   * conflict truncates: the append may be an old one, behind which newer entries stand.
+   * Appends a leader's entries if the log has {@code previous}, and raises the commit index.
+   * Existing entries are truncated only where they conflict, because the request may be a delayed
+   * one.
    *
-   * @return the last index now known to agree with the leader's log, −1 if the previous entry is
+   * @return the last index now known to match the leader's log, or −1 if {@code previous} is
    *     missing
    */
   public long maybeAppend(EntryId previous, List<Entry> entries, long leaderCommit) {
@@ -251,10 +261,10 @@ public final class RaftLog {
   // ---- Committing
 
   /**
-   * Everything up to {@code index} is committed; never moves back.
+   * Raises the commit index to {@code index}; never lowers it.
    *
-   * @throws io.balsa.data.InvariantException beyond the last entry: this member acknowledged
-   *     entries that it has no more
+   * @throws IllegalStateException if {@code index} is beyond the last entry, which means that
+   *     acknowledged entries were lost
    */
   public void commitTo(long index) {
     Checks.invariant(
@@ -266,10 +276,10 @@ public final class RaftLog {
   }
 
   /**
-   * Commits what a quorum has, if it ends with an entry of {@code term}, the leader's own: older
-   * entries are committed only by a later one (Raft paper §5.4.2, figure 8).
+   * Commits up to {@code index}, which a quorum has stored, if that entry is of the leader's {@code
+   * term}. Entries of older terms are committed only by a later one (Raft paper §5.4.2).
    *
-   * @return whether that is news
+   * @return whether the commit index rose
    */
   public boolean maybeCommit(long index, long term) {
     if (index <= committed || !knowsTerm(index) || term(index) != term) {
@@ -306,17 +316,17 @@ public final class RaftLog {
     return !unstable.snapshot().isEmpty();
   }
 
-  /** Everything unstable was handed out for storing. */
+  /** Records that all unstable entries and the snapshot were handed out for storing. */
   public void acceptUnstable() {
     unstable.acceptInProgress();
   }
 
-  /** Everything up to {@code last} is durable; ignored if that entry was replaced. */
+  /** Records that everything up to {@code last} is durable; ignored if that entry was replaced. */
   public void stableTo(EntryId last) {
     unstable.stableTo(last);
   }
 
-  /** The snapshot that ends at {@code index} is durable. */
+  /** Records that the snapshot that ends at {@code index} is durable. */
   public void stableSnapshotTo(long index) {
     unstable.stableSnapshotTo(index);
   }
@@ -336,7 +346,7 @@ public final class RaftLog {
     return slice(applying + 1, applicableIndex() + 1, applyingBytesMax - applyingBytes);
   }
 
-  /** These committed entries, not none, were handed out. */
+  /** Records that these committed entries, at least one, were handed out. */
   public void acceptApplying(List<Entry> entries) {
     long index = entries.get(entries.size() - 1).index();
     Checks.invariant(

@@ -1,10 +1,11 @@
 /**
- * The replicated log: what is durable behind {@link io.balsa.raft.log.LogStorage}, what is not yet
- * (unstable), and how far both are committed and applied.
+ * The log as the Raft core reads it.
  *
- * <p>One thread only. The core reads the storage and never writes it: whoever runs the core makes
- * the entries of a Ready durable, puts them into the storage, and only then acknowledges them.
+ * <p>The core reads a {@link io.balsa.raft.log.LogStorage} and never writes it. The application
+ * makes a Ready's entries durable, puts them into the storage, and only then acknowledges them. Use
+ * everything here from the core's thread only.
  *
- * <p>Start with {@link io.balsa.raft.log.RaftLog}.
+ * <p>Start with {@link io.balsa.raft.log.MemoryStorage}, which most applications fill from their
+ * own files. {@link io.balsa.raft.log.RaftLog} is the core's own view; applications do not need it.
  */
 package io.balsa.raft.log;

@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A change of the configuration: the data of an entry of type {@link EntryType#CONF_CHANGE} (one
- * operation, transition auto) or {@link EntryType#CONF_CHANGE_V2}. A change without operations
- * leaves a joint configuration.
+ * A change of members: the data of an entry of type {@link EntryType#CONF_CHANGE} or {@link
+ * EntryType#CONF_CHANGE_V2}. A change with several operations passes through a {@linkplain
+ * ConfState#isJoint joint configuration}.
  *
- * @param context bytes of the application that travel with the change; the core does not read them
+ * @param transition whether to use a joint configuration, and how to leave it
+ * @param operations applied in order
+ * @param context application data, such as a request id or an address; the core does not read it
  */
 public record ConfChange(Transition transition, List<Operation> operations, Bytes context) {
   /** The empty change, which leaves a joint configuration. */
@@ -27,30 +29,30 @@ public record ConfChange(Transition transition, List<Operation> operations, Byte
 
   /** How a change passes through the joint configuration (Raft paper §6). */
   public enum Transition {
-    /** Joint only where more than one voter changes; left by itself. */
+    /** Joint only if there is more than one operation; the leader then leaves it automatically. */
     AUTO,
-    /** Always joint; left by itself. */
+    /** Always joint; the leader leaves it automatically. */
     JOINT_IMPLICIT,
-    /** Always joint; left when {@link #LEAVE_JOINT} is proposed. */
+    /** Always joint; the application leaves it by proposing {@link ConfChange#LEAVE_JOINT}. */
     JOINT_EXPLICIT
   }
 
   /** What happens to one member. */
   public enum OperationType {
-    /** Becomes a voter. */
+    /** Adds a voter, or promotes a learner. */
     ADD_VOTER,
-    /** Leaves the configuration. */
+    /** Removes a voter or learner. */
     REMOVE,
-    /** Nothing changes but the application's own data. */
+    /** Changes nothing in the core; for changes of application data, such as an address. */
     UPDATE,
-    /** Becomes a learner. */
+    /** Adds a learner, or demotes a voter. A learner receives the log, but counts for no quorum. */
     ADD_LEARNER
   }
 
   /**
    * One operation of a change.
    *
-   * @param member 0 cancels the operation
+   * @param member the member's id; 0 makes the operation a no-op
    */
   public record Operation(OperationType type, long member) {
     @Override
@@ -59,7 +61,7 @@ public record ConfChange(Transition transition, List<Operation> operations, Byte
     }
   }
 
-  /** A change of one operation with transition auto. */
+  /** A change with one operation, the transition {@code AUTO} and no context. */
   public static ConfChange of(OperationType type, long member) {
     return new ConfChange(Transition.AUTO, List.of(new Operation(type, member)), Bytes.EMPTY);
   }
@@ -81,7 +83,7 @@ public record ConfChange(Transition transition, List<Operation> operations, Byte
     return transition != Transition.JOINT_EXPLICIT;
   }
 
-  /** The data of its entry. {@link #LEAVE_JOINT} encodes to no bytes at all. */
+  /** Encodes this change as the data of an entry. {@link #LEAVE_JOINT} encodes to no bytes. */
   public Bytes encode() {
     if (equals(LEAVE_JOINT)) {
       return Bytes.EMPTY;
@@ -94,7 +96,11 @@ public record ConfChange(Transition transition, List<Operation> operations, Byte
     return Bytes.wrap(writer.bytes(context).toArray());
   }
 
-  /** Reads what {@link #encode} wrote; no bytes are {@link #LEAVE_JOINT}. */
+  /**
+   * Decodes the data of an entry. Empty data is {@link #LEAVE_JOINT}.
+   *
+   * @throws MalformedException if the data is not an encoded change
+   */
   public static ConfChange decode(Bytes data) throws MalformedException {
     if (data.isEmpty()) {
       return LEAVE_JOINT;

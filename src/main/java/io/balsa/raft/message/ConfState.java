@@ -3,8 +3,14 @@ package io.balsa.raft.message;
 import java.util.List;
 
 /**
- * A configuration as it stands in snapshots and in replies: who votes, who learns. In a joint
- * configuration both halves are there (Raft paper §6). All lists ascend by unsigned id.
+ * A cluster's configuration: its voters and learners. A snapshot must store all five components.
+ * The lists are copied and sorted by unsigned id.
+ *
+ * @param voters the voters; in a joint configuration, the incoming ones
+ * @param votersOutgoing the voters from before a joint configuration; otherwise empty
+ * @param learners members that receive the log, but count for no quorum
+ * @param learnersNext outgoing voters that become learners when the joint configuration is left
+ * @param autoLeave whether the leader leaves the joint configuration automatically
  */
 public record ConfState(
     List<Long> voters,
@@ -28,7 +34,10 @@ public record ConfState(
     return new ConfState(voters, List.of(), List.of(), List.of(), false);
   }
 
-  /** Whether two halves decide. */
+  /**
+   * Whether elections and commits need a majority of both the incoming and the outgoing voters
+   * (Raft paper §6).
+   */
   public boolean isJoint() {
     return !votersOutgoing.isEmpty();
   }

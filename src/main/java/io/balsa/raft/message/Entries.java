@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.RandomAccess;
 
 /**
- * A list of entries that never changes. The lists of the JDK would copy each part of the log twice:
- * they do not take an array over.
+ * An immutable list of entries that the core can pass on without copying. Applications can use any
+ * {@link List} instead.
  */
 public final class Entries extends AbstractList<Entry> implements RandomAccess {
   private final Entry[] array;
@@ -21,7 +21,10 @@ public final class Entries extends AbstractList<Entry> implements RandomAccess {
     return new Entries(Arrays.copyOfRange(array, from, to));
   }
 
-  /** The list itself if it never changes, otherwise a copy. */
+  /**
+   * An immutable list of these entries: the list itself if it is known to be immutable, otherwise a
+   * copy.
+   */
   public static List<Entry> copyOf(List<Entry> entries) {
     return entries instanceof Entries ? entries : List.copyOf(entries);
   }

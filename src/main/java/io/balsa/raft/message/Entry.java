@@ -7,14 +7,16 @@ import java.util.List;
 /**
  * One entry of the replicated log.
  *
- * @param term 0 while the entry is a proposal
- * @param index 0 while the entry is a proposal
+ * @param term the term of the leader that appended it; 0 in a proposal
+ * @param index its position in the log, counted from 1; 0 in a proposal
+ * @param type how to interpret the data
+ * @param data the application's command, an encoded {@link ConfChange}, or empty
  */
 public record Entry(long term, long index, EntryType type, Bytes data) {
-  /** What an entry costs on disk and wire beside its data, in bytes: a round upper bound. */
+  /** The bytes that {@link #encodedBytes} counts for an entry in addition to its data. */
   public static final int OVERHEAD_BYTES = 24;
 
-  /** A proposal: an entry that no leader has given a place. */
+  /** An entry to propose. The leader assigns its term and index. */
   public static Entry proposal(EntryType type, Bytes data) {
     return new Entry(0, 0, type, data);
   }
@@ -24,7 +26,7 @@ public record Entry(long term, long index, EntryType type, Bytes data) {
     return new EntryId(term, index);
   }
 
-  /** Place and type; of the data only its size, but a configuration change in full. */
+  /** Term, index and type, with the data's size or the decoded configuration change. */
   @Override
   public String toString() {
     String place = index == 0 ? "proposed" : id().toString();
@@ -34,7 +36,7 @@ public record Entry(long term, long index, EntryType type, Bytes data) {
         + (type == EntryType.NORMAL ? " " + bytes(data) : " (" + change() + ")");
   }
 
-  /** Entries in a row: the first, the last and their sizes together; changes in full. */
+  /** Summarizes consecutive entries for logs: their range, total size and configuration changes. */
   public static String describe(List<Entry> entries) {
     if (entries.size() < 2) {
       return entries.isEmpty() ? "no entries" : entries.get(0).toString();
@@ -63,7 +65,7 @@ public record Entry(long term, long index, EntryType type, Bytes data) {
     }
   }
 
-  /** The size that all limits in bytes count. */
+  /** The data's length plus {@link #OVERHEAD_BYTES}: the size that the core's limits count. */
   public long encodedBytes() {
     return OVERHEAD_BYTES + (long) data.length();
   }

@@ -1,7 +1,7 @@
 package io.balsa.raft.message;
 
 /**
- * Names one log entry. Passing the pair, never two longs, makes swapping term and index impossible.
+ * Identifies a log entry by its term and index.
  *
  * @param term the term in which the entry was appended, 0 for the position before the first entry
  * @param index the position in the log, counted from 1

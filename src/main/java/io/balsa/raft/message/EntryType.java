@@ -2,10 +2,13 @@ package io.balsa.raft.message;
 
 /** What an entry's data means. The order is part of the formats on disk and wire. */
 public enum EntryType {
-  /** Data of the application, or empty: the no-op of a new leader. */
+  /**
+   * Application data. The core also appends empty entries of this type, for a new leader and in
+   * place of a refused configuration change; the application skips those.
+   */
   NORMAL,
-  /** One operation on the configuration, in etcd's first form. */
+  /** A {@link ConfChange} with one operation, from bootstrapping or etcd's original API. */
   CONF_CHANGE,
-  /** A list of operations with a transition: {@link ConfChange}. */
+  /** Any {@link ConfChange}. Its data is empty if it leaves a joint configuration. */
   CONF_CHANGE_V2
 }

@@ -1,10 +1,12 @@
 package io.balsa.raft.message;
 
 /**
- * What must be durable before a message that depends on it leaves (Raft paper, figure 2).
+ * The state that a member must store with its log, before it sends messages that depend on it (Raft
+ * paper, figure 2).
  *
- * @param vote the member voted for in {@code term}, 0 for none
- * @param commit the highest index known to be committed; alone it needs no sync
+ * @param term the current term
+ * @param vote the member voted for in {@code term}, or 0
+ * @param commit the highest index known to be committed; a change of this alone needs no sync
  */
 public record HardState(long term, long vote, long commit) {
   /** The state of a member that has seen nothing. */
@@ -15,7 +17,7 @@ public record HardState(long term, long vote, long commit) {
     return "term " + term + ", vote " + Message.name(vote) + ", commit " + commit;
   }
 
-  /** Whether all parts are 0, which means: nothing to store. */
+  /** Whether all components are 0. In a Ready this means that the hard state is unchanged. */
   public boolean isEmpty() {
     return term == 0 && vote == 0 && commit == 0;
   }

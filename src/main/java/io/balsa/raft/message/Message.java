@@ -3,12 +3,12 @@ package io.balsa.raft.message;
 import java.util.List;
 
 /**
- * Every message of the protocol. Members are named by ids of 64 unsigned bits; 0 is nobody, and two
- * ids name the local storage threads of a member.
+ * A message of the Raft protocol. A transport needs only {@link #to} and {@link
+ * io.balsa.wire.MessageCodec}, and must treat {@link InstallSnapshot} specially. The four storage
+ * messages occur only with asynchronous storage writes, and never leave their member.
  *
- * <p>Terms: {@code term} is the sender's, but for a pre-vote request and its grant, which carry the
- * term that the sender would campaign in (Raft thesis §9.6), and for proposals, requests for a read
- * index and storage applies, which carry 0: they are not bound to a term.
+ * <p>Member ids are unsigned 64-bit numbers. {@link #NOBODY}, {@link #APPEND_THREAD} and {@link
+ * #APPLY_THREAD} are reserved.
  */
 public sealed interface Message {
   /** No member. */
@@ -20,16 +20,20 @@ public sealed interface Message {
   /** The local thread that applies committed entries: target of {@link StorageApply}. */
   long APPLY_THREAD = -2;
 
-  /** The sender. */
+  /** The sender's id. A forwarded request keeps the id of its origin. */
   long from();
 
-  /** The receiver. */
+  /** The receiver's id. */
   long to();
 
-  /** See the type's description. */
+  /**
+   * The sender's term. A pre-vote request and its grant carry the term of the intended campaign
+   * instead (Raft thesis §9.6). The core's proposals, read index requests and storage applies are
+   * not bound to a term, and carry 0.
+   */
   long term();
 
-  /** A member as people read it: hexadecimal, or the name of a storage thread. */
+  /** Formats an id for logs: hexadecimal, or the name of a storage thread. */
   static String name(long member) {
     if (member == APPEND_THREAD) {
       return "append-thread";
@@ -37,7 +41,7 @@ public sealed interface Message {
     return member == APPLY_THREAD ? "apply-thread" : Long.toHexString(member);
   }
 
-  /** Members as people read them. */
+  /** Formats a list of ids for logs, each as {@link #name} does. */
   static String names(List<Long> members) {
     return members.stream().map(Message::name).toList().toString();
   }
@@ -56,7 +60,7 @@ public sealed interface Message {
   /** Calls the handler's method for this type. */
   void deliverTo(Handler handler);
 
-  /** One method for each message that one member may send to another or to itself. */
+  /** A visitor for {@link Message#deliverTo}, with one method for each type of message. */
   interface Handler {
     void onPropose(Propose message);
 
@@ -94,10 +98,8 @@ public sealed interface Message {
   }
 
   /**
-   * Entries for the leader to append; a follower hands them on. The core sends it with term 0. The
-   * engine hands its own batches on with the term of the leader they are meant for, and a member
-   * that is not leader of just that term takes none of them: so a proposal that outlived its leader
-   * is known never to be applied.
+   * Follower to leader: entries to append. The core sends it with term 0, and ignores the term when
+   * it receives one. A duplicate is appended again.
    */
   record Propose(long from, long to, long term, List<Entry> entries) implements Message {
     public Propose {
@@ -116,11 +118,12 @@ public sealed interface Message {
   }
 
   /**
-   * The answer of a leader's engine to proposals that it did not take; not for the core.
+   * Leader to follower: forwarded proposals were refused. Only Balsa's key-value store uses this;
+   * the core never sends it, and takes no action on it.
    *
-   * @param proposals the proposals by the numbers that their engine gave them
-   * @param code the name of the engine's refusal
-   * @param detail what was found and which rule refuses it
+   * @param proposals the numbers that the follower gave the proposals
+   * @param code the name of the refusal
+   * @param detail an explanation for the client
    */
   record ProposeRefused(
       long from, long to, long term, List<Long> proposals, String code, String detail)
@@ -140,7 +143,12 @@ public sealed interface Message {
     }
   }
 
-  /** Leader to follower: store {@code entries} after {@code previous} (Raft paper §5.3). */
+  /**
+   * Leader to follower: store {@code entries} after {@code previous} (Raft paper §5.3).
+   *
+   * @param entries consecutive; empty to probe the follower's log or announce a commit index
+   * @param commit the leader's commit index
+   */
   record AppendRequest(
       long from, long to, long term, EntryId previous, List<Entry> entries, long commit)
       implements Message {
@@ -199,7 +207,7 @@ public sealed interface Message {
     }
   }
 
-  /** Voter to candidate. */
+  /** Voter to candidate: grants or rejects a {@link VoteRequest}. */
   record VoteResponse(long from, long to, long term, boolean preVote, boolean rejected)
       implements Message {
     @Override
@@ -213,7 +221,13 @@ public sealed interface Message {
     }
   }
 
-  /** Leader to follower whose next entry is compacted (Raft paper §7). */
+  /**
+   * Leader to a follower that needs compacted entries (Raft paper §7). The sender must transfer the
+   * content of exactly this snapshot too, and then call {@link
+   * io.balsa.raft.RawNode#reportSnapshot}. The receiver steps the message once it has the whole
+   * content, and installs the content only if a Ready has the snapshot. A member ignores a snapshot
+   * whose configuration does not include it.
+   */
   record InstallSnapshot(long from, long to, long term, Snapshot snapshot) implements Message {
     @Override
     public void deliverTo(Handler handler) {
@@ -227,10 +241,11 @@ public sealed interface Message {
   }
 
   /**
-   * Leader to member, every heartbeat.
+   * Leader to every other member, at each heartbeat interval and to confirm reads.
    *
-   * @param commit never above what the receiver is known to have
-   * @param readPosition the newest read round this heartbeat confirms, 0 for none
+   * @param commit the leader's commit index, capped at the last entry that the receiver is known to
+   *     have
+   * @param readPosition the newest read round that this heartbeat confirms, or 0
    */
   record Heartbeat(long from, long to, long term, long commit, long readPosition)
       implements Message {
@@ -246,7 +261,7 @@ public sealed interface Message {
     }
   }
 
-  /** The answer, with the same read position. */
+  /** Follower to leader: answers a {@link Heartbeat}, with the same read position. */
   record HeartbeatResponse(long from, long to, long term, long readPosition) implements Message {
     @Override
     public void deliverTo(Handler handler) {
@@ -259,7 +274,7 @@ public sealed interface Message {
     }
   }
 
-  /** Leader to the member that shall succeed it: campaign at once (Raft thesis §3.10). */
+  /** Leader to the target of a leadership transfer: campaign at once (Raft thesis §3.10). */
   record TimeoutNow(long from, long to, long term) implements Message {
     @Override
     public void deliverTo(Handler handler) {
@@ -272,7 +287,7 @@ public sealed interface Message {
     }
   }
 
-  /** To the leader: hand over to {@code from}, the transferee. */
+  /** To the leader: transfer leadership to the member {@code from}. */
   record TransferLeader(long from, long to, long term) implements Message {
     @Override
     public void deliverTo(Handler handler) {
@@ -286,9 +301,9 @@ public sealed interface Message {
   }
 
   /**
-   * Follower to leader (Raft thesis §6.4).
+   * Follower to leader: asks for the index of a linearizable read (Raft thesis §6.4).
    *
-   * @param context chosen by the reader, comes back unread
+   * @param context chosen by the reader, and returned unchanged
    */
   record ReadIndexRequest(long from, long to, long term, long context) implements Message {
     @Override
@@ -365,8 +380,9 @@ public sealed interface Message {
   }
 
   /**
-   * From {@link #APPEND_THREAD}: all up to {@code last} is durable. Ignored for entries when {@code
-   * term} is no longer the member's, because they may have been replaced and come back since.
+   * From {@link #APPEND_THREAD}: the snapshot, if any, and the entries up to {@code last} are
+   * durable. If the member's term has changed since {@code term}, the core ignores {@code last},
+   * because the entries may have been replaced.
    */
   record StorageAppendResponse(long from, long to, long term, EntryId last, Snapshot snapshot)
       implements Message {

@@ -1,8 +1,11 @@
 package io.balsa.raft.message;
 
 /**
- * Names a state of the application: everything up to and including {@code last} is applied. The
- * core needs no more of it; the content lies in a file and travels on a stream of its own.
+ * The metadata of a snapshot. The core never sees the content, which is the application's state:
+ * the application stores it, and sends it along with each {@link Message.InstallSnapshot}.
+ *
+ * @param last the last entry that the state includes
+ * @param confState the configuration as of that entry
  */
 public record Snapshot(EntryId last, ConfState confState) {
   /** No snapshot: index 0. */

@@ -1,7 +1,8 @@
 /**
- * The vocabulary of consensus: entries, states, configuration changes, and every message of the
- * protocol as one record of one sealed interface, so that the protocol is one page.
+ * The values of the Raft protocol: entries, hard state, snapshots, configurations and messages. All
+ * are immutable and safe to share between threads.
  *
- * <p>Immutable values only. Start with {@link io.balsa.raft.message.Message}.
+ * <p>Start with {@link io.balsa.raft.message.Entry} and {@link io.balsa.raft.message.Message}.
+ * {@link io.balsa.wire.MessageCodec} encodes messages for a transport.
  */
 package io.balsa.raft.message;

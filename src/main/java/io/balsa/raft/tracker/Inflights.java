@@ -3,9 +3,11 @@ package io.balsa.raft.tracker;
 import java.util.Arrays;
 
 /**
- * The appends to one member that are not acknowledged yet: a ring that grows to its limit on
- * demand. The limit in bytes is soft: the append that reaches it is still sent, so that one large
- * entry cannot stop replication.
+ * The unacknowledged appends to one member, for flow control. The limit in bytes is soft: the
+ * append that reaches it is still sent, so that one large entry cannot stop replication.
+ *
+ * <p>Applications read it, from {@link Progress#inflights()}. The methods that change it are for
+ * the core. Not thread-safe.
  */
 public final class Inflights {
   private static final int CAPACITY_MIN = 4;
@@ -24,7 +26,11 @@ public final class Inflights {
     this.bytesMax = bytesMax;
   }
 
-  /** An append that ends with entry {@code lastIndex} is on its way. It must not be full. */
+  /**
+   * Records an append of {@code appendBytes} bytes whose last entry is {@code lastIndex}.
+   *
+   * @throws IllegalStateException if this {@linkplain #isFull is full}
+   */
   public void add(long lastIndex, long appendBytes) {
     if (isFull()) {
       throw new IllegalStateException("inflights: full with " + count + " appends");
@@ -48,7 +54,7 @@ public final class Inflights {
     }
   }
 
-  /** Forgets all. */
+  /** Forgets all appends. */
   public void reset() {
     start = 0;
     count = 0;
@@ -60,17 +66,17 @@ public final class Inflights {
     return count >= countMax || bytes >= bytesMax;
   }
 
-  /** The number of appends on their way. */
+  /** The number of appends in flight. */
   public int count() {
     return count;
   }
 
-  /** The bytes of entries on their way. */
+  /** The total size of the entries in flight, in bytes. */
   public long bytes() {
     return bytes;
   }
 
-  /** A copy that changes no more. */
+  /** An independent copy. */
   public Inflights copy() {
     Inflights copy = new Inflights(countMax, bytesMax);
     copy.lastIndexes = lastIndexes.clone();

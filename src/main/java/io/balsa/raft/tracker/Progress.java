@@ -1,9 +1,11 @@
 package io.balsa.raft.tracker;
 
 /**
- * What a leader knows about one member, and with it what may be sent next.
+ * A leader's view of one member: how much of the log it has, and what may be sent to it next. Each
+ * change of {@link ProgressState} forgets the appends in flight.
  *
- * <p>Three states: {@link ProgressState}. Each change of state forgets what was on its way.
+ * <p>Applications read it, from {@link io.balsa.raft.Status#progress()} or an observer. The methods
+ * that change it are for the core. Not thread-safe.
  */
 public final class Progress {
   private final Inflights inflights;
@@ -35,12 +37,12 @@ public final class Progress {
     this.appendsPaused = other.appendsPaused;
   }
 
-  /** A copy that changes no more, also in what is on its way. */
+  /** An independent copy, including the appends in flight. */
   public Progress copy() {
     return new Progress(this, inflights.copy());
   }
 
-  /** The same member as voter or learner; takes the place of this one. */
+  /** A replacement for this object as a learner or voter. It shares the appends in flight. */
   public Progress withLearner(boolean isLearner) {
     Progress result = new Progress(this, inflights);
     result.learner = isLearner;
@@ -57,27 +59,27 @@ public final class Progress {
     return next;
   }
 
-  /** How it is sent to. */
+  /** How the leader currently replicates to the member. */
   public ProgressState state() {
     return state;
   }
 
-  /** Whether anything came from the member since the last check of the quorum. */
+  /** Whether the member has responded since the leader's last quorum check. */
   public boolean recentActive() {
     return recentActive;
   }
 
-  /** Whether it does not vote. */
+  /** Whether the member is a learner. */
   public boolean learner() {
     return learner;
   }
 
-  /** The index of the snapshot on its way, 0 for none. */
+  /** The index of the snapshot in flight, or 0. */
   public long pendingSnapshot() {
     return pendingSnapshot;
   }
 
-  /** The appends on their way. */
+  /** The unacknowledged appends. */
   public Inflights inflights() {
     return inflights;
   }
@@ -87,7 +89,7 @@ public final class Progress {
     return state == ProgressState.SNAPSHOT || appendsPaused;
   }
 
-  /** Notes whether anything came from the member since the last check of the quorum. */
+  /** Sets {@link #recentActive()}. */
   public void setRecentActive(boolean active) {
     recentActive = active;
   }
@@ -102,7 +104,7 @@ public final class Progress {
     appendsPaused = false;
   }
 
-  /** Nothing is sure any more: ask where the logs agree, from behind a snapshot if one was sent. */
+  /** Enters the probe state, starting after the match index or the snapshot just sent. */
   public void becomeProbe() {
     long sentSnapshot = state == ProgressState.SNAPSHOT ? pendingSnapshot : 0;
     resetState(ProgressState.PROBE);
@@ -110,13 +112,13 @@ public final class Progress {
     sentCommit = Math.min(sentCommit, next - 1);
   }
 
-  /** The logs agree up to match: send the rest in a row. */
+  /** Enters the replicate state, starting after the match index. */
   public void becomeReplicate() {
     resetState(ProgressState.REPLICATE);
     next = match + 1;
   }
 
-  /** A snapshot of {@code index} is on its way; it tells the commit index as well. */
+  /** Enters the snapshot state, for a snapshot that ends at {@code index}. */
   public void becomeSnapshot(long index) {
     resetState(ProgressState.SNAPSHOT);
     pendingSnapshot = index;
@@ -129,7 +131,11 @@ public final class Progress {
     pendingSnapshot = 0;
   }
 
-  /** An append of {@code count} entries was sent, their sizes together {@code bytes}. */
+  /**
+   * Records an append of {@code count} entries with a total size of {@code bytes}.
+   *
+   * @throws IllegalStateException in the snapshot state
+   */
   public void sentEntries(int count, long bytes) {
     switch (state) {
       case PROBE -> appendsPaused |= count > 0;
@@ -145,20 +151,20 @@ public final class Progress {
     }
   }
 
-  /** The member was told this commit index. */
+  /** Records the commit index that was sent to the member. */
   public void sentCommit(long commit) {
     sentCommit = commit;
   }
 
-  /**
-   * Whether telling the member this commit index may move its own: it was not told before, and
-   * entries that were sent are beyond what it was told.
-   */
+  /** Whether sending this commit index could raise the member's own. */
   public boolean canBumpCommit(long commit) {
     return commit > sentCommit && sentCommit < next - 1;
   }
 
-  /** The member's log agrees up to {@code index}; returns whether that is news. */
+  /**
+   * Records that the member's log matches up to {@code index}; returns whether the match index
+   * rose.
+   */
   public boolean acknowledge(long index) {
     if (index <= match) {
       return false;
@@ -194,7 +200,7 @@ public final class Progress {
     return true;
   }
 
-  /** The state, and only what is not as it should be. */
+  /** The state and indexes, and the flags that are unusual. */
   @Override
   public String toString() {
     return state

@@ -1,11 +1,11 @@
 package io.balsa.raft.tracker;
 
-/** How a leader sends to a member. */
+/** How a leader replicates to a member. */
 public enum ProgressState {
-  /** One append at a time, until it is known where the logs agree. */
+  /** One append at a time, until the leader finds where the logs match. */
   PROBE,
-  /** Appends in a row, without waiting for each answer. */
+  /** Appends are pipelined, up to the limits of {@link Inflights}. */
   REPLICATE,
-  /** Nothing, because a snapshot is on its way. */
+  /** No appends, because a snapshot is in flight. */
   SNAPSHOT
 }
