@@ -360,6 +360,7 @@ class AuthCallsTest {
             plain.peerTls(),
             plain.web(),
             Optional.of(tokens),
+            plain.machines(),
             plain.process()));
   }
 
