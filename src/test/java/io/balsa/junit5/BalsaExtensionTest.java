@@ -16,6 +16,7 @@ import io.vertx.grpc.client.GrpcClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,7 +61,7 @@ class BalsaExtensionTest {
   @Test
   void theDataOfAnEndpointAreGoneWithIt() throws Exception {
     Set<Path> earlier = directories();
-    BalsaEndpoint endpoint = BalsaEndpoint.start(vertx);
+    BalsaEndpoint endpoint = BalsaEndpoint.start(vertx, List.of());
     await(endpoint.client().put("k", Buffer.buffer("v")));
     Set<Path> made = directories();
     made.removeAll(earlier);

@@ -6,6 +6,7 @@ import io.balsa.kit.Subprocess;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.RepeatedTest;
 
@@ -28,7 +29,7 @@ class StartCost {
     Vertx vertx = Vertx.vertx();
     for (int start = 1; start <= STARTS; start++) {
       long beginNanos = System.nanoTime();
-      BalsaEndpoint endpoint = BalsaEndpoint.start(vertx);
+      BalsaEndpoint endpoint = BalsaEndpoint.start(vertx, List.of());
       await(endpoint.client().put("k", Buffer.buffer("v")));
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
       endpoint.close();

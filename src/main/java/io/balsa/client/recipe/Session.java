@@ -94,8 +94,13 @@ final class Session implements WriteSender {
     return send(command, COMMANDS_WAITING_MAX, COMMAND_WAIT_NANOS_MAX);
   }
 
-  private <T> Future<T> send(
-      Function<OnceKey, Future<T>> request, int waitingMax, long waitNanosMax) {
+  /**
+   * Queues a write.
+   *
+   * @param waitingMax it is refused if so many wait
+   * @param waitNanosMax it is refused if its turn comes later
+   */
+  <T> Future<T> send(Function<OnceKey, Future<T>> request, int waitingMax, long waitNanosMax) {
     return clientContext.call(
         () -> {
           if (lease.isOver()) {

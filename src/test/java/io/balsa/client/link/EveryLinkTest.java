@@ -249,7 +249,9 @@ class EveryLinkTest {
     Link link = LINKS.get(way);
     for (Refusal refusal : Refusal.values()) {
       RefusalCodes codes = RefusalCodes.of(refusal);
-      boolean isFinal = List.of(400, 412).contains(codes.http());
+      boolean isFinal =
+          List.of(400, 412).contains(codes.http())
+              || List.of(Refusal.COMMAND_REFUSED, Refusal.COMMAND_LIMIT).contains(refusal);
       boolean isTriedAgain = List.of(429, 503, 504, 507).contains(codes.http());
       if (isTriedAgain) {
         continue; // Seen below.

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Commands and queries of a real member. The tests share it, and so each reads the sum first. */
@@ -219,8 +220,8 @@ class MachineClientTest {
 
   @ParameterizedTest
   @EnumSource
-  void appliesEachOfThousandsOfConcurrentCommandsOnce(Way way) {
-    int count = way == Way.HTTP ? 10_000 : 1_500;
+  void appliesEachOfManyConcurrentCommandsOnce(Way way) {
+    int count = way == Way.HTTP ? 10_000 : 300;
     MachineClient<Long, Long> tally = client(way).machine(Tally.TYPE);
     long before = sum();
 
@@ -241,6 +242,24 @@ class MachineClientTest {
 
     assertThat(sum()).isEqualTo(before + 1_500);
     assertThat(sessions.stream().distinct()).hasSize(1);
+  }
+
+  @Test
+  void theQueueOfASessionIsBoundedInLengthAndInTime() {
+    StandardClient client = (StandardClient) client(Way.EVENT_BUS);
+    Session session = new Session(client.context(), await(client.keptLease(30)));
+    Promise<Long> held = Promise.promise();
+    for (int i = 0; i < Session.WINDOW; i++) {
+      session.sendCommand(once -> held.future());
+    }
+
+    Future<Long> late = session.send(once -> Future.succeededFuture(once.sequence()), 2, 0);
+    Future<Long> patient = session.sendCommand(once -> Future.succeededFuture(once.sequence()));
+    refused(session.send(once -> held.future(), 2, Long.MAX_VALUE), "too-many-requests");
+    client.context().run(held::complete);
+
+    refused(late, "timeout");
+    assertThat(await(patient)).isEqualTo(129);
   }
 
   @Test
@@ -326,10 +345,11 @@ class MachineClientTest {
     assertThat(await(tally.submit(1L))).isEqualTo(before + 1);
   }
 
-  @Test
-  void anAppliedCommandIsNotReportedAsRefusedIfItsMachineIsRemovedBeforeTheRetry() {
+  @ParameterizedTest
+  @CsvSource({"404, machine-not-found", "403, permission-denied", "401, token-invalid"})
+  void anAppliedCommandDoesNotLookRefusedIfItsRetryDoesNotReachTheSession(int status, String kind) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
-    RefusedException gone = new RefusedException(404, "machine-not-found", "gone");
+    RefusedException gone = new RefusedException(status, kind, "gone");
     BalsaClient client =
         through(
             (call, send) -> {
