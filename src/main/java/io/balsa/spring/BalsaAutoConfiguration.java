@@ -4,9 +4,11 @@ import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.ClientSettings;
 import io.balsa.jdk.MemberSettings;
+import io.balsa.machine.Machine;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -25,7 +27,7 @@ import org.springframework.scheduling.TaskScheduler;
 /**
  * With {@code balsa.autoconfigure=member}, provides a {@link BalsaMember} from {@code
  * balsa.member.*}; with {@code client}, a {@link BalsaStore} from {@code balsa.client.*}. A bean of
- * the application takes precedence.
+ * the application takes precedence. Every {@link Machine} bean is installed in the member.
  *
  * <p>The bean starts when it is created and stops when it is destroyed. It is deliberately not a
  * {@code Lifecycle}: other beans may use it in their constructors and destroy methods.
@@ -42,8 +44,12 @@ public final class BalsaAutoConfiguration {
   @Lazy(false) // The cluster counts on this member, whether or not the application uses it.
   @Conditional(OnMember.class)
   @ConditionalOnMissingBean(BalsaStore.class)
-  BalsaMember balsaMember(Environment environment, ConfigurableListableBeanFactory beans) {
+  BalsaMember balsaMember(
+      Environment environment,
+      ConfigurableListableBeanFactory beans,
+      ObjectProvider<Machine<?, ?>> machines) {
     MemberSettings settings = new BalsaProperties(environment).member();
+    machines.forEach(settings::addMachine);
     outliveExecutors(MEMBER, beans);
     return naming("balsa.member", () -> BalsaMember.start(settings));
   }

@@ -3,6 +3,8 @@ package io.balsa.spring;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.examples.Stock;
+import io.balsa.examples.Tally;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.kit.Ports;
@@ -64,6 +66,20 @@ class BalsaAutoConfigurationTest {
             });
 
     assertThat(read).containsExactly("destroyed");
+  }
+
+  @Test
+  void memberInstallsMachineBeansAndTheClassesOfItsProperty() {
+    Contexts.member(directory)
+        .withBean(Tally.class)
+        .withPropertyValues("balsa.member.machines[0]=" + Stock.class.getName())
+        .run(
+            context -> {
+              BalsaStore balsa = context.getBean(BalsaStore.class);
+              assertThat(balsa.machine(Tally.TYPE).submit(2L)).isEqualTo(2);
+              assertThat(balsa.machine(Stock.TYPE).submit(new Stock.Deliver("nail", 3)))
+                  .isEqualTo(3);
+            });
   }
 
   static final class EarlyAndLateWriter implements DisposableBean {
