@@ -16,7 +16,7 @@ class MachineChecksTest {
 
   private void stuck(String name, String id, long appliedIndex, int seconds) {
     String detail =
-        "command %s (7) of machine tally has not returned for %d s. If it never will, restart all members with --skip-commands %1$s";
+        "command %s of machine tally has not returned for %d s. If it never will, restart all members with --skip-commands %1$s";
     SickCluster.Process process = cluster.process(name);
     process.warnings = List.of(new Warning("machine-stuck", detail.formatted(id, seconds)));
     process.notReady = List.of(Silence.STUCK, "6000 committed entries are not applied");
@@ -36,7 +36,7 @@ class MachineChecksTest {
     assertThat(cluster.findings()).hasSize(1);
     assertThat(cluster.worst())
         .isEqualTo(
-            "CRITICAL machine-stuck: n1 and n2: command 00c0ffee00c0ffee (7) of machine tally has not returned for 8 s, so all writes are blocked");
+            "CRITICAL machine-stuck: n1 and n2: command 00c0ffee00c0ffee of machine tally has not returned for 8 s, so all writes are blocked");
     assertThat(steps(0)).hasSize(3);
     assertThat(steps(0).get(1)).contains("Stop all members", SKIP + ID);
     assertThat(steps(0).get(2)).contains("remove the flag");
@@ -86,13 +86,13 @@ class MachineChecksTest {
   @Test
   void aQueryNeedsOnlyARestartOfItsMember() {
     String detail =
-        "query 0 of machine tally has not returned for 9 s. If it never will, restart this member";
+        "query of machine tally has not returned for 9 s. If it never will, restart this member";
     cluster.process("n2").warnings = List.of(new Warning("machine-stuck", detail));
 
     assertThat(cluster.findings()).hasSize(1);
     assertThat(cluster.worst())
         .isEqualTo(
-            "WARNING machine-stuck: n2: query 0 of machine tally has not returned for 9 s, so its other queries time out");
+            "WARNING machine-stuck: n2: query of machine tally has not returned for 9 s, so its other queries time out");
     assertThat(steps(0)).last().isEqualTo("Restart n2. No flag is needed");
   }
 
