@@ -2,6 +2,7 @@ package io.balsa.cluster;
 
 import io.balsa.kit.Output;
 import io.balsa.kit.Subprocess;
+import io.balsa.machine.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,12 @@ final class BalsaJar {
       throw new AssertionError("no " + path + ": run mvn package first");
     }
     return path;
+  }
+
+  /** The options with which a server loads a machine from the classes of the tests. */
+  static String[] optionsFor(Class<? extends Machine<?, ?>> machine) {
+    String classes = Path.of("target", "test-classes").toAbsolutePath().toString();
+    return new String[] {"--machines", machine.getName(), "--machine-class-path", classes};
   }
 
   /**

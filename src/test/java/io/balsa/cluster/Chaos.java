@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonObject;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -21,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Does harm to a cluster in rounds, and undoes it: one fault, or two that overlap, then a moment of
@@ -95,20 +97,11 @@ final class Chaos {
   private final List<Double> failovers = new ArrayList<>();
   private final Map<Fault, List<Double>> takeovers = new EnumMap<>(Fault.class);
 
-  /**
-   * @param network that the members are in; without one, nothing is cut
-   * @param diskOfLast that the last member has its data on; without one, none fills
-   */
-  Chaos(
-      TestCluster cluster,
-      RecordingClients clients,
-      Optional<Network> network,
-      Optional<SmallDisk> diskOfLast,
-      Random random) {
-    this.cluster = cluster;
+  Chaos(ChaosCluster target, RecordingClients clients, Random random) {
+    this.cluster = target.cluster();
     this.clients = clients;
-    this.network = network;
-    this.diskOfLast = diskOfLast;
+    this.network = target.network();
+    this.diskOfLast = target.diskOfLast();
     this.random = random;
     if (network.isEmpty()) {
       possible.removeAll(CUTS);
@@ -119,6 +112,16 @@ final class Chaos {
     if (!Strace.canAttach(cluster.members().get(0))) {
       possible.removeAll(OF_SYNCS);
     }
+  }
+
+  /** The faults that {@code -Dchaos.faults} names, or else the usual ones. */
+  static Set<Fault> chosenFaults(Set<Fault> usual) {
+    String names = System.getProperty("chaos.faults");
+    return names == null
+        ? usual
+        : Arrays.stream(names.split(","))
+            .map(Fault::valueOf)
+            .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fault.class)));
   }
 
   /**

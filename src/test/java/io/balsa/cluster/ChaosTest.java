@@ -21,18 +21,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -52,12 +48,6 @@ class ChaosTest {
   private static final int CLIENTS = 8;
   private static final int KEYS = 8;
   private static final Duration PAUSE = Duration.ofMillis(20);
-  private static final int DISK_MEGABYTES = 512;
-
-  /** Frequent snapshots, so that faults meet them. */
-  private static final List<String> OPTIONS =
-      List.of("--snapshot-count", "100", "--history-bytes", "67108864");
-
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration EQUAL_LIMIT = Duration.ofSeconds(10);
 
@@ -66,29 +56,10 @@ class ChaosTest {
   @TempVertx private Vertx vertx;
   private final Random random = Seed.random(getClass());
 
-  private static Set<Fault> chosenFaults() {
-    String names = System.getProperty("chaos.faults");
-    return names == null
-        ? EnumSet.allOf(Fault.class)
-        : Arrays.stream(names.split(","))
-            .map(Fault::valueOf)
-            .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fault.class)));
-  }
-
   @Test
   void standsUnderManyFaults() throws Exception {
-    int size = Integer.getInteger("chaos.members", 3);
-    Optional<SmallDisk> diskOfLast =
-        SmallDisk.mount(servers.directory().resolve("n" + size).resolve("data"), DISK_MEGABYTES);
-    diskOfLast.ifPresent(servers::closeLater);
-    Optional<Network> network = Network.open(size);
-    network.ifPresent(servers::closeLater);
-    List<Place> places = network.map(Network::places).orElse(Collections.nCopies(size, Place.HERE));
-    Path directory = servers.directory();
-    TestCluster cluster =
-        servers.closeLater(TestCluster.prepare(places, directory, List.of(), OPTIONS));
-    cluster.start();
-    cluster.awaitQuiet();
+    ChaosCluster target = ChaosCluster.start(servers, Integer.getInteger("chaos.members", 3));
+    TestCluster cluster = target.cluster();
     long start = cluster.awaitAgreement().revision();
     List<ResumingWatch> watches = new ArrayList<>();
     for (int breaks : new int[] {0, 20}) {
@@ -99,19 +70,21 @@ class ChaosTest {
     }
     RecordingClients clients =
         servers.closeLater(new RecordingClients(vertx, cluster, CLIENTS, KEYS, PAUSE, random));
-    Chaos chaos = new Chaos(cluster, clients, network, diskOfLast, random);
+    Chaos chaos = new Chaos(target, clients, random);
 
     watches.forEach(ResumingWatch::start);
     clients.start();
     until(
         "calls travel in batches",
         () -> cluster.endpoints().stream().anyMatch(member -> member.batchesServed() > 10));
-    chaos.run(chosenFaults(), Duration.ofMinutes(Integer.getInteger("chaos.minutes", 10)));
+    chaos.run(
+        Chaos.chosenFaults(EnumSet.allOf(Fault.class)),
+        Duration.ofMinutes(Integer.getInteger("chaos.minutes", 10)));
 
     long ended = System.nanoTime();
     List<Operation> history = clients.finish();
-    keep(history, directory.resolve("history.txt"));
-    MemberStatus agreed = awaitAllEqual(cluster);
+    keep(history, servers.directory().resolve("history.txt"));
+    MemberStatus agreed = target.awaitAllEqual();
     double equalAfter = (System.nanoTime() - ended) / 1e9;
     chaos.printSummary();
     System.out.printf(
@@ -121,7 +94,7 @@ class ChaosTest {
         history.stream().filter(operation -> !operation.isAnswered()).count(),
         clients.refused(),
         agreed.revision(),
-        cluster.members().stream().mapToLong(ChaosTest::snapshotsInstalled).sum(),
+        target.snapshotsInstalled(),
         equalAfter);
     assertThat(Linearizability.check(history).map(Violation::text)).isEmpty();
     assertThat(RevisionOrder.check(history).map(Violation::text)).isEmpty();
@@ -133,27 +106,8 @@ class ChaosTest {
       assertTellsTheHistory(changes, history);
     }
     assertHolds(cluster, changes);
-    for (ServerProcess member : cluster.members()) {
-      assertThat(member.logText().lines().filter(ChaosTest::isTraceOfOurs))
-          .as("log of %s", member)
-          .isEmpty();
-    }
+    target.assertNoStackTraces();
     assertThat(equalAfter).isLessThan(TimeLimits.of(EQUAL_LIMIT.toSeconds()));
-  }
-
-  private static MemberStatus awaitAllEqual(TestCluster cluster) {
-    assertThat(cluster.running()).isEqualTo(cluster.members());
-    cluster.members().forEach(ServerProcess::awaitReady);
-    return cluster.awaitAgreement();
-  }
-
-  private static long snapshotsInstalled(ServerProcess member) {
-    return member.logText().lines().filter(line -> line.contains("snapshot installed")).count();
-  }
-
-  /** A process that was stopped by us finds its loops blocked. */
-  private static boolean isTraceOfOurs(String line) {
-    return Alarms.STACK_TRACE.matcher(line).find() && !Alarms.isBlockedLoop(line);
   }
 
   /** For a look at what a violation is about. */

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import io.balsa.machine.MachineType;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -38,6 +39,11 @@ final class FailoverClient {
       }
       tryNext(answer, deadline);
     }
+  }
+
+  /** As {@link #write}, for a command of a machine. */
+  <C> Answer submit(MachineType<C, ?> type, C command) {
+    return write("POST", "/v1/machines/" + type.name() + "/commands", type.codec().encode(command));
   }
 
   /** Reads until some member answers. */

@@ -16,6 +16,10 @@
  * by the checkers of {@link io.balsa.history}. {@link io.balsa.cluster.JetcdTest} has a client of
  * etcd, of which {@link io.balsa.jetcd} tells more.
  *
+ * <p>Servers load an application's machines from the test classes. {@link
+ * io.balsa.cluster.MachineChaosTest} runs a correct one under the same faults, and {@link
+ * io.balsa.cluster.MachineFaultsTest} one with planted faults.
+ *
  * <p>Applications that embed a member are each a {@link io.balsa.cluster.MavenProject}, built with
  * a {@link io.balsa.cluster.MavenRepository} of the test's own.
  *
