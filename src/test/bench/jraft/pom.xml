@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The libraries of JraftAppend.java: see ../compare-jraft.py. -->
+<!-- The libraries of the programs here: see ../compare-jraft.py and ../compare-machines.py. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.balsa</groupId>

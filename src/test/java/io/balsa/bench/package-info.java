@@ -4,7 +4,9 @@
  * io.balsa.bench.StoreLoad} measures the index of a store alone, {@link io.balsa.bench.StateCost}
  * what three members write to their disks and keep in memory. {@link io.balsa.bench.GrpcPuts}
  * compares the two ways to serve gRPC. {@link io.balsa.bench.InProcessPuts} is an application with
- * a member in its process, {@link io.balsa.bench.ClientCalls} one with a remote client.
+ * a member in its process, {@link io.balsa.bench.ClientCalls} one with a remote client. {@link
+ * io.balsa.bench.HotKeyLoad} increments one counter, by commands of a machine or by
+ * compare-and-set.
  *
  * <p>{@code src/test/slow/run core-bench} runs the classes that end in {@code Benchmark}, with JMH.
  */
