@@ -10,10 +10,15 @@ import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds members whose state differs from that of the others. */
 final class DivergenceCheck {
   private static final String NAME = "diverged";
+  private static final Pattern SUSPECTS =
+      Pattern.compile("machine \\S+ may not be deterministic.*");
 
   private DivergenceCheck() {}
 
@@ -24,12 +29,42 @@ final class DivergenceCheck {
           .map(report -> report.hashes().diverged().get(member.id()))
           .filter(Objects::nonNull)
           .min(Long::compare)
-          .ifPresent(index -> findings.add(ofMember(facts, commands, member, index)));
+          .ifPresent(
+              index ->
+                  findings.add(
+                      withCause(
+                          ofMember(facts, commands, member, index),
+                          facts.report(member).stream())));
     }
     if (facts.reports().stream().anyMatch(report -> report.hashes().undecided())) {
-      findings.add(withoutMajority());
+      findings.add(withCause(withoutMajority(), facts.reports().stream()));
     }
     return findings;
+  }
+
+  /** Adds the state machines that one of these members suspects: they would diverge again. */
+  private static Finding withCause(Finding finding, Stream<Report> reports) {
+    Optional<String> cause = reports.flatMap(report -> suspects(report).stream()).findFirst();
+    if (cause.isEmpty()) {
+      return finding;
+    }
+    Step fix =
+        Step.todo(
+            "Check the machine for clocks, random numbers, I/O and iteration order. If it is the cause, send it no commands until a fixed version is active, or members diverge again");
+    return new Finding(
+        finding.severity(),
+        finding.certainty(),
+        NAME,
+        finding.text() + ". " + cause.get(),
+        Stream.concat(Stream.of(fix), finding.steps().stream()).toList());
+  }
+
+  private static Optional<String> suspects(Report report) {
+    return report.warnings().stream()
+        .filter(warning -> warning.name().equals(NAME))
+        .flatMap(warning -> SUSPECTS.matcher(warning.detail()).results())
+        .map(found -> "On " + report.name() + ", " + found.group())
+        .findFirst();
   }
 
   private static Finding ofMember(

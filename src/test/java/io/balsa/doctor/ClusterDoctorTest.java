@@ -249,6 +249,24 @@ class ClusterDoctorTest {
   }
 
   @Test
+  void namesTheMachineThatMayHaveCausedADivergence() {
+    String cause =
+        "machine tally may not be deterministic: it has run since the last agreement at index 9";
+    cluster.process("n2").warnings =
+        List.of(new Warning("diverged", "the hashes differ; " + cause));
+
+    for (ClusterFacts.Hashes hashes :
+        List.of(
+            new ClusterFacts.Hashes(Map.of("n2id", 12L), false),
+            new ClusterFacts.Hashes(Map.of(), true))) {
+      cluster.process("n2").hashes = hashes;
+
+      assertThat(cluster.worst()).endsWith(". On n2, " + cause);
+      assertThat(cluster.findings().get(0).steps().get(0).text()).startsWith("Check the machine");
+    }
+  }
+
+  @Test
   void blamesNoMemberWhereNoMajorityAgrees() {
     cluster.process("n2").hashes = new ClusterFacts.Hashes(Map.of(), true);
 
