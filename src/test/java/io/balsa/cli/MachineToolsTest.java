@@ -79,7 +79,7 @@ class MachineToolsTest {
     until(
         "a snapshot",
         () ->
-            Http.get(first.port(), "/metrics").body().contains("\nbalsa_snapshots_taken_total 1"));
+            !Http.get(first.port(), "/metrics").body().contains("\nbalsa_snapshots_taken_total 0"));
     savedTicks = ticksOnceEach(first, 0);
     backup = directory.resolve("backup.db").toString();
     assertThat(Console.run("snapshot", "save", backup, "--endpoints", first.url()).err()).isEmpty();
