@@ -1,0 +1,111 @@
+package io.balsa.verticle;
+
+import static io.balsa.kit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.Consistency;
+import io.balsa.client.GetOptions;
+import io.balsa.client.MachineClient;
+import io.balsa.kit.Await;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
+import io.balsa.machine.Machine;
+import io.balsa.machine.MachineType;
+import io.balsa.machine.State;
+import io.balsa.machine.View;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The application's code in a real member: where it runs, and what goes on beside it. */
+class MachineThreadTest {
+  private static final MachineType<String, String> TYPE =
+      MachineType.of("gate", String.class, String.class);
+
+  @TempVertx Vertx vertx;
+  @TempDir Path directory;
+  private final Semaphore entered = new Semaphore(0);
+  private final Semaphore gate = new Semaphore(0);
+  private TestMember member;
+  private MachineClient<String, String> machine;
+
+  /** Waits at the gate if it is told to, and answers with its thread. */
+  private final class Gate implements Machine<String, String> {
+    @Override
+    public MachineType<String, String> type() {
+      return TYPE;
+    }
+
+    @Override
+    public String apply(String command, State state) {
+      state.put("last", command);
+      return query(command, state);
+    }
+
+    @Override
+    public String query(String query, View view) {
+      if (query.equals("wait")) {
+        entered.release();
+        gate.acquireUninterruptibly();
+      }
+      boolean isOwnThread = Vertx.currentContext() == null && Thread.currentThread().isDaemon();
+      return view.get("last", String.class).orElse("") + " " + isOwnThread;
+    }
+  }
+
+  @BeforeEach
+  void start() {
+    member = TestMember.start(vertx, TestMember.small(directory).addMachine(new Gate()));
+    machine = member.client().machine(TYPE);
+    await(machine.submit("first"));
+  }
+
+  @AfterEach
+  void open() {
+    gate.release(100);
+  }
+
+  @Test
+  void aSlowCommandHoldsUpWritesButNotTheMembersOtherWork() {
+    Future<String> slow = machine.submit("wait");
+    Await.until(entered::tryAcquire);
+    Future<?> behind = member.client().put("k", "v");
+
+    GetOptions local = new GetOptions().setConsistency(Consistency.SERIALIZABLE);
+    assertThat(await(member.client().get(TYPE.keyPrefix() + "last", local)).text())
+        .isEqualTo("\"first\"");
+    assertThat(behind.isComplete()).isFalse();
+
+    gate.release();
+    assertThat(await(slow)).isEqualTo("wait true");
+    await(behind);
+  }
+
+  @Test
+  void aSlowQueryKeepsItsViewWhileCommandsGoOn() {
+    Future<String> slow = machine.query("wait");
+    Await.until(entered::tryAcquire);
+
+    assertThat(await(machine.submit("second"))).isEqualTo("second true");
+    gate.release();
+
+    assertThat(await(slow)).isEqualTo("first true");
+  }
+
+  @Test
+  void aMemberStopsWhileItsCommandDoesNotReturn() {
+    machine.submit("wait");
+    Await.until(entered::tryAcquire);
+
+    member.stop();
+    gate.release(2); // Also for the next process, which runs the command again.
+
+    TestMember again = TestMember.start(vertx, member.options());
+    assertThat(await(again.client().machine(TYPE).query("last"))).isEqualTo("wait true");
+  }
+}
