@@ -868,6 +868,40 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <!-- io.balsa.machine.testkit and the simulator. TestKitJarTest checks the list. -->
+            <id>testkit</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <classifier>testkit</classifier>
+              <archive combine.self="override">
+                <addMavenDescriptor>false</addMavenDescriptor>
+              </archive>
+              <includes>
+                <include>io/balsa/machine/testkit/*.class</include>
+                <include>io/balsa/sim/*.class</include>
+                <include>io/balsa/history/*.class</include>
+                <include>io/balsa/engine/replica/EngineInsight*.class</include>
+                <include>io/balsa/mvcc/Whole.class</include>
+                <include>io/balsa/raft/RawNodeAccess.class</include>
+                <include>io/balsa/storage/file/MemoryFile*.class</include>
+                <include>io/balsa/storage/file/SimulatedFile*.class</include>
+              </includes>
+              <excludes>
+                <exclude>**/*Test.class</exclude>
+                <exclude>**/*Test$*.class</exclude>
+                <exclude>**/Campaign*.class</exclude>
+                <exclude>**/Churn*.class</exclude>
+                <exclude>**/Shortening.class</exclude>
+                <exclude>**/BruteForce*.class</exclude>
+                <exclude>**/RandomHistory*.class</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <!-- Sources and Javadoc: after the phase package, which stays quick, and before signing. -->

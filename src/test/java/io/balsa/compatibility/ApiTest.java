@@ -3,6 +3,7 @@ package io.balsa.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
+import io.balsa.machine.testkit.Simulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ class ApiTest {
   @BeforeAll
   static void readTheClasses() throws Exception {
     Path folder = Path.of(Balsa.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    List<Class<?>> types = new ArrayList<>();
+    List<Class<?>> types = new ArrayList<>(List.of(Simulation.class)); // Lies among the tests.
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
         String name = folder.relativize(file).toString().replace(".class", "").replace('/', '.');

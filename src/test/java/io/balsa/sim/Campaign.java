@@ -62,15 +62,25 @@ final class Campaign {
     return campaign;
   }
 
+  /**
+   * The simulation of a seed. Every fourth one has a machine.
+   *
+   * @param plan the faults; null to draw them from the seed
+   */
+  static Simulation simulation(long seed, List<Fault> plan) {
+    return seed % 4 == 0
+        ? Simulation.ofAll(seed, plan, Churn.APPLICATION)
+        : new Simulation(seed, Flaw.NONE, plan);
+  }
+
   /** Runs a simulation, and looks for the faults that suffice if it fails. */
-  static Optional<Failure> failure(Simulation simulation, long seed, Flaw flaw) {
+  static Optional<Failure> failure(Simulation simulation, long seed) {
     return cause(simulation)
         .map(
             cause -> {
               Shortening shortening =
                   new Shortening(
-                      faults -> cause(new Simulation(seed, flaw, faults)).isPresent(),
-                      SHORTENING_TRIES_MAX);
+                      faults -> cause(simulation(seed, faults)).isPresent(), SHORTENING_TRIES_MAX);
               return new Failure(seed, cause, shortening.shorten(simulation.plan()));
             });
   }
@@ -88,8 +98,8 @@ final class Campaign {
   private void work() {
     while (System.nanoTime() - endNanos < 0 && failures().size() < FAILURES_MAX) {
       long seed = nextSeed.getAndIncrement();
-      Simulation simulation = new Simulation(seed, Flaw.NONE, null);
-      Optional<Failure> failure = failure(simulation, seed, Flaw.NONE);
+      Simulation simulation = simulation(seed, null);
+      Optional<Failure> failure = failure(simulation, seed);
       took(simulation, failure);
     }
   }

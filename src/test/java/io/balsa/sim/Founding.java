@@ -11,8 +11,8 @@ final class Founding extends SimClient {
 
   private final long session;
 
-  Founding(Simulation world, long seed, long session) {
-    super(world, "founding", seed);
+  Founding(Simulation world, String name, long seed, long session) {
+    super(world, name, seed);
     this.session = session;
   }
 

@@ -11,6 +11,7 @@ import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.KeyValue;
+import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
@@ -23,9 +24,11 @@ import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message.StorageApply;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -50,7 +53,7 @@ final class Oracle {
   private final List<ConfState> configurations = new ArrayList<>();
   // By revision, from 1 on.
   private final List<List<Change>> changes = new ArrayList<>(List.of(List.of(), List.of()));
-  private final Map<Bytes, List<Change>> byKey = new TreeMap<>();
+  private final SortedMap<Bytes, List<Change>> byKey = new TreeMap<>();
   // By the id that a client put into the value.
   private final Map<Long, Effect> effects = new HashMap<>();
   private final Map<Long, LeaseTime> leases = new TreeMap<>();
@@ -60,6 +63,10 @@ final class Oracle {
     this.world = world;
     this.state = EngineInsight.genesis(founders);
     this.firstIndex = lastIndex() + 1;
+    SimMachine machine = world.machine;
+    if (machine != null) {
+      state.install(machine.releases.reference(), machine.oracle::execute);
+    }
     remember();
   }
 
@@ -98,6 +105,11 @@ final class Oracle {
   }
 
   // ---- Entries
+
+  /** All since the genesis. */
+  List<Entry> entries() {
+    return Collections.unmodifiableList(entries);
+  }
 
   /** A member finds these committed. */
   void committed(SimMember member, StorageApply batch) {
@@ -141,6 +153,9 @@ final class Oracle {
     if (applied.isSkipped() && entry.type() == EntryType.NORMAL) {
       world.coverage.count(Rare.PROPOSAL_SKIPPED);
     }
+    if (applied.machineEntry() != null) {
+      world.machine.oracle.applied(applied.machineEntry(), applied.ofMachine(), before);
+    }
     lease(applied, leasesBefore);
     remember();
   }
@@ -162,7 +177,7 @@ final class Oracle {
       Change change = reader.change(i, true);
       made.add(change);
       byKey.computeIfAbsent(change.item().key(), none -> new ArrayList<>()).add(change);
-      if (!change.deletion()) {
+      if (!change.deletion() && !change.item().key().startsWith(MachineKeys.PREFIX)) {
         long id = Operations.idOf(change.item().value());
         Effect first = effects.putIfAbsent(id, new Effect(revision(), world.timeline.now()));
         Violation.unless(
@@ -317,7 +332,7 @@ final class Oracle {
   /** All items of a range as of a revision, by key. */
   List<KeyValue> itemsAt(KeyRange range, long revision) {
     List<KeyValue> items = new ArrayList<>();
-    for (Bytes key : byKey.keySet()) {
+    for (Bytes key : byKey.tailMap(range.key()).keySet()) {
       KeyValue item = range.contains(key) ? itemAt(key, revision) : null;
       if (item != null) {
         items.add(item);

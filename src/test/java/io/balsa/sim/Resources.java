@@ -27,11 +27,11 @@ record Resources(MemoryBudget budget, ValueOptions values, Supplier<Effort> appl
   /**
    * From the smallest budget without a cache to an ample one with it.
    *
-   * @param isFounder one that joins must have room for the keys that are there, so it is not small
+   * @param mayBeSmall not one that joins, which must have room for the keys that are there
    */
-  static Resources draw(Random random, SimOptions options, boolean isFounder) {
+  static Resources draw(Random random, SimOptions options, boolean mayBeSmall) {
     long bytes =
-        isFounder && random.nextInt(3) == 0
+        mayBeSmall && random.nextInt(3) == 0
             ? BUDGET_BYTES_MIN + random.nextInt(1 << 20)
             : (8 + random.nextInt(120)) << 20;
     MemoryBudget budget = new MemoryBudget(bytes, REQUEST_BYTES_MAX);

@@ -14,11 +14,14 @@ import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.ValueKeeper;
+import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Leadership;
+import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.raft.RawNode;
@@ -72,7 +75,9 @@ final class SimMember implements Outbox {
     DISK,
     VALUES,
     REPLICA,
-    PEERS
+    PEERS,
+    COMMANDS,
+    QUERIES
   }
 
   /** What has become of the process. */
@@ -112,6 +117,7 @@ final class SimMember implements Outbox {
   private RaftView view;
   private PeerInput.Members told;
   private final Set<Long> guests = new HashSet<>();
+  private boolean hasRunReturned; // Since the replica's last turn.
   private long storedAt;
   private List<StorageAppend> storing = List.of(); // As the raft loop knows them.
 
@@ -138,6 +144,9 @@ final class SimMember implements Outbox {
     this.salts = new Random(~seed);
     this.files = new SimulatedFileSystem(new Random(random.nextLong()));
     this.clock = new SimClock(timeline, (1 + random.nextInt(1_000_000)) * Timeline.SECONDS);
+    if (world.machine != null) {
+      world.machine.set(clock);
+    }
     for (Part part : Part.values()) {
       queues.put(part, new ArrayDeque<>());
     }
@@ -211,7 +220,7 @@ final class SimMember implements Outbox {
     }
     state = State.RUNNING;
     raft.flush();
-    replica.flush();
+    flushReplica();
     plan(Part.REPLICA);
     tickRaftLater(incarnation);
     tickReplicaLater(incarnation);
@@ -285,6 +294,7 @@ final class SimMember implements Outbox {
             1 << 26,
             ELECTION_TICKS * TICK_NANOS / Timeline.MILLIS,
             ReplicaOptions.AutoCompaction.NONE)
+        .withMachines(world.machine == null ? MachineCode.NONE : world.machine.codeOf(this))
         .withBudget(resources.budget())
         .withApplyEffort(resources.applyEffort())
         .withApplyEntriesMax(world.options.applyEntries())
@@ -430,6 +440,12 @@ final class SimMember implements Outbox {
         clock.really(TICK_NANOS),
         of,
         () -> {
+          if (world.machine != null) {
+            toReplica(
+                new ReplicaInput.Looked(
+                    new Reply.Surroundings(
+                        clock.wallMillis(), 0, 0, "", "", List.of(), List.of(), "")));
+          }
           toReplica(new ReplicaInput.Tick());
           tickKeeper();
           tickReplicaLater(of);
@@ -499,7 +515,11 @@ final class SimMember implements Outbox {
 
   private void plan(Part part) {
     boolean hasInputs = !queues.get(part).isEmpty();
-    boolean hasBacklog = !hasInputs && part == Part.REPLICA && isRunning() && replica.hasMoreWork();
+    boolean hasBacklog =
+        !hasInputs
+            && part == Part.REPLICA
+            && isRunning()
+            && (hasRunReturned || replica.hasMoreWork());
     if (planned.getOrDefault(part, false) || (!hasInputs && !hasBacklog)) {
       return;
     }
@@ -510,6 +530,8 @@ final class SimMember implements Outbox {
     }
     if (part == Part.DISK || part == Part.VALUES) {
       nanos = diskNanos(queues.get(part).peek());
+    } else if ((part == Part.COMMANDS || part == Part.QUERIES) && random.nextInt(50) == 0) {
+      nanos += random.nextInt(300) * Timeline.MILLIS; // Slow code.
     }
     later(
         nanos,
@@ -549,8 +571,10 @@ final class SimMember implements Outbox {
           for (int count = inputs; count > 0 && isRunning(); count--) {
             world.flaw.replica(this, (ReplicaInput) queue.remove(), replica);
           }
-          replica.flush();
-          Budgets.check(world, this);
+          flushReplica();
+          if (world.testsStore) { // The tolerances fit the sizes that its clients write.
+            Budgets.check(world, this);
+          }
           world.divergence.check(this);
           if (EngineInsight.state(replica).store().isChanging()) {
             world.coverage.count(Rare.TURN_ENDED_WITHIN_ENTRY);
@@ -576,6 +600,7 @@ final class SimMember implements Outbox {
           world.flaw.values(this, (ValueInput) queue.remove(), keeper);
         }
         case PEERS -> peers((PeerInput) queue.remove());
+        case COMMANDS, QUERIES -> execute(part, (MachineRun) queue.remove());
       }
     } catch (StorageException e) {
       failed(e);
@@ -595,6 +620,44 @@ final class SimMember implements Outbox {
     }
     if (isRunning()) {
       judge();
+    }
+  }
+
+  private void flushReplica() {
+    hasRunReturned = false;
+    replica.flush();
+    hand(Part.COMMANDS, replica.takeCommand());
+    hand(Part.QUERIES, replica.takeQuery());
+  }
+
+  private void hand(Part thread, MachineRun run) {
+    if (run != null) {
+      put(thread, run);
+    }
+  }
+
+  /** As a thread for the application's code: it may go on to the next run before a flush. */
+  private void execute(Part thread, MachineRun run) {
+    world.machine.watchdog.execute(run, replica);
+    if (!run.isClosed()) {
+      ran(thread, run);
+    }
+    MachineRun next = null;
+    if (random.nextInt(4) > 0) {
+      next = thread == Part.COMMANDS ? replica.nextCommand() : replica.nextQuery();
+    }
+    hand(thread, next);
+    hasRunReturned |= next == null;
+    plan(Part.REPLICA);
+  }
+
+  private void ran(Part thread, MachineRun run) {
+    if (run.isLoading()) {
+      world.coverage.count(Rare.MACHINE_WAITED_FOR_VALUES);
+    } else if (thread == Part.COMMANDS) {
+      world.machine.oracle.commandRan(this, run);
+    } else {
+      world.machine.oracle.screen(run);
     }
   }
 

@@ -29,6 +29,24 @@ record SimOptions(
     int messageBytes,
     int valueSegmentBytes,
     int valueBufferBytes) {
+  /** The same cluster, busy and under frequent faults for half a minute. */
+  SimOptions brief() {
+    return new SimOptions(
+        members,
+        30 * Timeline.SECONDS,
+        500 * Timeline.MILLIS + meanFaultNanos / 2,
+        clients,
+        keys,
+        thinkMillis,
+        snapshotEntries,
+        catchUpEntries,
+        historyBytes,
+        applyEntries,
+        messageBytes,
+        valueSegmentBytes,
+        valueBufferBytes);
+  }
+
   /** Whatever was written is read back from the disk. */
   ValueOptions values() {
     return new ValueOptions(

@@ -28,6 +28,7 @@ final class Simulation {
   private static final long SESSION = 0x5e55;
   private static final long CALM_NANOS = 10 * Timeline.SECONDS;
   private static final long PROBE_NANOS = 5 * Timeline.SECONDS;
+  private static final long ACTIVATION_NANOS = 4 * Timeline.SECONDS; // Needs every member.
   private static final int SETTLE_SECONDS_MAX = 120;
 
   final Timeline timeline = new Timeline();
@@ -39,6 +40,8 @@ final class Simulation {
   final Deadlines deadlines = new Deadlines();
   final SimOptions options;
   final Flaw flaw;
+  final boolean testsStore; // Else only an application's machine.
+  final SimMachine machine; // Null for none.
   final Oracle oracle;
   final Divergence divergence;
   final Preference preference;
@@ -57,29 +60,71 @@ final class Simulation {
   private boolean over;
 
   /**
+   * Without a machine.
+   *
    * @param plan the faults; null to draw them from the seed
    */
   Simulation(long seed, Flaw flaw, List<Fault> plan) {
+    this(seed, flaw, plan, null, null, true);
+  }
+
+  /** With a machine beside all other clients. */
+  static Simulation ofAll(long seed, List<Fault> plan, Application application) {
+    return new Simulation(seed, Flaw.NONE, plan, application, new Watchdog(), true);
+  }
+
+  /** A brief run that tests an application and not the store: only its machine has clients. */
+  static Simulation ofOnly(long seed, Application application, Watchdog watchdog) {
+    return new Simulation(seed, Flaw.NONE, null, application, watchdog, false);
+  }
+
+  private Simulation(
+      long seed,
+      Flaw flaw,
+      List<Fault> plan,
+      Application application,
+      Watchdog watchdog,
+      boolean testsStore) {
     this.random = new Random(mix(seed));
     this.variety = new Random(mix(~seed));
     this.flaw = flaw;
-    this.options = SimOptions.draw(random, flaw != Flaw.NONE);
+    this.testsStore = testsStore;
+    this.options =
+        testsStore
+            ? SimOptions.draw(random, flaw != Flaw.NONE)
+            : SimOptions.draw(random, true).brief();
     List<Fault> drawn =
         Fault.plan(new Random(random.nextLong()), options.faultNanos(), options.meanFaultNanos());
+    drawn.removeIf(fault -> !testsStore && fault.time() < ACTIVATION_NANOS);
     this.plan = plan == null ? drawn : plan;
-    List<MemberInfo> founders = new ArrayList<>();
-    for (long id = 1; id <= options.members(); id++) {
-      founders.add(new MemberInfo(id, "m" + id, List.of("http://m" + id), List.of()));
-    }
+    List<MemberInfo> founders = founders(options.members());
+    this.machine =
+        application == null ? null : new SimMachine(this, application, watchdog, random.nextLong());
     this.oracle = new Oracle(this, founders);
     this.network = new SimNetwork(this, random.nextLong());
     operators.add(new Operator(this, "ann", random.nextLong()));
     operators.add(new Operator(this, "bob", random.nextLong()));
     clients.addAll(operators);
-    clients.add(new Founding(this, random.nextLong(), SESSION));
+    clients.add(new Founding(this, "founding", random.nextLong(), SESSION));
     for (MemberInfo founder : founders) {
       members.put(founder.id(), new SimMember(this, founder, founders, random.nextLong()));
     }
+    this.fill = new FillClient(this, variety.nextLong());
+    boolean fills = flaw == Flaw.NONE && variety.nextBoolean();
+    this.divergence = new Divergence(this, variety.nextLong());
+    if (testsStore && flaw == Flaw.NONE && variety.nextInt(4) == 0) {
+      divergence.plan();
+    }
+    this.preference = new Preference(this, mix(seed ^ CLUSTER), testsStore && flaw == Flaw.NONE);
+    if (testsStore) {
+      addStoreClients(fills);
+    }
+    if (machine != null) {
+      clients.addAll(machine.createClients());
+    }
+  }
+
+  private void addStoreClients(boolean fills) {
     for (int i = 0; i < options.clients(); i++) {
       clients.add(
           new KeyClient(
@@ -87,21 +132,23 @@ final class Simulation {
     }
     clients.add(new LeaseClient(this, "lease", random.nextLong()));
     clients.add(new CopyClient(this, "copy", random.nextLong()));
-    this.fill = new FillClient(this, variety.nextLong());
-    if (flaw == Flaw.NONE && variety.nextBoolean()) {
+    if (fills) {
       clients.add(fill);
     }
-    this.divergence = new Divergence(this, variety.nextLong());
-    if (flaw == Flaw.NONE && variety.nextInt(4) == 0) {
-      divergence.plan();
-    }
-    this.preference = new Preference(this, mix(seed ^ CLUSTER), flaw == Flaw.NONE);
     KeyRange all = KeyRange.ALL;
     KeyRange one = KeyRange.of(Bytes.utf8("k/0"));
     watchers.add(new WatchClient(this, "watch all", random.nextLong(), all, false));
     watchers.add(new WatchClient(this, "watch one", random.nextLong(), one, false));
     watchers.add(new WatchClient(this, "watch lazily", random.nextLong(), all, true));
     clients.addAll(watchers);
+  }
+
+  static List<MemberInfo> founders(int count) {
+    List<MemberInfo> founders = new ArrayList<>();
+    for (long id = 1; id <= count; id++) {
+      founders.add(new MemberInfo(id, "m" + id, List.of("http://m" + id), List.of()));
+    }
+    return founders;
   }
 
   /** Neighbouring seeds would give random numbers that are alike. */
@@ -123,6 +170,9 @@ final class Simulation {
       timeline.after(random.nextInt(500) * Timeline.MILLIS, member::start);
     }
     clients.forEach(SimClient::begin);
+    if (machine != null) {
+      machine.begin();
+    }
     for (Fault fault : plan) {
       timeline.at(
           fault.time(),
@@ -179,7 +229,9 @@ final class Simulation {
 
   private void settle() {
     for (int second = 0; second < SETTLE_SECONDS_MAX; second++) {
-      timeline.runUntil(timeline.now() + Timeline.SECONDS);
+      // Timers may fire with every tick for ever, so it looks at different moments of a tick.
+      timeline.runUntil(
+          timeline.now() + Timeline.SECONDS + (machine == null ? 0 : 7 * Timeline.MILLIS));
       if (unsettled().isEmpty()) {
         return;
       }
@@ -215,6 +267,9 @@ final class Simulation {
       if (watcher.position() < oracle.revision()) {
         reasons.add(watcher.name() + " is behind");
       }
+    }
+    if (machine != null) {
+      reasons.addAll(machine.unsettled());
     }
     return reasons;
   }
@@ -257,6 +312,9 @@ final class Simulation {
 
   /** What the next member gets. */
   Resources resources(boolean isFounder) {
+    if (!testsStore) {
+      return Resources.draw(variety, options, false);
+    }
     return flaw == Flaw.NONE
         ? Resources.draw(variety, options, isFounder)
         : Resources.plain(options);

@@ -65,8 +65,8 @@ class SimulationTest {
   }
 
   private static Simulation repeat(long seed) {
-    Simulation simulation = new Simulation(seed, Flaw.NONE, null);
-    Optional<Campaign.Failure> failure = Campaign.failure(simulation, seed, Flaw.NONE);
+    Simulation simulation = Campaign.simulation(seed, null);
+    Optional<Campaign.Failure> failure = Campaign.failure(simulation, seed);
     System.out.printf(
         "seed %d: %.1f s simulated, %d events, digest %016x%n",
         seed,
@@ -80,9 +80,26 @@ class SimulationTest {
   @Test
   void oneSeedGivesOneRun() {
     Simulation first = repeat(SAME_IN_EACH_BUILD);
-    Simulation second = new Simulation(SAME_IN_EACH_BUILD, Flaw.NONE, null);
+    Simulation second = Campaign.simulation(SAME_IN_EACH_BUILD, null);
     second.run();
     assertThat(second.timeline.digest()).isEqualTo(first.timeline.digest());
     assertThat(second.timeline.happened()).isEqualTo(first.timeline.happened());
+  }
+
+  @Test
+  @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  void fixedSeedWithAMachine() {
+    Simulation simulation = Simulation.ofOnly(4, Churn.APPLICATION, new Watchdog());
+    simulation.run();
+
+    assertThat(
+            List.of(
+                Rare.COMMAND_REPEATED,
+                Rare.MACHINE_WAITED_FOR_VALUES,
+                Rare.QUERY_ANSWERED,
+                Rare.TIMER_FIRED,
+                Rare.MACHINE_UPGRADED))
+        .as("states that the run must reach")
+        .allMatch(state -> simulation.coverage.of(state) > 0);
   }
 }

@@ -1,7 +1,7 @@
 package io.balsa.sim;
 
 /** Something that must never happen has happened. */
-final class Violation extends RuntimeException {
+class Violation extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   Violation(String text) {

@@ -15,7 +15,8 @@
  * their cache of values (from none to ample) and the effort of a step in applying entries ({@link
  * io.balsa.sim.Resources}). In half of the runs a client fills the index, and in a quarter the hash
  * of one member's state is changed behind its back. In a third, members have leader priorities.
- * Then the faults stop, and all must be well again in bounded time.
+ * Every fourth seed adds a machine, with commands, queries, timers and an upgrade ({@link
+ * io.balsa.sim.SimMachine}). Then the faults stop, and all must be well again in bounded time.
  *
  * <h2>What is judged</h2>
  *
@@ -39,6 +40,10 @@
  * <td>{@code cluster.ChaosTest}</td></tr>
  * <tr><td>a write with a name is applied once, and answered the same each time</td>
  * <td>{@link io.balsa.sim.KeyClient}</td><td>{@code cluster.SessionCounterTest}</td></tr>
+ * <tr><td>a machine's command does the same on every member, and takes effect once; each timer
+ * fires once and not early; queries are linearizable</td>
+ * <td>{@link io.balsa.sim.MachineOracle}, {@link io.balsa.sim.MachineClient}</td>
+ * <td>{@code engine.MachineCommandsTest}</td></tr>
  * <tr><td>hashes and backups of each member hold the state at their revision, with all values</td>
  * <td>{@link io.balsa.sim.CopyClient}</td><td>{@code engine.replica.ReplicaMaintenanceTest}</td></tr>
  * <tr><td>a watch is told every change once and in order, whatever member it goes on at</td>
@@ -81,8 +86,12 @@
  * and the few faults that suffice for it. {@code src/test/slow/run flaws} looks for all flaws, also
  * those that lie deep. Read {@link io.balsa.sim.Simulation} first.
  *
+ * <p>The test kit, {@link io.balsa.machine.testkit}, runs an application's machine here through
+ * {@link io.balsa.sim.Trial}. This package is published with it, so only its tests may use JUnit or
+ * AssertJ.
+ *
  * <p>Not simulated: the verticles, sockets and the client APIs round the engine; a member that
  * joins with too little memory for the keys; a snapshot sent by a member that has diverged and does
- * not know it yet.
+ * not know it yet; the removal of a machine; a turn of the replica between two reads of one query.
  */
 package io.balsa.sim;

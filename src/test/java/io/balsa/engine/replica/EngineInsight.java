@@ -4,11 +4,15 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.Machines;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.replica.status.StatusReport;
@@ -41,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Lets the judges of the simulator look into the engine; only {@link State#plantDivergence} changes
@@ -91,8 +96,13 @@ public final class EngineInsight {
             > state.store().compactRevision());
   }
 
-  /** What became of an entry: the command and its result, or nulls. */
-  public record Applied(boolean isSkipped, Command command, Result result) {}
+  /** What became of an entry: the command and its result, the same of a machine, or nulls. */
+  public record Applied(
+      boolean isSkipped,
+      Command command,
+      Result result,
+      MachineEntry machineEntry,
+      Machines.Applied ofMachine) {}
 
   /** The core of a raft loop. */
   public static RawNode node(RaftLoop raft) {
@@ -181,6 +191,7 @@ public final class EngineInsight {
   /** The replicated state. */
   public static final class State {
     private final StateMachine machine;
+    private Consumer<MachineRun> executor; // Null without machines.
 
     private State(StateMachine machine) {
       this.machine = machine;
@@ -220,23 +231,39 @@ public final class EngineInsight {
       return true;
     }
 
+    /** Lets {@link #apply} run an application's code; the executor makes one attempt. */
+    public void install(MachineCode code, Consumer<MachineRun> executor) {
+      machine.machines().install(code);
+      this.executor = executor;
+    }
+
     /** Applies the next entry. */
     public Applied apply(Entry entry) {
       var listener =
           new StateMachine.Listener() {
-            private Applied applied = new Applied(false, null, null);
+            private Applied applied = new Applied(false, null, null, null, null);
 
             @Override
             public void commandApplied(Envelope proposal, Command command, Result result) {
-              applied = new Applied(false, command, Whole.answer(machine.store(), result));
+              applied =
+                  new Applied(false, command, Whole.answer(machine.store(), result), null, null);
+            }
+
+            @Override
+            public void machineApplied(Envelope proposal, MachineEntry of, Machines.Applied done) {
+              applied = new Applied(false, null, null, of, done);
             }
 
             @Override
             public void skipped(Envelope proposal) {
-              applied = new Applied(true, null, null);
+              applied = new Applied(true, null, null, null, null);
             }
           };
-      machine.apply(entry, new Effort(Long.MAX_VALUE), listener);
+      while (!machine.apply(entry, new Effort(Long.MAX_VALUE), listener)) {
+        MachineRun run = machine.machines().run(); // Nothing else waits: values are on the heap.
+        run.take();
+        executor.accept(run);
+      }
       return listener.applied;
     }
   }

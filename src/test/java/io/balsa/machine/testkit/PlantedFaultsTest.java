@@ -1,0 +1,305 @@
+package io.balsa.machine.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.balsa.examples.Bank;
+import io.balsa.examples.Tally;
+import io.balsa.kit.Await;
+import io.balsa.kit.Seed;
+import io.balsa.machine.Machine;
+import io.balsa.machine.State;
+import io.balsa.machine.View;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The test kit finds each mistake that a machine can make, and names its cause. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PlantedFaultsTest {
+  private static final long SEED = Seed.of(PlantedFaultsTest.class);
+
+  private static Simulation<Long> ones(Class<? extends Machine<Long, ?>> machine) {
+    return Simulation.of(machine).commands(random -> 1L);
+  }
+
+  private static AssertionError failure(Simulation<?> simulation) {
+    AssertionError failure =
+        catchThrowableOfType(AssertionError.class, () -> simulation.repeat(SEED));
+    assertThat(failure).hasMessageEndingWith("repeat(" + SEED + "L)");
+    return failure;
+  }
+
+  static class ReadsTheClock extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      state.put("updated", System.currentTimeMillis());
+      return super.apply(delta, state);
+    }
+  }
+
+  @Test
+  void readsTheClock() {
+    assertThat(failure(ones(ReadsTheClock.class)).getMessage())
+        .containsPattern(
+            "command \\w+ of machine tally \\(1\\) is not deterministic:"
+                + " key balsa/machine/tally/keys/updated was \\d+ at first, but \\d+ ")
+        .contains("suspects: ReadsTheClock calls System.currentTimeMillis\n");
+  }
+
+  static class IteratesASet extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      state.put("winner", Set.of("ann", "bob").iterator().next());
+      return 0L;
+    }
+  }
+
+  @Test
+  void iteratesASetOfTwo() {
+    assertThat(failure(ones(IteratesASet.class)).getMessage())
+        .containsPattern("keys/winner was \"\\w+\" at first, but \"\\w+\" in a second JVM")
+        .contains("suspects: IteratesASet calls Set.of\n");
+  }
+
+  static class IteratesAMap extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      return Map.of("ann", 1L, "bob", 2L).values().iterator().next();
+    }
+  }
+
+  static class UsesTheLocale extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      return (long) "i".toUpperCase().charAt(0);
+    }
+  }
+
+  static class UsesTheTimeZone extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      return (long) state.now().atZone(ZoneId.systemDefault()).getHour();
+    }
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(classes = {IteratesAMap.class, UsesTheLocale.class, UsesTheTimeZone.class})
+  void dependsOnItsJvm(Class<? extends Tally> machine) {
+    assertThat(failure(ones(machine)).getMessage())
+        .containsPattern("the result was \\d+ at first, but \\d+ in a second JVM")
+        .contains("suspects: " + machine.getSimpleName() + " calls ");
+  }
+
+  static class CountsInAField extends Tally {
+    private long sum;
+
+    @Override
+    public Long apply(Long delta, State state) {
+      return sum += delta;
+    }
+  }
+
+  @Test
+  void keepsStateInAField() {
+    assertThat(failure(ones(CountsInAField.class)).getMessage())
+        .containsPattern("the result was 1 at first, but 2 when it ran again")
+        .contains("suspects: CountsInAField has the field sum\n");
+  }
+
+  static class ThrowsOnOneMember extends Tally {
+    private static ThrowsOnOneMember newest;
+
+    ThrowsOnOneMember() {
+      newest = this;
+    }
+
+    @Override
+    public Long apply(Long delta, State state) {
+      if (this == newest) {
+        throw new IllegalStateException("no licence file");
+      }
+      return super.apply(delta, state);
+    }
+  }
+
+  @Test
+  void throwsOnOneMember() {
+    assertThat(failure(ones(ThrowsOnOneMember.class)))
+        .hasMessageContaining("at first, but a refusal (no licence file) on member")
+        .hasRootCauseMessage("no licence file");
+  }
+
+  static class LoopsForEver extends Tally {
+    static volatile Thread spinning;
+
+    @Override
+    public Long apply(Long delta, State state) {
+      spinning = Thread.currentThread();
+      while (spinning != null) { // It ignores interrupts.
+        Thread.onSpinWait();
+      }
+      return 0L;
+    }
+  }
+
+  /** Last, so that no class is loaded within its short timeout. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void loopsForEver() {
+    Thread thread;
+    AssertionError failure;
+    try {
+      failure = failure(ones(LoopsForEver.class).timeout(Duration.ofMillis(500)));
+    } finally {
+      thread = LoopsForEver.spinning;
+      LoopsForEver.spinning = null;
+    }
+
+    assertThat(failure).hasMessageContaining("of machine tally (1) has not returned for 500 ms");
+    assertThat(failure.getCause()).hasStackTraceContaining("LoopsForEver.apply");
+    assertThat(thread.isDaemon()).isTrue();
+    Await.until("the simulation ends", () -> !thread.isAlive());
+  }
+
+  static class ReadsTooMuch extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      for (int key = 0; key <= 1_000; key++) {
+        state.get("key" + key, Long.class);
+      }
+      return 0L;
+    }
+  }
+
+  @Test
+  void readsTooMuch() {
+    assertThat(failure(ones(ReadsTooMuch.class)))
+        .hasMessageContainingAll("of machine tally (1) exceeds a limit", "more than 1000 lookups");
+  }
+
+  static class AddsTwice extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      return super.apply(2 * delta, state);
+    }
+  }
+
+  @Test
+  void changesItsBehaviourWithoutANewVersion() {
+    assertThat(failure(ones(Tally.class).upgradeTo(AddsTwice.class)))
+        .hasMessageContainingAll(
+            "key balsa/machine/tally/keys/sum was ",
+            "Tally and AddsTwice both have version 1: a change in behaviour needs a new version");
+  }
+
+  static class HasARandomQuery extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      return 0L;
+    }
+
+    @Override
+    public Long query(Long ignored, View view) {
+      return System.nanoTime();
+    }
+  }
+
+  @Test
+  void answersAQueryFromSomethingElseThanItsKeys() {
+    assertThat(failure(ones(HasARandomQuery.class).queries(random -> 7L)))
+        .hasMessageContainingAll("query 7 of machine tally is not deterministic", "nanoTime");
+  }
+
+  static class BreaksAfterADay extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      if (query(0L, state) == 0) {
+        state.schedule("expiry", Duration.ofDays(1), Long.MIN_VALUE);
+      }
+      return super.apply(delta, state);
+    }
+  }
+
+  @Test
+  void breaksAnInvariantInATimerOfTomorrow() {
+    Simulation<Long> simulation =
+        ones(BreaksAfterADay.class)
+            .setUp(List.of(1L))
+            .invariant("positive", view -> view.get("sum", Long.class).orElseThrow() > 0);
+
+    assertThat(failure(simulation).getMessage())
+        .containsPattern("^invariant \"positive\" is broken after command .* \\(timer expiry\\)");
+  }
+
+  @Test
+  void theSeedOfAFailureRepeatsIt() {
+    Simulation<Long> simulation =
+        Simulation.of(Tally.class)
+            .commands(random -> random.nextLong(10))
+            .invariant("small", view -> view.get("sum", Long.class).orElseThrow() < 100);
+
+    String first = catchThrowableOfType(AssertionError.class, simulation::run).getMessage();
+    long seed = Long.parseLong(first.replaceAll("(?s).*repeat\\((\\d+)L\\)", "$1"));
+
+    assertThat(first).startsWith("invariant \"small\" is broken").contains("the last commands");
+    assertThat(catchThrowableOfType(AssertionError.class, () -> simulation.repeat(seed)))
+        .hasMessage(first);
+  }
+
+  static class HasABug extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      return delta / query(0L, state);
+    }
+  }
+
+  @Test
+  void throwsAnUnexpectedException() {
+    assertThat(failure(ones(HasABug.class)))
+        .hasMessageContaining("of machine tally (1) threw java.lang.ArithmeticException")
+        .hasCauseInstanceOf(ArithmeticException.class);
+  }
+
+  @Test
+  void aTestThatExercisesNothingFails() {
+    Simulation<Bank.Command> poor =
+        Simulation.of(Bank.class).commands(random -> new Bank.Transfer("ann", "bob", 1));
+
+    assertThat(failure(poor)).hasMessageContainingAll("refused every command", "insufficient");
+    assertThat(failure(poor.setUp(List.of(new Bank.Deposit("ann", 0)))))
+        .hasMessageContainingAll("the set-up failed", "amount must be 1 or more: 0");
+  }
+
+  static class NeedsAnArgument extends Tally {
+    NeedsAnArgument(int ignored) {}
+  }
+
+  @Test
+  void refusesATestThatCannotRun() {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> Simulation.of(Tally.class).run())
+        .withMessageContaining("call commands");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ones(Tally.class).run(0))
+        .withMessage("runs: found 0, expected 1 or more");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ones(NeedsAnArgument.class).run())
+        .withMessageContainingAll("NeedsAnArgument", "constructor without parameters");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ones(Tally.class).upgradeTo(Bank.class).run())
+        .withMessageContainingAll("of machine bank", "of machine tally");
+  }
+}

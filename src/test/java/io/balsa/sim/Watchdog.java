@@ -1,0 +1,96 @@
+package io.balsa.sim;
+
+import io.balsa.data.InvariantException;
+import io.balsa.engine.machine.MachineRun;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Knows which of the application's code is running, and gives up on a call that takes too long. */
+final class Watchdog {
+  private static final long POLL_MILLIS = 50;
+
+  /** Compared by identity: the same code may be called again. */
+  private record Call(Object what) {}
+
+  private volatile Call current; // Null outside the application's code.
+  private volatile boolean isAbandoned;
+
+  /** Makes one attempt at a run that was taken. */
+  void execute(MachineRun run, Object lock) {
+    call(
+        run,
+        () -> {
+          try {
+            run.execute(lock);
+          } catch (InvariantException e) {
+            if (e.getCause() instanceof LinkageError || e.getCause() instanceof OutOfMemoryError) {
+              throw new MachineDefect(run + " stops the member: " + e.getCause(), e.getCause());
+            }
+            throw e;
+          }
+          return null;
+        });
+  }
+
+  /**
+   * Calls the application's code.
+   *
+   * @param what its text names the code
+   */
+  <T> T call(Object what, Supplier<T> code) {
+    Violation.unless(!isAbandoned, "abandoned");
+    current = new Call(what);
+    try {
+      return code.get();
+    } finally {
+      current = null;
+    }
+  }
+
+  /**
+   * Runs a task on a thread of its own. A thread cannot be stopped, so it is a daemon; once
+   * abandoned, it is interrupted and ends at its next call of the application's code.
+   *
+   * @throws ExecutionException with what the task threw
+   * @throws MachineDefect if one call takes longer than the timeout
+   */
+  <T> T guard(Duration timeout, Callable<T> task) throws ExecutionException, InterruptedException {
+    FutureTask<T> result = new FutureTask<>(task);
+    Thread thread = new Thread(result, "balsa-simulation");
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      Call seen = null;
+      // Counts polls and reads no clock, so a pause of the whole JVM is not the code's fault.
+      for (long polls = 1; ; polls++) {
+        try {
+          return result.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+          Call call = current;
+          polls = call != null && call == seen ? polls : 0;
+          seen = call;
+        }
+        if (seen != null && polls * POLL_MILLIS >= timeout.toMillis() && !isDebugged()) {
+          Throwable where = new Throwable("the code is here");
+          where.setStackTrace(thread.getStackTrace());
+          throw new MachineDefect(
+              "%s has not returned for %s ms".formatted(seen.what(), timeout.toMillis()), where);
+        }
+      }
+    } finally {
+      isAbandoned = true;
+      thread.interrupt();
+    }
+  }
+
+  private static boolean isDebugged() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .anyMatch(option -> option.startsWith("-agentlib:jdwp"));
+  }
+}
