@@ -64,7 +64,8 @@ final class JsonDecoder {
   private static final Map<Class<?>, Function<String, Object>> TEXTS =
       Map.of(
           String.class, text -> text,
-          byte[].class, Base64.getDecoder()::decode,
+          // Vert.x writes the URL alphabet.
+          byte[].class, text -> Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')),
           UUID.class, UUID::fromString,
           Instant.class, Instant::parse,
           Duration.class, Duration::parse,

@@ -127,6 +127,7 @@ class JsonCodecTest {
     for (Class<?> type : List.of(Shape.class, Round.class, Circle.class)) {
       assertThat(read("{\"Circle\":{\"radius\":1}}", type)).isEqualTo(new Circle(1));
     }
+    assertThat(read("\"-_8\"", byte[].class)).isEqualTo(read("\"+/8=\"", byte[].class));
     assertThat(read("7", long.class)).isEqualTo(7);
   }
 
