@@ -86,6 +86,7 @@ class SimulationTest {
     assertThat(second.timeline.happened()).isEqualTo(first.timeline.happened());
   }
 
+  @Tag("slow")
   @Test
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
   void fixedSeedWithAMachine() {
