@@ -74,7 +74,7 @@ class MachineFaultsTest {
       awaitWarning(member, "diverged", "no majority");
       awaitBlame(member);
     }
-    assertThat(doctor()).contains("diverged");
+    assertThat(doctor()).contains("diverged", "machine faulty");
     assertServePlainKeys(cluster.members());
   }
 
