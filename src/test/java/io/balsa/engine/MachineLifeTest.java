@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -284,15 +285,28 @@ class MachineLifeTest {
   @Test
   void aMissingClassStopsTheMemberInsteadOfRefusingTheCommand() throws StorageException {
     cluster.start();
+    AtomicInteger runs = new AtomicInteger();
+    Request command =
+        cluster.define(
+            "link",
+            state -> {
+              if (runs.incrementAndGet() == 1) {
+                throw new NoClassDefFoundError("Prices");
+              }
+              return null;
+            });
 
-    assertThatThrownBy(
-            () ->
-                cluster.run(
-                    state -> {
-                      throw new NoClassDefFoundError("Prices");
-                    }))
+    assertThatThrownBy(() -> cluster.call(command))
         .isInstanceOf(InvariantException.class)
         .hasMessageContainingAll("of machine scripted", "failed with", "Prices", "--skip-commands");
+
+    engines.ticks(10); // A real member's replica gets some more turns before it has stopped.
+    assertThat(
+            engines.members.values().stream()
+                .map(member -> member.replica.appliedIndex())
+                .distinct())
+        .as("it has not applied the entry")
+        .hasSize(2);
   }
 
   @Test

@@ -160,11 +160,11 @@ public final class MachineRun {
     Thread.interrupted(); // The code must not leave this to the next command.
     Outcome found = attempt.needsValues() ? null : outcome(attempt, result, thrown);
     synchronized (lock) {
-      outcome = found;
-      phase = found == null ? Phase.LOADING : Phase.DONE;
-      if (!isClosed) {
+      if (!isClosed) { // First: until the member has stopped, its replica would commit an outcome.
         checkFailure(attempt, found == null ? null : found.thrown());
       }
+      outcome = found;
+      phase = found == null ? Phase.LOADING : Phase.DONE;
     }
   }
 
