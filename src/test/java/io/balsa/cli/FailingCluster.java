@@ -20,6 +20,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
@@ -181,15 +182,21 @@ final class FailingCluster implements AutoCloseable {
         () ->
             await(
                 http.request(method, members.get(index).port(), "127.0.0.1", path)
-                    .compose(request -> request.send(body))
-                    .compose(
-                        answer ->
-                            answer
-                                .body()
-                                .map(
-                                    json ->
-                                        Optional.of(json.toJsonObject())
-                                            .filter(any -> answer.statusCode() == 200)))));
+                    .compose(request -> send(request, body))));
+  }
+
+  /** On the request's context: from another thread, the body may pass before it is asked for. */
+  private static Future<Optional<JsonObject>> send(HttpClientRequest request, String body) {
+    return request
+        .send(body)
+        .compose(
+            answer ->
+                answer
+                    .body()
+                    .map(
+                        json ->
+                            Optional.of(json.toJsonObject())
+                                .filter(any -> answer.statusCode() == 200)));
   }
 
   @Override
