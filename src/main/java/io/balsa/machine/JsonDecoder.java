@@ -65,7 +65,8 @@ final class JsonDecoder {
       Map.of(
           String.class, text -> text,
           // Vert.x writes the URL alphabet.
-          byte[].class, text -> Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')),
+          byte[].class,
+              text -> Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')),
           UUID.class, UUID::fromString,
           Instant.class, Instant::parse,
           Duration.class, Duration::parse,

@@ -235,7 +235,7 @@ class LivePageTest {
     }
     browser.go(member.base() + "/#/leases");
 
-    browser.await("balsa/lock/nightly");
+    browser.await("web-1 pid 4711"); // The leases, with their keys, are shown before the locks.
     assertThat(browser.texts("[data-title='Held by'], [data-title=Waiting]"))
         .containsExactly("web-1 pid 4711", "1");
     assertKeysTakeOneLine();
