@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SessionCounterTest {
   private static final int INCREMENTS = Integer.getInteger("once.increments", 250);
   private static final int CLIENTS = 8;
-  private static final long KILL_MILLIS = 2_000;
+  private static final int INCREMENTS_PER_LEADER = 100;
   private static final long CUT_MILLIS = 50;
   private static final Duration LIMIT = Duration.ofMinutes(4);
 
@@ -168,18 +167,15 @@ class SessionCounterTest {
     }
     Future<Void> all = Future.all(loops).mapEmpty();
 
-    long next = System.nanoTime();
+    // Kills follow progress, not the clock: a slow machine must not spend all its time on restarts.
     while (!all.isComplete()) {
-      long due = next;
-      until("time for the next kill", LIMIT, () -> all.isComplete() || System.nanoTime() > due);
-      if (!all.isComplete()) {
-        ServerProcess leader = cluster.leader();
-        leader.kill();
-        kills++;
-        leader.start();
-        leader.awaitReady();
-        next += TimeUnit.MILLISECONDS.toNanos(KILL_MILLIS);
-      }
+      int due = left.get() - INCREMENTS_PER_LEADER;
+      ServerProcess leader = cluster.leader();
+      leader.kill();
+      kills++;
+      leader.start();
+      leader.awaitReady();
+      until("the clients go on counting", LIMIT, () -> all.isComplete() || left.get() <= due);
     }
     await(all, LIMIT);
     vertx.cancelTimer(cutter);
@@ -209,7 +205,9 @@ class SessionCounterTest {
         .increment()
         .recover(
             failure -> {
-              if (!(failure instanceof BalsaException)) {
+              // An ended session refuses everything, for good.
+              if (!(failure instanceof BalsaException known)
+                  || known.kind().equals("lease-not-found")) {
                 return Future.failedFuture(failure);
               }
               if (failure instanceof OutcomeUnknownException) {
