@@ -64,6 +64,9 @@
     <test.jvm>-Djunit.jupiter.execution.timeout.default=7d</test.jvm>
     <unit.forks>1</unit.forks>
     <cluster.forks>1</cluster.forks>
+    <!-- The tests that are compiled and run: see profile vertx-tests. -->
+    <test.sources>src/test/java</test.sources>
+    <test.classes>${project.build.directory}/test-classes</test.classes>
     <!-- Options of JMH: see package io.balsa.raft.bench. -->
     <jmh.args>-prof gc</jmh.args>
     <!-- JVM options that Hazelcast needs; the manifest of balsa.jar has them too. -->
@@ -465,6 +468,8 @@
 
   <build>
     <finalName>balsa-${project.version}</finalName>
+    <testSourceDirectory>${test.sources}</testSourceDirectory>
+    <testOutputDirectory>${test.classes}</testOutputDirectory>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -546,6 +551,7 @@
               <include>src/main/build/java/**/*.java</include>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
+              <include>src/test/vertx/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>1.28.0</version>
@@ -970,6 +976,7 @@
               <sourceFileIncludes>
                 <include>io/balsa/*.java</include>
                 <include>io/balsa/client/*.java</include>
+                <include>io/balsa/clustering/*.java</include>
                 <include>io/balsa/jdk/*.java</include>
                 <include>io/balsa/machine/*.java</include>
                 <include>io/balsa/spring/*.java</include>
@@ -1319,6 +1326,43 @@
             </executions>
           </plugin>
         </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Vert.x's own tests of a cluster manager, in place of the unit tests. Their jar registers a
+           cluster manager and verticle factories, so no other test may have it on its class path. -->
+      <id>vertx-tests</id>
+      <properties>
+        <test.sources>src/test/vertx/java</test.sources>
+        <test.classes>${project.build.directory}/vertx-test-classes</test.classes>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-core</artifactId>
+          <version>${vertx.version}</version>
+          <classifier>tests</classifier>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-web</artifactId>
+          <version>${vertx.version}</version>
+          <classifier>tests</classifier>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.vintage</groupId>
+          <artifactId>junit-vintage-engine</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <testResources>
+          <testResource>
+            <directory>src/test/vertx/resources</directory>
+          </testResource>
+        </testResources>
       </build>
     </profile>
     <profile>

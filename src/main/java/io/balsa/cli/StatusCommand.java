@@ -48,6 +48,7 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     JsonObject report;
+    VertxNodes nodes;
     try (Cluster cluster = options.open(spec)) {
       report =
           cluster.await(
@@ -62,11 +63,14 @@ final class StatusCommand implements Callable<Integer> {
                                           .map(member -> addStatus(cluster, member))
                                           .toList())
                                   .map(all)));
+      nodes = cluster.await(() -> VertxNodes.read(cluster));
     }
     if (json) {
-      spec.commandLine().getOut().println(report.encodePrettily());
+      spec.commandLine()
+          .getOut()
+          .println(report.put("vertxNodes", nodes.toJson()).encodePrettily());
     } else {
-      print(report);
+      print(report, nodes);
     }
     boolean allAnswer = byName(report).stream().noneMatch(member -> member.containsKey("error"));
     return allAnswer ? BalsaCommand.OK : BalsaCommand.FAILED;
@@ -112,7 +116,7 @@ final class StatusCommand implements Callable<Integer> {
             });
   }
 
-  private void print(JsonObject cluster) {
+  private void print(JsonObject cluster, VertxNodes nodes) {
     String leader = cluster.getString("leader");
     Table table =
         new Table(
@@ -166,6 +170,7 @@ final class StatusCommand implements Callable<Integer> {
     out.println("cluster " + cluster.getString("clusterId"));
     table.lines().forEach(out::println);
     troubles.forEach(out::println);
+    nodes.lines().forEach(out::println);
     out.flush();
   }
 

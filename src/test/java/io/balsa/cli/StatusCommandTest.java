@@ -105,6 +105,33 @@ class StatusCommandTest {
   }
 
   @Test
+  void listsTheNodesOfVertxClustersAsText() {
+    JsonObject node =
+        JsonObject.of("eventBus", "web-1:4000", "process", "web-1\033[2J", "consumers", 12);
+    JsonArray items =
+        JsonArray.of(
+            item("balsa/vertx-nodes/shop/a1", node.encode()),
+            item("balsa/vertx-nodes/shop/b2", "no JSON"));
+    answers.put("/v1/kv", JsonObject.of("revision", 5, "count", 3, "items", items).encode());
+
+    assertThat(Console.run("status", "--endpoints", url).out().lines())
+        .endsWith(
+            "",
+            "VERT.X CLUSTER  NODE  EVENT BUS   CONSUMERS  PROCESS",
+            "shop            a1    web-1:4000  12         web-1\\u001b[2J",
+            "and 1 more");
+    assertThat(
+            new JsonObject(Console.run("status", "--json", "--endpoints", url).out())
+                .getJsonArray("vertxNodes"))
+        .containsExactly(node.put("cluster", "shop").put("id", "a1"));
+  }
+
+  private static JsonObject item(String key, String value) {
+    return JsonObject.of(
+        "key", key, "value", value, "createRevision", 2, "modRevision", 2, "version", 1);
+  }
+
+  @Test
   void printsJson() {
     JsonObject printed = new JsonObject(Console.run("status", "--json", "--endpoints", url).out());
 

@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.Await;
+import io.balsa.protocol.NodeListing;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -221,6 +222,20 @@ class LivePageTest {
 
     browser.append("[name=part]", "2049\n");
     browser.await("1 key found among 1,050");
+  }
+
+  @Test
+  void showsTheNodesOfAVertxClusterAsText() {
+    ClientPort member = cluster.members().get(0).endpoint();
+    NodeListing node = new NodeListing("shop", "a1", "web-1:4000", MARKUP, 1_200);
+    member.put(NodeListing.key("shop", "a1"), node.value().encode());
+    member.put(NodeListing.key("shop", "b2"), "no JSON");
+    browser.go(member.base().toString());
+
+    browser.await("web-1:4000");
+    assertThat(browser.texts("[aria-label='Vert.x nodes'] td"))
+        .containsExactly("shop", "a1", "web-1:4000", "1,200", MARKUP);
+    member.send("DELETE", "/v1/kv?prefix=" + NodeListing.PREFIX, new byte[0]);
   }
 
   @Test

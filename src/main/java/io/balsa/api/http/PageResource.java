@@ -31,6 +31,7 @@ final class PageResource {
           "charts.js",
           "keys.js",
           "listing.js",
+          "nodes.js",
           "value.js",
           "watch.js",
           "leases.js");

@@ -68,6 +68,11 @@ final class ClientContext {
     }
   }
 
+  /** Runs an action on this context, in a later turn. */
+  void later(Runnable action) {
+    context.runOnContext(none -> action.run());
+  }
+
   /** Does work on this context, if the client is open. Completes on the caller's context. */
   <T> Future<T> call(Supplier<Future<T>> work) {
     Promise<T> promise = promise();

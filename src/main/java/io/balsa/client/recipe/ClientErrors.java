@@ -156,6 +156,11 @@ final class ClientErrors {
     return failure instanceof BalsaException known && USED_UP.contains(known.kind());
   }
 
+  /** Whether a write was refused because newer ones of its session have overtaken it. */
+  static boolean isForgotten(Throwable failure) {
+    return failure instanceof RefusedException refused && refused.kind().equals("answer-forgotten");
+  }
+
   /** Whether the cluster refuses so before it looks for an outcome that a session remembers. */
   static boolean precedesSession(Throwable failure) {
     return failure instanceof RefusedException refused

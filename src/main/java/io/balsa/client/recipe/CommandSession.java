@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * command, and another whenever that has ended. Confined to the client context, but for {@link
  * #send}.
  */
-final class CommandSession {
+final class CommandSession implements WriteSender {
   static final long TTL_SECONDS = 30;
 
   private final ClientContext clientContext;
@@ -25,7 +25,8 @@ final class CommandSession {
     this.grant = grant;
   }
 
-  <T> Future<T> send(Function<OnceKey, Future<T>> command) {
+  @Override
+  public <T> Future<T> send(Function<OnceKey, Future<T>> command) {
     // Refused means that no attempt was or will be applied, so the next session may send it.
     return clientContext.call(
         () ->

@@ -37,8 +37,9 @@ final class KeptLease implements Lease {
   private final Promise<Void> ended = Promise.promise();
   private final Backoff backoff = Backoff.ofFailures();
   private Consumer<LeaseInfo> borrower; // Null if the client owns the lease.
-  private Future<Void> revoked; // Null until it is requested.
-  private long askedNanos; // When the last answered renewal was sent.
+  private volatile Future<Void> revoked; // Null until it is requested.
+  private boolean outlastsOutages;
+  private volatile long askedNanos; // When the last answered renewal was sent.
   private long renewal = -1; // The timer of the next renewal.
   private long deadline; // The timer that ends the lease without an answered renewal.
 
@@ -88,6 +89,11 @@ final class KeptLease implements Lease {
   /** Completes as soon as the lease is known to have time left; fails if it ends before. */
   Future<KeptLease> usable() {
     return usable.future();
+  }
+
+  /** From now on it is renewed, however late, until the cluster says that it has ended. */
+  void outlastOutages() {
+    outlastsOutages = true;
   }
 
   private long dueMillis() {
@@ -169,6 +175,9 @@ final class KeptLease implements Lease {
   }
 
   private void expire() {
+    if (outlastsOutages) {
+      return;
+    }
     lose(
         new OutcomeUnknownException(
             504,

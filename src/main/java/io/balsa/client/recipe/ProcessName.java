@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * Host and id of this process, for people: {@code web-1 pid 4711}. Found once, on a thread of its
  * own, because Java asks the name service for the local host.
  */
-final class ProcessName {
+public final class ProcessName {
   private static final Path LINUX_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
   private static final long WAIT_MILLIS_MAX = 1_000;
   private static final String PID = "pid " + ProcessHandle.current().pid();
@@ -27,7 +27,7 @@ final class ProcessName {
   private ProcessName() {}
 
   /** Completes on the caller's context; without the host if that is not known in time. */
-  static Future<String> get() {
+  public static Future<String> get() {
     return NAME.future().isComplete()
         ? NAME.future()
         : ClientContext.toCaller(NAME.future())

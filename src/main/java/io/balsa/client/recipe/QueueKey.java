@@ -43,11 +43,11 @@ final class QueueKey {
   private int unrefused; // Attempts to create it; the key cannot exist while this is 0.
   private Future<Void> deleted; // Null until it is requested.
 
-  QueueKey(StandardClient client, String prefix, long ttlSeconds) {
+  QueueKey(StandardClient client, String prefix, SharedLease shared) {
     this.client = client;
     this.clientContext = client.context();
     this.prefix = prefix;
-    this.shared = client.sharedLease(ttlSeconds);
+    this.shared = shared;
     this.isLeaseReused = shared.granted().succeeded();
     shared.join(this);
   }
@@ -86,14 +86,14 @@ final class QueueKey {
   Future<Created> create(Buffer value) {
     shared
         .granted()
-        .compose(granted -> create(granted, value))
+        .onSuccess(granted -> lease = granted)
+        .compose(granted -> shared.inTurn(() -> createWith(value)))
         .onSuccess(created::tryComplete)
         .onFailure(created::tryFail);
     return created.future();
   }
 
-  private Future<Created> create(KeptLease granted, Buffer value) {
-    lease = granted;
+  private Future<Created> createWith(Buffer value) {
     name = prefix + lease.id() + "-" + shared.nextNumber();
     Txn txn =
         new Txn()
@@ -101,12 +101,19 @@ final class QueueKey {
             .then(Operation.put(name, value, lease.id()))
             .then(Operation.getPrefix(prefix, 1))
             .otherwise(Operation.get(name));
+    return create(txn).map(QueueKey::created);
+  }
+
+  private Future<TxnResult> create(Txn txn) {
     // A session orders the write and may refuse it, but the idempotency key is the lease's.
     return clientContext
         .retry(
             () -> client.write(ofSession -> attempt(txn)),
             () -> deleted == null && !lease.isOver() && (unrefused > 0 || !isLeaseReused))
-        .map(QueueKey::created);
+        // Later keys have overtaken the attempt. The next one has a new number.
+        .recover(
+            failure ->
+                ClientErrors.isForgotten(failure) ? create(txn) : Future.failedFuture(failure));
   }
 
   private Future<TxnResult> attempt(Txn txn) {

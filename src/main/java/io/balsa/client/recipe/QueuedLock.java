@@ -10,6 +10,7 @@ import io.balsa.client.Txn;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Supplier;
 
 /**
  * A lock or a leadership, from its request to its release, as in etcd's v3lock and v3election: a
@@ -25,7 +26,7 @@ final class QueuedLock implements BalsaLock, Leadership {
   private final ClientContext clientContext;
   private final String prefix;
   private final Buffer value;
-  private final long ttlSeconds;
+  private final Supplier<SharedLease> leases;
   private final Promise<QueuedLock> acquired = Promise.promise();
   private long timer = -1;
   private DeletionWatch predecessor; // Null until one is found.
@@ -35,12 +36,13 @@ final class QueuedLock implements BalsaLock, Leadership {
   private QueueKey key;
   private long createRevision;
 
-  private QueuedLock(StandardClient client, String prefix, Buffer value, long ttlSeconds) {
+  private QueuedLock(
+      StandardClient client, String prefix, Buffer value, Supplier<SharedLease> leases) {
     this.client = client;
     this.clientContext = client.context();
     this.prefix = prefix;
     this.value = value;
-    this.ttlSeconds = ttlSeconds;
+    this.leases = leases;
   }
 
   /**
@@ -50,12 +52,23 @@ final class QueuedLock implements BalsaLock, Leadership {
    */
   static Future<QueuedLock> acquire(
       StandardClient client, String prefix, Buffer value, LockOptions options, Future<?> stop) {
-    long waitMillis = options.getWaitMillis();
+    Supplier<SharedLease> leases = () -> client.sharedLease(options.getTtlSeconds());
+    return acquire(client, prefix, value, leases, options.getWaitMillis(), stop);
+  }
+
+  /** The same, with a key on a lease of the caller's choice. */
+  static Future<QueuedLock> acquire(
+      StandardClient client,
+      String prefix,
+      Buffer value,
+      Supplier<SharedLease> leases,
+      long waitMillis,
+      Future<?> stop) {
     if (waitMillis < 0) {
       return Future.failedFuture(
           ClientErrors.invalid("waitMillis: found " + waitMillis + ", expected 0 or more"));
     }
-    QueuedLock lock = new QueuedLock(client, prefix, value, options.getTtlSeconds());
+    QueuedLock lock = new QueuedLock(client, prefix, value, leases);
     if (waitMillis > 0) {
       lock.timer =
           lock.clientContext.after(
@@ -122,7 +135,7 @@ final class QueuedLock implements BalsaLock, Leadership {
 
   /** A lease that was kept from earlier locks may be gone, or unusable because of their keys. */
   private void enqueue(boolean mayChangeLease) {
-    key = new QueueKey(client, prefix, ttlSeconds);
+    key = new QueueKey(client, prefix, leases.get());
     key.create(value)
         .onSuccess(this::enqueued)
         .onFailure(

@@ -2,10 +2,14 @@ package io.balsa.client.recipe;
 
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The lease of a client's locks and leaderships with one time to live. It is revoked when it has
@@ -15,6 +19,8 @@ final class SharedLease {
   /** With authentication, a member checks each put against all keys of its lease. */
   static final int KEYS_MAX = 128;
 
+  // Each takes two numbers, and the cluster refuses one that is 128 behind the newest.
+  private static final int CREATIONS_MAX = 32;
   private static final long IDLE_MILLIS = 10_000;
   private static final long NO_TIMER = -1;
 
@@ -22,9 +28,12 @@ final class SharedLease {
   private final Future<KeptLease> granted;
   private final Consumer<SharedLease> retired;
   private final Set<QueueKey> keys = new LinkedHashSet<>();
+  private final Deque<Runnable> creations = new ArrayDeque<>(); // At most one for each key.
+  private int creating;
   private long lastNumber;
   private long idleTimer = NO_TIMER;
   private boolean isRetired;
+  private boolean isBorrowed;
 
   /**
    * Shares a lease that may not be granted yet.
@@ -37,6 +46,14 @@ final class SharedLease {
     this.granted = granted;
     this.retired = retired;
     granted.onSuccess(lease -> endIfIdle()).compose(KeptLease::ended).onComplete(this::ended);
+  }
+
+  /** Shares a lease that has other keys too, and so is never revoked here. */
+  static SharedLease borrowed(ClientContext clientContext, KeptLease lease) {
+    SharedLease shared = new SharedLease(clientContext, Future.succeededFuture(lease), over -> {});
+    shared.isBorrowed = true;
+    shared.cancelIdleTimer();
+    return shared;
   }
 
   Future<KeptLease> granted() {
@@ -53,6 +70,26 @@ final class SharedLease {
   /** A number that is unique for this lease, from 1 on. */
   long nextNumber() {
     return ++lastNumber;
+  }
+
+  /** Creates a key once few enough others are being created. */
+  <T> Future<T> inTurn(Supplier<Future<T>> creation) {
+    Promise<T> created = Promise.promise();
+    creations.add(
+        () -> Future.succeededFuture().compose(none -> creation.get()).onComplete(created));
+    if (creating < CREATIONS_MAX) {
+      creating++;
+      creations.poll().run();
+    }
+    return created.future().onComplete(none -> passTurn());
+  }
+
+  private void passTurn() {
+    if (creations.isEmpty()) {
+      creating--;
+    } else {
+      clientContext.later(creations.poll()); // Those that end at once must not recurse.
+    }
   }
 
   void join(QueueKey key) {
@@ -77,7 +114,7 @@ final class SharedLease {
 
   private void endIfIdle() {
     cancelIdleTimer();
-    if (!keys.isEmpty() || !granted.succeeded() || granted.result().isOver()) {
+    if (isBorrowed || !keys.isEmpty() || !granted.succeeded() || granted.result().isOver()) {
       return;
     }
     if (isRetired) {

@@ -259,6 +259,17 @@ public final class StandardClient implements BalsaClient {
     return keptLease(ttlSeconds).map(lease -> lease);
   }
 
+  /** Grants a lease that nobody renews or revokes: it ends after its time to live. */
+  public Future<LeaseInfo> expiringLease(long ttlSeconds) {
+    return call(() -> link.grantLease(ttlSeconds));
+  }
+
+  /** Grants a lease, and keeps it alive through outages of any length. */
+  public Future<StandingLease> standingLease(long ttlSeconds) {
+    return clientContext.call(
+        () -> grant(clientContext, ttlSeconds).map(lease -> new StandingLease(this, lease)));
+  }
+
   /** Keeps another owner's lease alive while the stream is open. Its items are the renewals. */
   public ReadStream<LeaseInfo> keepAlive(String leaseId) {
     return new RenewalStream(this, leaseId);
@@ -319,6 +330,15 @@ public final class StandardClient implements BalsaClient {
     return clientContext.call(() -> grant(shared, ttlSeconds).map(lease -> session(shared, lease)));
   }
 
+  /**
+   * As {@link #exactlyOnce}, but opens a session at its first write, and another whenever that has
+   * ended. It is closed together with this client.
+   */
+  public StandardClient inSessions(long ttlSeconds) {
+    WriteSender sender = new CommandSession(clientContext, () -> grant(clientContext, ttlSeconds));
+    return new StandardClient(clientContext, link, sender, this::close);
+  }
+
   private BalsaClient session(ClientContext shared, KeptLease lease) {
     Session session = new Session(shared, lease);
     StandardClient client = new StandardClient(shared, link, session, session::end);
@@ -368,7 +388,12 @@ public final class StandardClient implements BalsaClient {
 
   @Override
   public Counter counter(String name) {
-    return new KeyCounter(this, RecipeKeys.counter(name));
+    return counterAt(RecipeKeys.counter(name));
+  }
+
+  /** A counter in a key of the caller's choice. */
+  public Counter counterAt(String key) {
+    return new KeyCounter(this, key);
   }
 
   @Override

@@ -3,6 +3,7 @@ import { Changes } from "./changes.js";
 import { Charts } from "./charts.js";
 import { bytes, element, gauge, moment, number, repeat, table } from "./elements.js";
 import { findings, readCluster, stateOf, troubles } from "./health.js";
+import { nodesCard } from "./nodes.js";
 
 const POLL_MILLIS = 1000;
 
@@ -19,7 +20,7 @@ export function show({ view, signal, report }) {
   const changes = new Changes();
   let last = null; // The newest answer, and its date.
   charts.view.append(element("div", { class: "card" }, element("h2", {}, "Elections and changes"), changes.view));
-  view.append(title, about, advice, figures, members, chartsTitle, charts.view, memory);
+  view.append(title, about, advice, figures, members, nodesCard(signal), chartsTitle, charts.view, memory);
 
   repeat(POLL_MILLIS, signal, async () => {
     try {

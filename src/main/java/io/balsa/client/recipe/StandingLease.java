@@ -1,0 +1,76 @@
+package io.balsa.client.recipe;
+
+import io.balsa.client.BalsaLock;
+import io.balsa.client.Lease;
+import io.balsa.client.LockOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * A lease that carries locks as well as its owner's keys, so that all of them go in one revision.
+ *
+ * <p>Unlike a {@link Lease}, it is not given up when renewals fail: it ends only when the cluster
+ * says so. That suits an owner who cannot tell the holders of its locks to stop. After an outage of
+ * the whole cluster they still hold them. Any thread.
+ */
+public final class StandingLease {
+  private final StandardClient client;
+  private final KeptLease lease;
+  private final SharedLease ofLocks;
+
+  /** On the client context. */
+  StandingLease(StandardClient client, KeptLease lease) {
+    this.client = client;
+    this.lease = lease;
+    lease.outlastOutages();
+    ofLocks = SharedLease.borrowed(client.context(), lease);
+  }
+
+  public String id() {
+    return lease.id();
+  }
+
+  /** Whether more than half of its time to live is left, as it is while renewals succeed. */
+  public boolean isFresh() {
+    return lease.isFresh();
+  }
+
+  /** Succeeds after {@link #revoke}; fails when the cluster says that the lease is gone. */
+  public Future<Void> ended() {
+    return lease.ended();
+  }
+
+  public Future<Void> revoke() {
+    return lease.revoke();
+  }
+
+  /**
+   * Waits for a lock. When it is granted, the lease {@link #isFresh}.
+   *
+   * @param prefix of the keys of the lock's holder and waiters; ends with a slash
+   * @param waitMillis as {@link LockOptions#setWaitMillis}
+   * @param stop once it completes, the request is refused instead of waiting behind another key
+   */
+  public Future<BalsaLock> lock(String prefix, long waitMillis, Future<?> stop) {
+    return client
+        .context()
+        .call(
+            () ->
+                ProcessName.get()
+                    .map(Buffer::buffer)
+                    .compose(
+                        holder ->
+                            QueuedLock.acquire(
+                                client, prefix, holder, () -> ofLocks, waitMillis, stop))
+                    .compose(
+                        lock ->
+                            refresh().onFailure(failure -> lock.unlock()).<BalsaLock>map(lock)));
+  }
+
+  private Future<Void> refresh() {
+    if (lease.isOver()) {
+      return Future.failedFuture(ClientErrors.lockLost());
+    }
+    return lease.isFresh() ? Future.succeededFuture() : lease.confirm().compose(none -> refresh());
+  }
+}

@@ -1,0 +1,254 @@
+package io.balsa.clustering;
+
+import io.balsa.BalsaOptions;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.BalsaException;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.NodeListener;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Clusters Vert.x through Balsa. It is never picked from the class path: pass it to {@code
+ * Vertx.builder().withClusterManager(...)}. One manager serves one Vert.x instance, once.
+ *
+ * <p>Maps, counters and locks are linearizable, and need a majority of the members. Their futures
+ * fail with a {@link BalsaException}. Messages are routed from a local copy, also without a
+ * majority.
+ *
+ * <p>Apart from the factories and {@link #isConnected}, the methods are for Vert.x. Any thread.
+ */
+public final class BalsaClusterManager implements ClusterManager {
+  private final Function<Vertx, Future<Connection>> connect;
+  private final BalsaClusterOptions options;
+  private final String nodeId = UUID.randomUUID().toString();
+  private final Nodes nodes = new Nodes();
+  private volatile Vertx vertx;
+  private volatile Context context; // The application's: Vert.x must not go on in the private loop.
+  private volatile RegistrationListener registrationListener;
+  private volatile NodeInfo nodeInfo;
+  private volatile PrivateLoop loop;
+  private volatile Routes routes;
+  private volatile Node node; // Null until it begins to join.
+  private volatile boolean isActive;
+
+  private BalsaClusterManager(
+      Function<Vertx, Future<Connection>> connect, BalsaClusterOptions options) {
+    this.connect = connect;
+    this.options = new BalsaClusterOptions(options);
+  }
+
+  /** For a node that runs a member, which starts and stops with its Vert.x. */
+  public static BalsaClusterManager member(BalsaOptions member) {
+    return member(member, new BalsaClusterOptions());
+  }
+
+  /** For a node that runs a member, which starts and stops with its Vert.x. */
+  public static BalsaClusterManager member(BalsaOptions member, BalsaClusterOptions options) {
+    BalsaOptions copy = new BalsaOptions(member);
+    return new BalsaClusterManager(own -> Connection.ofMember(own, copy), options);
+  }
+
+  /** For a node that is a client of members that run elsewhere. */
+  public static BalsaClusterManager client(BalsaClientOptions client) {
+    return client(client, new BalsaClusterOptions());
+  }
+
+  /** For a node that is a client of members that run elsewhere. */
+  public static BalsaClusterManager client(BalsaClientOptions client, BalsaClusterOptions options) {
+    BalsaClientOptions copy = new BalsaClientOptions(client);
+    return new BalsaClusterManager(own -> Connection.ofClient(own, copy), options);
+  }
+
+  /**
+   * For a readiness check: whether a majority has renewed this node's lease within half of its time
+   * to live, and takes its registrations. Does no IO.
+   */
+  public boolean isConnected() {
+    return isActive && node.isConnected();
+  }
+
+  // ---- Life cycle
+
+  @Override
+  public synchronized void init(Vertx vertx) {
+    if (this.vertx != null) {
+      throw new IllegalStateException(
+          "this cluster manager has a Vert.x instance already: create another");
+    }
+    this.vertx = vertx;
+  }
+
+  @Override
+  public void registrationListener(RegistrationListener registrationListener) {
+    this.registrationListener = registrationListener;
+  }
+
+  @Override
+  public void join(Completable<Void> done) {
+    context = ((VertxInternal) vertx).createEventLoopContext();
+    routes = new Routes(context, registrationListener);
+    PrivateLoop started = new PrivateLoop();
+    loop = started;
+    Future<Void> joined =
+        started
+            .start()
+            .compose(
+                none ->
+                    started.call(
+                        () -> {
+                          node = new Node(started, options, nodeId, nodes, routes);
+                          return node.join(connect);
+                        }))
+            .onSuccess(none -> isActive = true)
+            .recover(failure -> stop().transform(none -> Future.failedFuture(failure)));
+    answer(joined, done);
+  }
+
+  @Override
+  public void leave(Completable<Void> done) {
+    if (loop == null) {
+      done.succeed();
+    } else {
+      answer(stop(), done);
+    }
+  }
+
+  private Future<Void> stop() {
+    isActive = false;
+    nodes.close();
+    return loop.close(() -> node == null ? Future.succeededFuture() : node.leave());
+  }
+
+  @Override
+  public boolean isActive() {
+    return isActive;
+  }
+
+  private <T> void answer(Future<T> future, Completable<T> done) {
+    future.onComplete(
+        (result, failure) -> context.runOnContext(none -> done.complete(result, failure)));
+  }
+
+  // ---- Nodes
+
+  @Override
+  public String getNodeId() {
+    return nodeId;
+  }
+
+  @Override
+  public List<String> getNodes() {
+    return nodes.ids();
+  }
+
+  @Override
+  public void nodeListener(NodeListener listener) {
+    nodes.listener(listener);
+  }
+
+  @Override
+  public void setNodeInfo(NodeInfo nodeInfo, Completable<Void> done) {
+    this.nodeInfo = nodeInfo;
+    answer(loop.call(() -> node.publish(nodeInfo)), done);
+  }
+
+  @Override
+  public NodeInfo getNodeInfo() {
+    return nodeInfo;
+  }
+
+  @Override
+  public void getNodeInfo(String id, Completable<NodeInfo> done) {
+    answer(loop.call(() -> node.info(id)), done);
+  }
+
+  // ---- Event bus
+
+  @Override
+  public void addRegistration(
+      String address, RegistrationInfo registration, Completable<Void> done) {
+    if (!registration.localOnly() && address.length() > ConsumerGroups.ADDRESS_CHARACTERS_MAX) {
+      answer(Future.failedFuture(ClusterErrors.addressTooLong(address)), done);
+      return;
+    }
+    routes.addOwn(address, registration);
+    answer(
+        registration.localOnly()
+            ? routes.published()
+            : loop.call(() -> node.addConsumer(registration.seq(), address)),
+        done);
+  }
+
+  @Override
+  public void removeRegistration(
+      String address, RegistrationInfo registration, Completable<Void> done) {
+    routes.removeOwn(address, registration);
+    answer(
+        registration.localOnly() || !isActive // Its keys have gone with the lease.
+            ? routes.published()
+            : loop.call(() -> node.removeConsumer(registration.seq())),
+        done);
+  }
+
+  @Override
+  public void getRegistrations(String address, Completable<List<RegistrationInfo>> done) {
+    routes.lookUp(address, () -> loop.call(() -> node.catchUp()), done);
+  }
+
+  // ---- Shared data
+
+  @Override
+  public <K, V> void getAsyncMap(String name, Completable<AsyncMap<K, V>> done) {
+    done.succeed(new SharedMap<>(node.map(name), codec(), callers()));
+  }
+
+  @Override
+  public <K, V> Map<K, V> getSyncMap(String name) {
+    return new BlockingMap<>(new SharedMap<>(node.syncMap(name), codec(), loop));
+  }
+
+  @Override
+  public void getCounter(String name, Completable<Counter> done) {
+    done.succeed(new SharedCounter(node.counter(name), callers()));
+  }
+
+  @Override
+  public void getLockWithTimeout(String name, long timeoutMillis, Completable<Lock> done) {
+    answer(loop.call(() -> node.lock(name, timeoutMillis)), done);
+  }
+
+  private ValueCodec codec() {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return new ValueCodec(
+        new AllowList(options.getAllowedClasses()),
+        loader == null ? getClass().getClassLoader() : loader);
+  }
+
+  /** Runs work on the private loop, and completes on the context of each caller. */
+  private Caller callers() {
+    return new Caller() {
+      @Override
+      public <T> Future<T> call(Supplier<Future<T>> work) {
+        Promise<T> promise = ((VertxInternal) vertx).promise();
+        loop.call(work).onComplete(promise);
+        return promise.future();
+      }
+    };
+  }
+}

@@ -1,0 +1,50 @@
+package io.balsa.clustering;
+
+import io.balsa.Balsa;
+import io.balsa.BalsaOptions;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.recipe.StandardClient;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's way to the store.
+ *
+ * @param member null if the node is only a client
+ */
+record Connection(StandardClient client, Balsa member) {
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+  // Long enough for an election. A lease that is not revoked in time expires.
+  private static final long REVOKE_MILLIS_MAX = 3_000;
+
+  static Future<Connection> ofClient(Vertx vertx, BalsaClientOptions options) {
+    return Future.succeededFuture(
+        new Connection((StandardClient) BalsaClient.create(vertx, options), null));
+  }
+
+  static Future<Connection> ofMember(Vertx vertx, BalsaOptions options) {
+    return Balsa.start(vertx, options)
+        .onSuccess(member -> member.ended().onComplete(Connection::logEnd))
+        .map(member -> new Connection((StandardClient) member.client(), member));
+  }
+
+  private static void logEnd(AsyncResult<Void> how) {
+    LOG.error(
+        "the node's member has ended, restart the application reason=\"{}\"",
+        how.succeeded() ? "removed from its cluster" : how.cause().getMessage());
+  }
+
+  /** Revokes the client's leases, then stops the member. */
+  Future<Void> close() {
+    return client
+        .close()
+        .timeout(REVOKE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .transform(closed -> member == null ? Future.succeededFuture() : member.stop());
+  }
+}

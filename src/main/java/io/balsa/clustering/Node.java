@@ -1,0 +1,254 @@
+package io.balsa.clustering;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.Condition;
+import io.balsa.client.KeyValue;
+import io.balsa.client.Operation;
+import io.balsa.client.Txn;
+import io.balsa.client.recipe.ProcessName;
+import io.balsa.client.recipe.StandardClient;
+import io.balsa.data.Text;
+import io.balsa.protocol.NodeListing;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.util.List;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This process as a node of the cluster: joins, puts the parts together, and leaves. Confined to
+ * the {@link PrivateLoop}, unless a method says otherwise.
+ */
+final class Node {
+  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+  // A write whose outcome is unknown is repeated for this long.
+  private static final long SESSION_TTL_SECONDS = 10;
+  private static final long JOIN_PAUSE_MILLIS_MAX = 500;
+
+  private final PrivateLoop loop;
+  private final BalsaClusterOptions options;
+  private final ClusterKeys keys;
+  private final String id;
+  private final Nodes nodes;
+  private final Routes routes;
+  private final Promise<Void> joined = Promise.promise();
+  private String whyNotJoined = "waiting for the other members";
+  private String process;
+  private NodeInfo info; // Null until the event bus has started.
+  private Connection connection; // It and what follows are null until the store is reached.
+  private StandardClient data;
+  private NodeLease lease;
+  private LeasedKeys own;
+  private ConsumerGroups consumers;
+  private ReadBarrier barrier;
+  private Locks locks;
+  private ExpiryLeases expiry;
+  private MapQueue mapQueue;
+
+  Node(PrivateLoop loop, BalsaClusterOptions options, String id, Nodes nodes, Routes routes) {
+    this.loop = loop;
+    this.options = options;
+    this.keys = new ClusterKeys(options.getClusterName());
+    this.id = id;
+    this.nodes = nodes;
+    this.routes = routes;
+  }
+
+  /** Completes when this node sees itself in the cluster. After a failure, it must leave. */
+  Future<Void> join(Function<Vertx, Future<Connection>> connect) {
+    long timer = loop.after(options.getJoinTimeoutMillis(), this::giveUp);
+    ProcessName.get()
+        .onSuccess(name -> process = name)
+        .compose(name -> onLoop(connect.apply(loop.vertx())))
+        .onSuccess(this::assemble)
+        .compose(none -> reachMajority())
+        .compose(none -> register())
+        .onFailure(joined::tryFail);
+    return joined
+        .future()
+        .onComplete(none -> loop.cancel(timer))
+        .onSuccess(
+            none ->
+                LOG.info(
+                    "joined cluster={} node={} nodes={}", keys.cluster(), id, nodes.ids().size()));
+  }
+
+  private <T> Future<T> onLoop(Future<T> future) {
+    Promise<T> promise = Promise.promise();
+    future.onComplete(outcome -> loop.run(() -> promise.handle(outcome)));
+    return promise.future();
+  }
+
+  private void giveUp() {
+    joined.tryFail(
+        ClusterErrors.unavailable(
+            Text.format(
+                "cannot join cluster %s within %d ms: %s",
+                keys.cluster(), options.getJoinTimeoutMillis(), whyNotJoined)));
+  }
+
+  private void assemble(Connection opened) {
+    connection = opened;
+    StandardClient client = opened.client();
+    data = client.inSessions(SESSION_TTL_SECONDS);
+    lease = new NodeLease(client, options.getTtlSeconds(), () -> own.rewrite());
+    own = new LeasedKeys(loop, client, lease, keys.mark(id), keys.version());
+    consumers = new ConsumerGroups(own, keys.consumers(id));
+    barrier = new ReadBarrier(loop, client, keys.version());
+    locks = new Locks(loop, lease);
+    expiry = new ExpiryLeases(client);
+    mapQueue = new MapQueue();
+  }
+
+  private Future<Void> reachMajority() {
+    return clearSyncMapsIfFirst()
+        .recover(
+            failure -> {
+              if (!ClusterErrors.isTemporary(failure) || joined.future().isComplete()) {
+                return Future.failedFuture(failure);
+              }
+              String reason = failure.getMessage();
+              if (!reason.equals(whyNotJoined)) {
+                LOG.warn("cannot join yet, retrying reason=\"{}\"", reason);
+              }
+              whyNotJoined = reason;
+              return loop.pause(JOIN_PAUSE_MILLIS_MAX).compose(none -> reachMajority());
+            });
+  }
+
+  /**
+   * Vert.x keeps each node's HA verticles in a sync map, for a survivor to deploy. If there was no
+   * survivor, it would deploy them whenever some node leaves next, perhaps weeks later.
+   */
+  private Future<Void> clearSyncMapsIfFirst() {
+    Txn read =
+        new Txn()
+            .then(Operation.getPrefix(keys.nodes(), 1))
+            .then(Operation.getPrefix(keys.syncMaps(), 1))
+            .then(Operation.get(keys.version()));
+    return connection
+        .client()
+        .txn(read)
+        .compose(
+            found -> {
+              if (found.results().get(0).count() > 0 || found.results().get(1).count() == 0) {
+                return Future.succeededFuture();
+              }
+              List<KeyValue> version = found.results().get(2).items();
+              long revision = version.isEmpty() ? 0 : version.get(0).modRevision();
+              Txn clear =
+                  new Txn()
+                      .when(Condition.modRevisionIs(keys.version(), revision)) // Nobody has joined.
+                      .then(Operation.deletePrefix(keys.syncMaps()));
+              return connection.client().txn(clear).mapEmpty();
+            });
+  }
+
+  private Future<Void> register() {
+    whyNotJoined = "its registration was not confirmed";
+    new ClusterMirror(loop, connection.client(), keys, this::changed).start();
+    return publish(null)
+        .recover(
+            failure ->
+                failure instanceof BalsaException late
+                        && late.kind().equals("timeout") // It goes on.
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(failure));
+  }
+
+  /** Passes a change of the live keys to the part that it concerns. */
+  private void changed(String key, Buffer value, long modRevision) {
+    if (key.equals(keys.version())) {
+      barrier.reached(modRevision);
+    } else if (key.equals(keys.mark(id)) || key.startsWith(keys.consumers(id))) {
+      own.noticed(key, value);
+    } else if (key.startsWith(keys.consumers())) {
+      String owner = key.substring(keys.consumers().length()).split("/", 2)[0];
+      routes.setGroup(key, owner, ConsumerGroups.parse(value));
+    } else if (key.startsWith(keys.nodes())) {
+      nodes.set(key.substring(keys.nodes().length()), value);
+      if (key.equals(keys.nodes() + id)) {
+        own.noticed(key, value);
+        joined.tryComplete();
+      }
+    }
+  }
+
+  Future<Void> leave() {
+    joined.tryFail(ClusterErrors.left());
+    return connection == null ? Future.succeededFuture() : connection.close();
+  }
+
+  /** Any thread, once it has joined. */
+  boolean isConnected() {
+    return lease.isFresh() && !own.isStalled();
+  }
+
+  // ---- Event bus
+
+  Future<Void> publish(NodeInfo published) {
+    info = published;
+    own.put(keys.nodes() + id, () -> Nodes.value(info));
+    return list();
+  }
+
+  Future<NodeInfo> info(String node) {
+    Future<Void> current = nodes.info(node).isPresent() ? Future.succeededFuture() : catchUp();
+    return current.map(none -> nodes.info(node).orElseThrow(() -> ClusterErrors.unknownNode(node)));
+  }
+
+  Future<Void> addConsumer(long sequence, String address) {
+    consumers.add(sequence, address);
+    return list();
+  }
+
+  Future<Void> removeConsumer(long sequence) {
+    consumers.remove(sequence);
+    return list();
+  }
+
+  /** Updates the node's listing, and completes when all that was changed is written. */
+  private Future<Void> list() {
+    own.put(NodeListing.key(keys.cluster(), id), this::listing);
+    return own.written();
+  }
+
+  private Buffer listing() {
+    String eventBus = info == null ? "" : info.host() + ":" + info.port();
+    return new NodeListing(keys.cluster(), id, eventBus, process, consumers.count())
+        .value()
+        .toBuffer();
+  }
+
+  /** As {@link ReadBarrier#pass}. */
+  Future<Void> catchUp() {
+    return barrier.pass();
+  }
+
+  // ---- Shared data
+
+  /** Any thread, once it has joined. */
+  StoredMap map(String name) {
+    return new StoredMap(loop, data, mapQueue, expiry, keys.map(name));
+  }
+
+  /** Any thread, once it has joined. */
+  StoredMap syncMap(String name) {
+    return new StoredMap(loop, data, mapQueue, expiry, keys.syncMap(name));
+  }
+
+  /** Any thread, once it has joined. */
+  io.balsa.client.Counter counter(String name) {
+    return data.counterAt(keys.counter(name));
+  }
+
+  Future<Lock> lock(String name, long timeoutMillis) {
+    return locks.acquire(name, keys.lock(name), timeoutMillis);
+  }
+}

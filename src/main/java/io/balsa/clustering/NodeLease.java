@@ -1,0 +1,50 @@
+package io.balsa.clustering;
+
+import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.recipe.StandingLease;
+import io.vertx.core.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The node's lease, and another whenever that is lost. Confined to the {@link PrivateLoop}. */
+final class NodeLease {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLease.class);
+
+  private final StandardClient client;
+  private final long ttlSeconds;
+  private final Runnable onLoss;
+  private volatile Future<StandingLease> current; // Null while there is none.
+
+  NodeLease(StandardClient client, long ttlSeconds, Runnable onLoss) {
+    this.client = client;
+    this.ttlSeconds = ttlSeconds;
+    this.onLoss = onLoss;
+  }
+
+  /** The lease that is not known to have ended; asks for one if there is none. */
+  Future<StandingLease> get() {
+    if (current == null || current.failed()) {
+      current =
+          client
+              .standingLease(ttlSeconds)
+              .onSuccess(lease -> lease.ended().onFailure(why -> lost(lease)));
+    }
+    return current;
+  }
+
+  /** The cluster has said that this lease is gone. */
+  void lost(StandingLease lease) {
+    if (current != null && current.result() == lease) {
+      LOG.warn("the node has lost its lease and its locks, registering again lease={}", lease.id());
+      current = null;
+      lease.revoke(); // Stops its renewals.
+      onLoss.run();
+    }
+  }
+
+  /** Any thread. */
+  boolean isFresh() {
+    Future<StandingLease> lease = current;
+    return lease != null && lease.succeeded() && lease.result().isFresh();
+  }
+}

@@ -1,0 +1,216 @@
+package io.balsa.clustering;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.DeleteOptions;
+import io.balsa.client.GetOptions;
+import io.balsa.client.KeyValue;
+import io.balsa.client.PutOptions;
+import io.balsa.client.PutResult;
+import io.balsa.client.RangeOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A map from bytes to bytes, whose entries are keys with one prefix. Confined to the {@link
+ * PrivateLoop}.
+ *
+ * <p>Leases count seconds and may end late. So an entry with a time to live begins with {@code
+ * expires:MILLIS:}, by the writer's wall clock, and is hidden once the reader's has passed that. A
+ * lease deletes it later.
+ */
+final class StoredMap {
+  /** The time to live of an entry that stays. */
+  static final long FOREVER = Long.MAX_VALUE;
+
+  // Longer ones would not fit a lease.
+  private static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(100 * 365);
+  private static final String EXPIRES = "expires:";
+  private static final int DIGITS_MAX = 18;
+  private static final int PAUSE_DOUBLINGS_MAX = 6;
+
+  /**
+   * What a conditional operation does with an entry.
+   *
+   * @param value the new value; null to remove the entry
+   */
+  record Decision<T>(boolean writes, Buffer value, T result) {
+    static <T> Decision<T> keep(T result) {
+      return new Decision<>(false, null, result);
+    }
+
+    static <T> Decision<T> set(Buffer value, T result) {
+      return new Decision<>(true, value, result);
+    }
+  }
+
+  private final PrivateLoop loop;
+  private final BalsaClient client;
+  private final MapQueue queue;
+  private final ExpiryLeases expiry;
+  private final Buffer prefix;
+
+  StoredMap(
+      PrivateLoop loop, BalsaClient client, MapQueue queue, ExpiryLeases expiry, String prefix) {
+    this.loop = loop;
+    this.client = client;
+    this.queue = queue;
+    this.expiry = expiry;
+    this.prefix = Buffer.buffer(prefix);
+  }
+
+  /** Completes with null if there is none. */
+  Future<Buffer> get(Buffer name) {
+    Buffer key = key(name);
+    return queue.read(key, () -> client.get(key, new GetOptions()).map(StoredMap::unexpired));
+  }
+
+  Future<Void> put(Buffer name, Buffer value, long ttlMillis) {
+    Buffer key = key(name);
+    return queue.write(key, () -> write(key, value, ttlMillis, new PutOptions()).mapEmpty());
+  }
+
+  /**
+   * Reads an entry, and changes it unless somebody else has; then it begins again.
+   *
+   * @param rule gets the value, or null; what it throws fails the operation, which changes nothing
+   */
+  <T> Future<T> update(Buffer name, long ttlMillis, Function<Buffer, Decision<T>> rule) {
+    Buffer key = key(name);
+    return queue.write(key, () -> update(key, ttlMillis, rule, System.nanoTime(), 0));
+  }
+
+  private <T> Future<T> update(
+      Buffer key,
+      long ttlMillis,
+      Function<Buffer, Decision<T>> rule,
+      long sinceNanos,
+      int conflicts) {
+    if (System.nanoTime() - sinceNanos > TimeUnit.MILLISECONDS.toNanos(MapQueue.WAIT_MILLIS_MAX)) {
+      return Future.failedFuture(
+          ClusterErrors.timeout("other nodes changed the entry first, " + conflicts + " times"));
+    }
+    Supplier<Future<T>> again =
+        () ->
+            loop.pause(1L << Math.min(conflicts, PAUSE_DOUBLINGS_MAX))
+                .compose(none -> update(key, ttlMillis, rule, sinceNanos, conflicts + 1));
+    return client
+        .get(key, new GetOptions())
+        .compose(
+            item -> {
+              Decision<T> decision = rule.apply(unexpired(item));
+              if (!decision.writes()) {
+                return Future.succeededFuture(decision.result());
+              }
+              long seen = item == null ? 0 : item.modRevision();
+              Future<?> written =
+                  decision.value() == null
+                      ? client.delete(key, new DeleteOptions().setIfModRevision(seen))
+                      : write(
+                          key,
+                          decision.value(),
+                          ttlMillis,
+                          new PutOptions().setIfModRevision(seen));
+              return written
+                  .map(done -> decision.result())
+                  .recover(
+                      failure ->
+                          ClusterErrors.is(failure, "precondition-failed")
+                              ? again.get()
+                              : Future.failedFuture(failure));
+            });
+  }
+
+  private Future<PutResult> write(Buffer key, Buffer value, long ttlMillis, PutOptions options) {
+    if (ttlMillis > TTL_MILLIS_MAX) {
+      return client.put(key, value, options);
+    }
+    // Once more if the lease is gone, as after a pause or a restore.
+    return writeExpiring(key, value, ttlMillis, options)
+        .recover(
+            failure ->
+                ClusterErrors.is(failure, "lease-not-found")
+                    ? writeExpiring(key, value, ttlMillis, options)
+                    : Future.failedFuture(failure));
+  }
+
+  private Future<PutResult> writeExpiring(
+      Buffer key, Buffer value, long ttlMillis, PutOptions options) {
+    Buffer expiring =
+        Buffer.buffer(EXPIRES + (System.currentTimeMillis() + ttlMillis) + ":").appendBuffer(value);
+    return expiry
+        .covering(ttlMillis)
+        .compose(
+            lease ->
+                client
+                    .put(key, expiring, new PutOptions(options).setLeaseId(lease))
+                    .onFailure(
+                        failure -> {
+                          if (ClusterErrors.is(failure, "lease-not-found")) {
+                            expiry.forget(lease);
+                          }
+                        }));
+  }
+
+  Future<Void> clear() {
+    return queue.write(prefix, () -> client.deletePrefix(prefix).mapEmpty());
+  }
+
+  /** Passes the name and value of each entry, all of one revision. What it throws ends that. */
+  Future<Void> forEach(BiConsumer<Buffer, Buffer> reader) {
+    return queue.read(prefix, () -> Future.future(done -> scan(reader, done)));
+  }
+
+  private void scan(BiConsumer<Buffer, Buffer> reader, Promise<Void> done) {
+    ReadStream<KeyValue> items =
+        client.scan(new RangeOptions().setPrefix(prefix).setLimit(RangeOptions.LIMIT_MAX));
+    items
+        .exceptionHandler(done::tryFail)
+        .endHandler(done::tryComplete)
+        .handler(
+            item -> {
+              try {
+                Buffer value = unexpired(item);
+                if (value != null) {
+                  reader.accept(item.key().getBuffer(prefix.length(), item.key().length()), value);
+                }
+              } catch (RuntimeException e) {
+                done.tryFail(e);
+                items.handler(null);
+              }
+            });
+  }
+
+  private Buffer key(Buffer name) {
+    return prefix.copy().appendBuffer(name);
+  }
+
+  /** The value without its time; null if there is no item or it has expired. */
+  private static Buffer unexpired(KeyValue item) {
+    if (item == null) {
+      return null;
+    }
+    Buffer value = item.value();
+    String head =
+        value.getString(
+            0, Math.min(value.length(), EXPIRES.length() + DIGITS_MAX + 1), "ISO-8859-1");
+    if (!head.startsWith(EXPIRES)) {
+      return value;
+    }
+    int end = head.indexOf(':', EXPIRES.length());
+    try {
+      long expiresMillis =
+          Long.parseLong(head, EXPIRES.length(), Math.max(end, EXPIRES.length()), 10);
+      return System.currentTimeMillis() >= expiresMillis
+          ? null
+          : value.getBuffer(end + 1, value.length());
+    } catch (NumberFormatException e) {
+      throw ClusterErrors.badValue("no time follows " + EXPIRES);
+    }
+  }
+}

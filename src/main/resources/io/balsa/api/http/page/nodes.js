@@ -1,0 +1,57 @@
+import { ask } from "./api.js";
+import { element, number, repeat, shortened, table } from "./elements.js";
+
+const POLL_MILLIS = 5000;
+const PREFIX = "balsa/vertx-nodes/";
+const NODES_MAX = 200;
+
+/** A card with the nodes of the Vert.x clusters that use this store; hidden while there are none. */
+export function nodesCard(signal) {
+  const card = element("div", { class: "card", hidden: true });
+  let isDenied = false;
+
+  repeat(POLL_MILLIS, signal, async () => {
+    if (isDenied) { // Each refusal would count as a failed request.
+      return;
+    }
+    try {
+      // From this member's own state, which needs no leader.
+      show(await ask(`/v1/kv?prefix=${PREFIX}&limit=${NODES_MAX}&consistency=serializable`, { signal }));
+    } catch (problem) {
+      isDenied = problem.status === 401 || problem.status === 403;
+      card.hidden = true;
+    }
+  });
+
+  function show({ items, count }) {
+    const rows = items.map(rowOf).filter(Boolean);
+    const more = count - items.length;
+    card.hidden = rows.length === 0;
+    card.replaceChildren(
+      element("h2", {}, "Vert.x nodes"),
+      table("Vert.x nodes", ["Cluster", "Node", "Event bus", "Consumers", "Process"], rows),
+      ...(more > 0 ? [element("p", { class: "quiet" }, `and ${number(more)} more`)] : []));
+  }
+
+  return card;
+}
+
+/** Null if the item has another form: anybody may have written it. */
+function rowOf({ key, value }) {
+  try {
+    const [, cluster, node] = key.slice(PREFIX.length).match(/^([^/]*)\/(.*)$/s);
+    const { eventBus, consumers, process } = JSON.parse(value);
+    if (typeof eventBus !== "string" || typeof process !== "string" || typeof consumers !== "number") {
+      return null;
+    }
+    return [
+      element("strong", { class: "name" }, cluster),
+      element("code", {}, shortened(node)),
+      element("code", {}, shortened(eventBus) || "–"),
+      consumers,
+      shortened(process),
+    ];
+  } catch {
+    return null;
+  }
+}

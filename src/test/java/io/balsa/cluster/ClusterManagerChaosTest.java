@@ -1,0 +1,152 @@
+package io.balsa.cluster;
+
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.balsa.cluster.SharedDataClients.Verdict;
+import io.balsa.kit.Seed;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A clustered Vert.x application in five JVMs, of which three run a member and two are clients. */
+@Tag("slow")
+class ClusterManagerChaosTest {
+  private static final int ROUNDS = Integer.getInteger("nodes.rounds", 1);
+  private static final int TTL_SECONDS = 5;
+  private static final Duration BEYOND_LEASE = Duration.ofSeconds(TTL_SECONDS + 4);
+  private static final Duration WITHIN_LEASE = Duration.ofSeconds(2);
+  private static final VertxNodes.Setup SETUP = new VertxNodes.Setup(3, TTL_SECONDS);
+
+  @RegisterExtension final Servers servers = new Servers();
+
+  @TempVertx private Vertx vertx;
+  private final Random random = Seed.random(ClusterManagerChaosTest.class);
+  private VertxNodes nodes;
+
+  @Test
+  void sharedDataStaysRightAndConsumersComeBackAfterKillsFreezesAndSplits() {
+    Optional<Network> network = Network.open(VertxNodes.SIZE);
+    assumeTrue(network.isPresent(), "splits need root and unshare --net");
+    start(network);
+    SharedDataClients clients = new SharedDataClients(vertx, nodes);
+    List<Map.Entry<String, Runnable>> faults =
+        new ArrayList<>(
+            List.of(
+                Map.entry("kill a member", () -> restart(member())),
+                Map.entry("kill a member and a client", () -> restart(member(), client())),
+                Map.entry("kill all members", () -> restart(0, 1, 2)),
+                Map.entry("freeze a member", () -> freeze(member(), BEYOND_LEASE, clients)),
+                Map.entry("freeze a client", () -> freeze(client(), BEYOND_LEASE, clients)),
+                Map.entry(
+                    "freeze a node briefly",
+                    () -> freeze(random.nextInt(VertxNodes.SIZE), WITHIN_LEASE, clients)),
+                Map.entry("split off n1 and a client", () -> split(0, client())),
+                Map.entry("split off n2", () -> split(1)),
+                Map.entry("split off n3 and both clients", () -> split(2, 3, 4)),
+                Map.entry("split the clients from the members", () -> split(3, 4))));
+
+    for (int round = 0; round < ROUNDS; round++) {
+      Collections.shuffle(faults, random);
+      for (Map.Entry<String, Runnable> fault : faults) {
+        clients.awaitProgress();
+        System.out.println(fault.getKey());
+        fault.getValue().run();
+        nodes.awaitAll();
+        assertThat(nodes.unreachable(VertxNodes.names(), VertxNodes.LIMIT))
+            .as("after: " + fault.getKey())
+            .isZero();
+      }
+    }
+
+    clients.awaitProgress();
+    Verdict verdict = clients.stop();
+    System.out.println(verdict);
+    assertThat(verdict)
+        .isEqualTo(new Verdict(verdict.increments(), 0, 0, verdict.keys(), 0, verdict.holds(), 0));
+  }
+
+  @Test
+  void aRollingRestartLosesNoRepeatedRequestAndSessionsSurviveARestartOfAll() {
+    start(Optional.empty());
+    String cookie = nodes.openSession(0);
+    assertThat(nodes.visit(4, cookie)).isEqualTo(2);
+
+    BusRequests.Tally requests = BusRequests.duringRollingRestart(vertx, nodes);
+    System.out.println(requests.sent() + " requests during the rolling restart");
+    assertThat(requests.lost()).isZero();
+
+    nodes.killAll();
+    nodes.startAll();
+    assertThat(nodes.visit(2, cookie)).isEqualTo(3);
+  }
+
+  @Test
+  void aHundredThousandConsumersAreSeenAndGoWithTheirNode() {
+    start(Optional.empty());
+    String consumers = "?prefix=socket&count=100000";
+
+    nodes.call(4, "/register" + consumers);
+    assertThat(nodes.call(0, "/registered" + consumers)).isEqualTo(100);
+    assertThat(nodes.call(3, "/request?address=socket99999&millis=10000&tries=1"))
+        .isEqualTo("here");
+
+    nodes.kill(4);
+    for (int node : List.of(0, 3)) {
+      until("they are gone", () -> nodes.call(node, "/registered" + consumers).equals(0));
+    }
+  }
+
+  private void start(Optional<Network> network) {
+    nodes = servers.closeLater(new VertxNodes(vertx, servers.directory(), SETUP, network));
+    nodes.startAll();
+  }
+
+  private int member() {
+    return random.nextInt(SETUP.members());
+  }
+
+  private int client() {
+    return SETUP.members() + random.nextInt(VertxNodes.SIZE - SETUP.members());
+  }
+
+  private void restart(int... killed) {
+    IntStream.of(killed).forEach(nodes::kill);
+    nodes.launchAll();
+  }
+
+  private void freeze(int node, Duration time, SharedDataClients clients) {
+    long since = System.nanoTime();
+    nodes.freeze(node);
+    await(vertx.timer(time.toMillis()));
+    nodes.thaw(node);
+    if (time.toSeconds() >= TTL_SECONDS) {
+      clients.excuse(node, since, System.nanoTime());
+    }
+  }
+
+  /** One of the side registers a consumer meanwhile. */
+  private void split(Integer... side) {
+    String late = "late" + random.nextLong();
+    nodes.split(Set.of(side));
+    nodes.ask(side[0], "/consume?address=" + late);
+    await(vertx.timer(BEYOND_LEASE.toMillis()));
+    nodes.heal();
+    assertThat(nodes.unreachable(List.of(late), VertxNodes.LIMIT))
+        .as("the consumer of the split")
+        .isZero();
+  }
+}

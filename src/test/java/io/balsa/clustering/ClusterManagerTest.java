@@ -1,0 +1,362 @@
+package io.balsa.clustering;
+
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.never;
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.BalsaOptions;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.Change;
+import io.balsa.client.Operation;
+import io.balsa.client.RefusedException;
+import io.balsa.client.Txn;
+import io.balsa.client.WatchEvent;
+import io.balsa.client.WatchOptions;
+import io.balsa.clustering.TestNodes.TestNode;
+import io.balsa.kit.Await;
+import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Ports;
+import io.balsa.kit.TempMember;
+import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
+import io.balsa.kit.TestUsers;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.VertxServiceProvider;
+import io.vertx.core.spi.cluster.NodeListener;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterManagerTest {
+  @TempMember(small = true)
+  private static TestMember member;
+
+  @TempVertx private static Vertx vertx;
+  @RegisterExtension final TestNodes nodes = new TestNodes();
+
+  @Test
+  void isNeverPickedFromTheClassPath() {
+    assertThat(
+            ServiceLoader.load(VertxServiceProvider.class).stream()
+                .map(each -> each.type().getName()))
+        .isNotEmpty()
+        .noneMatch(name -> name.startsWith("io.balsa"));
+  }
+
+  @Test
+  void findsAConsumerAsSoonAsItIsRegisteredAndWritesNothingForMessages() {
+    TestNode a = nodes.client(member.url());
+    TestNode b = nodes.client(member.url());
+    for (int i = 0; i < 100; i++) {
+      String address = "a/" + i + " \u00e4";
+      Future<String> reply = a.consume(address).completion().compose(none -> b.request(address));
+      assertThat(await(reply)).isEqualTo(a.id());
+    }
+    long before = revision();
+
+    await(b.request("a/7 \u00e4"));
+    assertThat(failure(b.request("nobody"))).hasMessageContaining("No handlers");
+    await(
+        a.vertx().eventBus().localConsumer("local", message -> message.reply("here")).completion());
+    assertThat(await(a.request("local"))).isEqualTo("here");
+    assertThat(b.consumers("local")).isZero();
+
+    assertThat(revision()).isEqualTo(before);
+  }
+
+  @Test
+  void aSilentNodeLosesConsumersAndLocksInOneRevisionAndComesBack() {
+    FaultyProxy proxy = FaultyProxy.start(vertx, member.port());
+    TestNode silent = nodes.client(proxy.url(), nodes.options().setTtlSeconds(2));
+    TestNode other = nodes.client(member.url());
+    List<String> events = events(other);
+    await(
+        Future.all(
+            IntStream.range(0, 200)
+                .mapToObj(i -> silent.consume("work" + i).completion())
+                .toList()));
+    await(silent.lock("job", 0));
+    await(other.request("work0"));
+    Promise<WatchEvent> first = Promise.promise();
+    await(member.client().watch(WatchOptions.ofPrefix("balsa/vertx/" + nodes.keys().cluster())))
+        .handler(first::tryComplete);
+
+    proxy.freeze();
+
+    assertThat(await(first.future()).changes())
+        .allMatch(Change::isDelete)
+        .extracting(
+            change ->
+                change.key().toString().replaceFirst(".*/(consumers|marks|nodes|locks)/.*", "$1"))
+        .containsExactlyInAnyOrder(
+            "consumers", "consumers", "consumers", "consumers", "marks", "nodes", "locks");
+    await(other.lock("job", 0));
+    until("its consumers are gone", () -> other.consumers("work199") == 0);
+    assertThat(failure(other.request("work0"))).hasMessageContaining("No handlers");
+    assertThat(silent.manager().isConnected()).isFalse();
+    assertThat(await(silent.request("work5"))).as("its own consumer").isEqualTo(silent.id());
+
+    proxy.thaw();
+
+    until("it is back", () -> events.size() == 2 && other.consumers("work199") == 1);
+    assertThat(events).containsExactly("left " + silent.id() + " 1", "added " + silent.id() + " 2");
+    until("it is connected", silent.manager()::isConnected);
+    assertThat(await(other.request("work0"))).isEqualTo(silent.id());
+    await(silent.lock("next", 0));
+  }
+
+  @Test
+  void withoutAMajorityRoutesMessagesRefusesTheRestAndKeepsItsLocks(@TempDir Path directory) {
+    BalsaOptions options = TestMember.small(directory);
+    TestMember only = TestMember.start(vertx, options);
+    TestNode a = nodes.client(only.url(), nodes.options().setTtlSeconds(2));
+    TestNode b = nodes.client(only.url(), nodes.options().setTtlSeconds(2));
+    List<String> events = events(b);
+    await(a.consume("work").completion());
+    until(() -> b.consumers("work") == 1);
+    Lock held = await(a.lock("job", 0));
+
+    only.stop();
+
+    List<Future<?>> refused =
+        List.of(
+            b.map("m").put("k", "v"),
+            b.map("m").get("k"),
+            b.lock("other", 0),
+            b.vertx().sharedData().getCounter("c").compose(Counter::incrementAndGet));
+    a.consume("late");
+    assertThat(await(b.request("work"))).isEqualTo(a.id());
+    refused.forEach(call -> assertThat(failure(call)).isInstanceOf(RefusedException.class));
+    assertThat(a.manager().isConnected()).isFalse();
+
+    TestMember.start(vertx, options);
+
+    until("the late consumer is registered", () -> b.consumers("late") == 1);
+    never(
+        "the lock is free",
+        Duration.ofMillis(2_500),
+        () -> await(b.lock("job", 0).map(true).otherwise(false)));
+    assertThat(events).isEmpty();
+    assertThat(await(b.map("m").size())).isZero();
+    held.release();
+    await(b.lock("job", 10_000));
+    await(b.lock("other", 10_000));
+    await(a.vertx().close());
+    await(b.vertx().close());
+  }
+
+  @Test
+  void writesItsKeysAgainWhenSomebodyDeletesThemAndIgnoresForeignOnes() {
+    TestNode a = nodes.client(member.url());
+    TestNode b = nodes.client(member.url());
+    await(a.consume("work").completion());
+    await(member.client().put(nodes.keys().consumers("stranger") + "0", "{\"x\":"));
+
+    for (String prefix : List.of(nodes.keys().consumers(a.id()), nodes.keys().live())) {
+      await(member.client().deletePrefix(Buffer.buffer(prefix)));
+
+      until(
+          "it is written again",
+          () -> await(member.client().get(nodes.keys().consumers(a.id()) + "0")) != null);
+      until("it is seen", () -> b.consumers("work") == 1 && b.manager().getNodes().size() == 2);
+    }
+    assertThat(await(b.request("work"))).isEqualTo(a.id());
+  }
+
+  @Test
+  void listenersSeeTheNodesOfTheirEvent() {
+    TestNode a = nodes.client(member.url());
+    List<Integer> sizes = new CopyOnWriteArrayList<>();
+    Promise<Void> gate = Promise.promise();
+    a.manager()
+        .nodeListener(
+            listener(
+                event -> {
+                  await(gate.future());
+                  sizes.add(a.manager().getNodes().size());
+                }));
+
+    TestNode b = nodes.client(member.url());
+    nodes.client(member.url());
+    await(b.vertx().close());
+    until(() -> !a.manager().getNodes().contains(b.id()));
+    gate.complete();
+
+    until(() -> sizes.size() == 3);
+    assertThat(sizes).containsExactly(2, 3, 2);
+  }
+
+  @Test
+  void keepsTheHaEntryOfADeadNodeOnlyWhileAnotherNodeLives() {
+    TestNode a = nodes.client(member.url());
+    TestNode b = nodes.client(member.url());
+    assertThat(a.manager().getSyncMap("ha").put("a", "verticles")).isNull();
+    await(a.vertx().close());
+    TestNode c = nodes.client(member.url());
+    assertThat(c.manager().getSyncMap("ha")).containsExactly(Map.entry("a", "verticles"));
+
+    await(b.vertx().close());
+    await(c.vertx().close());
+
+    assertThat(nodes.client(member.url()).manager().getSyncMap("ha")).isEmpty();
+  }
+
+  @Test
+  void clustersOfOtherNamesShareNothing() {
+    TestNode a = nodes.client(member.url());
+    TestNode stranger =
+        nodes.client(member.url(), nodes.options().setClusterName(nodes.keys().cluster() + "2"));
+    await(a.consume("work").completion());
+    await(a.map("m").put("k", "v"));
+    await(a.lock("job", 0));
+
+    assertThat(stranger.manager().getNodes()).containsExactly(stranger.id());
+    assertThat(stranger.consumers("work")).isZero();
+    assertThat(await(stranger.map("m").get("k"))).isNull();
+    await(stranger.lock("job", 0));
+  }
+
+  @Test
+  void aUserNeedsOnePrefixForManyConsumersAndIsRefusedWithoutIt(@TempDir Path directory) {
+    TestMember guarded = TestMember.start(vertx, TestMember.small(directory));
+    TestUsers users = new TestUsers(guarded.url()).enable();
+    BalsaClientOptions login =
+        TestNodes.clientOf(guarded.url())
+            .setUser("u")
+            .setPassword("upw")
+            .setRequestTimeoutMillis(10_000);
+    assertThat(failure(nodes.start(BalsaClusterManager.client(login))))
+        .isInstanceOfSatisfying(
+            RefusedException.class, denied -> assertThat(denied.status()).isEqualTo(403));
+
+    users.post(
+        users.token("root"),
+        "auth/role/grant",
+        "{'name':'r','perm':{'permType':'READWRITE','key':'%s','range_end':'%s'}}"
+            .formatted(base64("balsa/vertx"), base64("balsa/verty")));
+    TestNode a = await(nodes.start(BalsaClusterManager.client(login)));
+    TestNode b = await(nodes.start(BalsaClusterManager.client(login)));
+
+    await(
+        Future.all(
+            IntStream.range(0, 10_000)
+                .mapToObj(i -> a.consume("socket" + i).completion())
+                .toList()));
+    assertThat(await(b.request("socket9999"))).isEqualTo(a.id());
+    await(a.lock("job", 0));
+    await(a.map("m").put("k", "v", 60_000));
+    await(a.vertx().close());
+    until("they are gone", () -> b.consumers("socket0") + b.consumers("socket9999") == 0);
+    await(b.vertx().close());
+  }
+
+  @Test
+  void saysWhyItCannotJoin(@TempDir Path directory) {
+    BalsaClientOptions nowhere = TestNodes.clientOf(Ports.freeUrl()).setRequestTimeoutMillis(100);
+    assertThat(
+            failure(
+                nodes.start(
+                    BalsaClusterManager.client(
+                        nowhere, new BalsaClusterOptions().setJoinTimeoutMillis(1_000)))))
+        .hasMessageContainingAll(
+            "cannot join cluster default within 1000 ms", nowhere.getEndpoints().get(0));
+    assertThat(failure(nodes.start(BalsaClusterManager.client(TestNodes.clientOf("ftp://x")))))
+        .hasMessageContaining("endpoints: found 'ftp://x'");
+    assertThat(
+            failure(
+                nodes.start(
+                    BalsaClusterManager.member(TestMember.options(directory).setName("a b")))))
+        .hasMessageContaining("a b");
+  }
+
+  @Test
+  void refusesWrongOptionsAndAnAddressThatIsTooLong() {
+    BalsaClusterOptions options = new BalsaClusterOptions();
+    assertThatThrownBy(() -> options.setClusterName("a/b")).hasMessageContaining("found 'a/b'");
+    assertThatThrownBy(() -> options.setTtlSeconds(0)).hasMessageContaining("found 0");
+    assertThatThrownBy(() -> options.setJoinTimeoutMillis(0)).hasMessageContaining("found 0");
+    assertThatThrownBy(() -> options.allowClasses("com.example.*", "*"))
+        .hasMessageContaining("found '*'");
+    assertThat(options.getAllowedClasses()).isEmpty();
+
+    TestNode a = nodes.client(member.url());
+    assertThat(failure(a.consume("x".repeat(4_097)).completion()))
+        .hasMessage("address: found 4097 characters, expected at most 4096");
+    await(
+        Future.all(
+            IntStream.range(0, 100)
+                .mapToObj(i -> a.consume(i + "\u20ac".repeat(4_094)).completion())
+                .toList()));
+  }
+
+  @Test
+  void nodesThatAreMembersFormAClusterAndKeepTheirDataOverARestart(@TempDir Path directory) {
+    List<BalsaOptions> members = TestMember.cluster(3, directory, TestMember::small);
+    List<TestNode> first = startMembers(members);
+    await(first.get(0).consume("work").completion());
+    assertThat(await(first.get(2).request("work"))).isEqualTo(first.get(0).id());
+    await(first.get(1).map("m").put("k", "v", 600_000));
+    await(first.get(0).vertx().close());
+    until("it has left", () -> first.get(2).manager().getNodes().size() == 2);
+    await(Future.all(first.stream().map(node -> node.vertx().close()).toList()));
+
+    assertThat(await(startMembers(members).get(0).map("m").get("k"))).isEqualTo("v");
+  }
+
+  private List<TestNode> startMembers(List<BalsaOptions> members) {
+    List<Future<TestNode>> starts =
+        members.stream()
+            .map(each -> nodes.start(BalsaClusterManager.member(each, nodes.options())))
+            .toList();
+    return starts.stream().map(Await::await).toList();
+  }
+
+  private static long revision() {
+    return await(member.client().txn(new Txn().then(Operation.get("k")))).revision();
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** What its listener is told from now on, each with the number of nodes. */
+  private static List<String> events(TestNode node) {
+    List<String> events = new CopyOnWriteArrayList<>();
+    node.manager()
+        .nodeListener(
+            listener(event -> events.add(event + " " + node.manager().getNodes().size())));
+    return events;
+  }
+
+  private static NodeListener listener(Consumer<String> events) {
+    return new NodeListener() {
+      @Override
+      public void nodeAdded(String id) {
+        events.accept("added " + id);
+      }
+
+      @Override
+      public void nodeLeft(String id) {
+        events.accept("left " + id);
+      }
+    };
+  }
+}

@@ -1,0 +1,97 @@
+package io.balsa.clustering;
+
+import static io.balsa.kit.Await.await;
+
+import io.balsa.client.BalsaClientOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** Starts clustered Vert.x instances in one Vert.x cluster, and closes them after the test. */
+final class TestNodes implements AfterEachCallback {
+  /** Short, so that calls fail soon without a majority. */
+  static final long REQUEST_MILLIS = 2_000;
+
+  record TestNode(Vertx vertx, BalsaClusterManager manager) {
+    String id() {
+      return manager.getNodeId();
+    }
+
+    <K, V> AsyncMap<K, V> map(String name) {
+      return await(vertx.sharedData().getAsyncMap(name));
+    }
+
+    Future<Lock> lock(String name, long timeoutMillis) {
+      return vertx.sharedData().getLockWithTimeout(name, timeoutMillis);
+    }
+
+    /** Registers a consumer that replies with this node's id. */
+    MessageConsumer<String> consume(String address) {
+      return vertx.eventBus().consumer(address, message -> message.reply(id()));
+    }
+
+    /** The id of the node that replies. */
+    Future<String> request(String address) {
+      return vertx.eventBus().<String>request(address, "who").map(Message::body);
+    }
+
+    /** How many consumers its manager finds. */
+    int consumers(String address) {
+      return await(
+              Future.<List<RegistrationInfo>>future(
+                  done -> manager.getRegistrations(address, done)))
+          .size();
+    }
+  }
+
+  private final String name = "c" + UUID.randomUUID();
+  private final List<Vertx> started = new CopyOnWriteArrayList<>();
+
+  BalsaClusterOptions options() {
+    return new BalsaClusterOptions().setClusterName(name);
+  }
+
+  ClusterKeys keys() {
+    return new ClusterKeys(name);
+  }
+
+  static BalsaClientOptions clientOf(String url) {
+    return new BalsaClientOptions()
+        .setEndpoints(List.of(url))
+        .setRequestTimeoutMillis(REQUEST_MILLIS);
+  }
+
+  TestNode client(String url) {
+    return client(url, options());
+  }
+
+  TestNode client(String url, BalsaClusterOptions options) {
+    return await(start(BalsaClusterManager.client(clientOf(url), options)));
+  }
+
+  Future<TestNode> start(BalsaClusterManager manager) {
+    VertxOptions options = new VertxOptions().setEventLoopPoolSize(2);
+    options.getEventBusOptions().setHost("127.0.0.1");
+    return Vertx.builder()
+        .with(options)
+        .withClusterManager(manager)
+        .buildClustered()
+        .onSuccess(started::add)
+        .map(vertx -> new TestNode(vertx, manager));
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    await(Future.join(started.stream().map(Vertx::close).toList()));
+  }
+}
