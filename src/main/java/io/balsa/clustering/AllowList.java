@@ -2,6 +2,7 @@ package io.balsa.clustering;
 
 import io.balsa.client.RefusedException;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The classes that may be read from maps, by name. It is asked before a class is loaded. */
@@ -18,6 +19,15 @@ record AllowList(List<String> patterns) {
               + "|java\\.util\\.(UUID|Date|CollSer|ArrayList|LinkedList|(Linked)?Hash(Map|Set)|Tree(Map|Set))"
               + "|java\\.util\\.(Arrays\\$ArrayList|Collections\\$(Empty|Singleton|Unmodifiable)"
               + "(Collection|List|RandomAccessList|Set|Map))");
+  // A web session, and what Vert.x itself puts into one.
+  private static final Set<String> OF_SESSIONS =
+      Set.of(
+          "io.vertx.ext.web.sstore.impl.SharedDataSessionImpl",
+          "io.vertx.ext.web.handler.impl.UserHolder",
+          "io.vertx.ext.auth.impl.UserImpl",
+          "io.vertx.core.buffer.impl.BufferImpl",
+          "io.vertx.core.json.JsonObject",
+          "io.vertx.core.json.JsonArray");
   private static final Pattern PRIMITIVE_ARRAY = Pattern.compile("\\[+[ZBCSIJFD]");
 
   /**
@@ -43,6 +53,7 @@ record AllowList(List<String> patterns) {
     String element = name.replaceFirst("^\\[+L(.*);$", "$1");
     if (!PRIMITIVE_ARRAY.matcher(name).matches()
         && !BUILT_IN.matcher(element).matches()
+        && !OF_SESSIONS.contains(element)
         && patterns.stream().noneMatch(pattern -> matches(pattern, element))) {
       throw ClusterErrors.classNotAllowed(element);
     }

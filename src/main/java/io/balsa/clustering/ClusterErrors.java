@@ -41,7 +41,9 @@ final class ClusterErrors {
 
   static RefusedException badValue(String reason) {
     return new RefusedException(
-        CONFLICT, "bad-value", "a stored key or value does not decode: " + ForeignText.of(reason));
+        CONFLICT,
+        "bad-value",
+        "a key or value of a map does not decode: " + ForeignText.of(reason));
   }
 
   static RefusedException unknownNode(String id) {

@@ -8,16 +8,15 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 
-/** Java serialization of the classes on an allow list, in both directions. */
+/** Java serialization that reads only the classes on an allow list. */
 record JavaSerialization(AllowList allowed, ClassLoader loader) {
   private static final int DEPTH_MAX = 200;
   // A hash table's array has more slots than its stream has bytes, but not many times more.
   private static final int ARRAY_SLOTS_PER_BYTE = 8;
 
-  /** Refuses what {@link #read} would, so that the writer hears of it. */
-  byte[] write(Object value) {
+  static byte[] write(Object value) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (ObjectOutputStream out = new CheckedOutput(bytes)) {
+    try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
       out.writeObject(value);
     } catch (IOException e) {
       throw ClusterErrors.invalid("cannot serialize a " + value.getClass().getName() + ": " + e);
@@ -36,22 +35,6 @@ record JavaSerialization(AllowList allowed, ClassLoader loader) {
       // Setting a filter replaces that of the JVM, which must still apply.
       in.setObjectInputFilter(ObjectInputFilter.merge(limits, in.getObjectInputFilter()));
       return in.readObject();
-    }
-  }
-
-  private final class CheckedOutput extends ObjectOutputStream {
-    CheckedOutput(ByteArrayOutputStream bytes) throws IOException {
-      super(bytes);
-    }
-
-    @Override
-    protected void annotateClass(Class<?> type) {
-      allowed.require(type.getName());
-    }
-
-    @Override
-    protected void annotateProxyClass(Class<?> type) {
-      throw ClusterErrors.invalid("a dynamic proxy cannot be stored in a map");
     }
   }
 

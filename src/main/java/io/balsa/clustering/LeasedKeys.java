@@ -97,6 +97,11 @@ final class LeasedKeys {
     return stall != null;
   }
 
+  /** Why the last attempt to write failed. */
+  String lastFailure() {
+    return lastFailure;
+  }
+
   /** Writes all keys again. */
   void rewrite() {
     wanted.keySet().forEach(this::touch);

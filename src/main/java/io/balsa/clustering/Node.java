@@ -4,6 +4,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.Condition;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
+import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.recipe.ProcessName;
 import io.balsa.client.recipe.StandardClient;
@@ -153,13 +154,17 @@ final class Node {
   private Future<Void> register() {
     whyNotJoined = "its registration was not confirmed";
     new ClusterMirror(loop, connection.client(), keys, this::changed).start();
+    // The write is repeated after a timeout. Anything else, such as a missing permission, is final.
     return publish(null)
         .recover(
             failure ->
-                failure instanceof BalsaException late
-                        && late.kind().equals("timeout") // It goes on.
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(failure));
+                failure instanceof BalsaException stall && !stall.kind().equals("timeout")
+                    ? Future.failedFuture(
+                        new RefusedException(
+                            stall.status(),
+                            stall.kind(),
+                            "cannot join cluster " + keys.cluster() + ": " + own.lastFailure()))
+                    : Future.succeededFuture());
   }
 
   /** Passes a change of the live keys to the part that it concerns. */

@@ -8,7 +8,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.ClusterSerializable;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeSet;
@@ -87,13 +86,18 @@ record ValueCodec(AllowList allowed, ClassLoader loader) {
     if (type == JsonObject.class || type == JsonArray.class) {
       return encodeJson(value);
     }
+    Buffer bytes = encodeClass(value);
+    decode(bytes); // Refuses the writer what its readers would be refused.
+    return bytes;
+  }
+
+  private static Buffer encodeClass(Object value) {
     if (value instanceof ClusterSerializable serializable) {
-      allowed.require(type.getName());
       Buffer content = Buffer.buffer();
       serializable.writeToBuffer(content);
-      return tagged("cluster:" + type.getName(), content);
+      return tagged("cluster:" + value.getClass().getName(), content);
     }
-    return tagged("java", Buffer.buffer(new JavaSerialization(allowed, loader).write(value)));
+    return tagged("java", Buffer.buffer(JavaSerialization.write(value)));
   }
 
   private static Buffer encodeJson(Object json) {
@@ -129,7 +133,9 @@ record ValueCodec(AllowList allowed, ClassLoader loader) {
         | RuntimeException
         | LinkageError
         | StackOverflowError e) {
-      throw ClusterErrors.badValue(e.toString());
+      throw e.getCause() instanceof RefusedException wrapped
+          ? wrapped
+          : ClusterErrors.badValue(e.toString());
     }
   }
 
@@ -149,22 +155,14 @@ record ValueCodec(AllowList allowed, ClassLoader loader) {
       case "bytes" -> content.getBytes();
       case "object" -> new JsonObject(content);
       case "array" -> new JsonArray(content);
-      case "cluster" -> decodeClusterSerializable(Tagged.of(content));
+      case "cluster" -> decodeClass(Tagged.of(content));
       case "java" -> new JavaSerialization(allowed, loader).read(content.getBytes());
       default -> throw ClusterErrors.badValue("it has no known tag");
     };
   }
 
-  private Object decodeClusterSerializable(Tagged value) throws ReflectiveOperationException {
-    allowed.require(value.tag());
-    Constructor<? extends ClusterSerializable> constructor =
-        Class.forName(value.tag(), false, loader)
-            .asSubclass(ClusterSerializable.class)
-            .getDeclaredConstructor();
-    constructor.trySetAccessible();
-    ClusterSerializable decoded = constructor.newInstance();
-    decoded.readFromBuffer(0, value.content());
-    return decoded;
+  private Object decodeClass(Tagged value) throws ReflectiveOperationException {
+    return new ClusterSerialization(allowed, loader).read(value.tag(), value.content());
   }
 
   private record Tagged(String tag, Buffer content) {

@@ -72,8 +72,7 @@ final class VertxNodeProgram {
   }
 
   private static ClusterManager balsa(JsonObject settings) {
-    BalsaClusterOptions options =
-        new BalsaClusterOptions().allowClasses("io.vertx.ext.web.sstore.*");
+    BalsaClusterOptions options = new BalsaClusterOptions();
     options.setTtlSeconds(settings.getLong("timeoutSeconds", options.getTtlSeconds()));
     return settings.containsKey("member")
         ? BalsaClusterManager.member(new BalsaOptions(settings.getJsonObject("member")), options)

@@ -149,6 +149,8 @@ final class VertxNodes implements AutoCloseable {
     arguments.addAll(
         List.of(
             "-Xmx768m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + home));
+    // With less, as on two cores, Hazelcast starts a thread for every callback.
+    arguments.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
     arguments.addAll(List.of(VertxNodeProgram.class.getName(), settings.get(node).encode()));
     ProcessBuilder java = Subprocess.java(arguments.toArray(String[]::new));
     java.command().addAll(0, places.get(node).entrance());

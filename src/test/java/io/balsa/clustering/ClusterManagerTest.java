@@ -34,6 +34,7 @@ import io.vertx.core.spi.cluster.NodeListener;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -247,11 +249,11 @@ class ClusterManagerTest {
         .isInstanceOfSatisfying(
             RefusedException.class, denied -> assertThat(denied.status()).isEqualTo(403));
 
-    users.post(
-        users.token("root"),
-        "auth/role/grant",
-        "{'name':'r','perm':{'permType':'READWRITE','key':'%s','range_end':'%s'}}"
-            .formatted(base64("balsa/vertx"), base64("balsa/verty")));
+    grant(users, "READ");
+    assertThat(failure(nodes.start(BalsaClusterManager.client(login))))
+        .hasMessageContainingAll("cannot join cluster default", "permission denied");
+
+    grant(users, "READWRITE");
     TestNode a = await(nodes.start(BalsaClusterManager.client(login)));
     TestNode b = await(nodes.start(BalsaClusterManager.client(login)));
 
@@ -321,6 +323,29 @@ class ClusterManagerTest {
     assertThat(await(startMembers(members).get(0).map("m").get("k"))).isEqualTo("v");
   }
 
+  @Test
+  @Tag("slow")
+  void membersFindEachOtherThroughHazelcast(@TempDir Path directory) {
+    List<String> names = List.of("n1", "n2");
+    List<Integer> ports = List.of(Ports.free(), Ports.free());
+    List<BalsaOptions> members = new ArrayList<>();
+    for (int i = 0; i < names.size(); i++) {
+      members.add(
+          TestMember.options(directory.resolve(names.get(i)))
+              .setName(names.get(i))
+              .setDiscovery("hazelcast")
+              .setFounders(names)
+              .setHazelcastJoin("tcp-ip")
+              .setHazelcastPort(ports.get(i))
+              .setHazelcastMembers(ports.stream().map(port -> "127.0.0.1:" + port).toList()));
+    }
+
+    List<TestNode> started = startMembers(members);
+
+    await(started.get(0).consume("work").completion());
+    assertThat(await(started.get(1).request("work"))).isEqualTo(started.get(0).id());
+  }
+
   private List<TestNode> startMembers(List<BalsaOptions> members) {
     List<Future<TestNode>> starts =
         members.stream()
@@ -331,6 +356,14 @@ class ClusterManagerTest {
 
   private static long revision() {
     return await(member.client().txn(new Txn().then(Operation.get("k")))).revision();
+  }
+
+  private static void grant(TestUsers users, String access) {
+    users.post(
+        users.token("root"),
+        "auth/role/grant",
+        "{'name':'r','perm':{'permType':'%s','key':'%s','range_end':'%s'}}"
+            .formatted(access, base64("balsa/vertx"), base64("balsa/verty")));
   }
 
   private static String base64(String text) {

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.RefusedException;
 import io.balsa.kit.Seed;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.ClusterSerializable;
+import io.vertx.ext.auth.prng.VertxContextPRNG;
+import io.vertx.ext.web.Session;
+import io.vertx.ext.web.sstore.impl.SharedDataSessionImpl;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -34,13 +39,15 @@ class ValueCodecTest {
   private static final String OWN = ValueCodecTest.class.getName() + "$";
   private static final AtomicInteger initialized = new AtomicInteger();
 
+  @TempVertx private static Vertx vertx;
+
   private final Random random = Seed.random(ValueCodecTest.class);
   private final ValueCodec strict = codec();
   private final ValueCodec lenient = codec(OWN + "*");
 
   record Order(String item, List<Object> more) implements Serializable {}
 
-  static final class Packed implements ClusterSerializable {
+  public static final class Packed implements ClusterSerializable {
     private int number;
 
     @Override
@@ -200,6 +207,22 @@ class ValueCodecTest {
     assertThatThrownBy(() -> strict.decode(lenient.encode(packed)))
         .hasMessageContaining("Packed is not allowed");
     assertThatThrownBy(() -> strict.encode(packed)).hasMessageContaining("Packed is not allowed");
+  }
+
+  @Test
+  void takesAWebSessionButChecksTheClassesInIt() {
+    Session session = new SharedDataSessionImpl(VertxContextPRNG.current(vertx), 60_000, 16);
+    session
+        .put("json", JsonObject.of("a", 1))
+        .put("array", JsonArray.of(1))
+        .put("buffer", Buffer.buffer("b"));
+    assertThat(((Session) strict.decode(strict.encode(session))).data()).isEqualTo(session.data());
+
+    Buffer bytes = lenient.encode(session.put("own", new Packed()));
+
+    assertThatThrownBy(() -> strict.decode(bytes))
+        .hasMessageStartingWith("class " + OWN + "Packed is not allowed");
+    assertThatThrownBy(() -> strict.encode(session)).hasMessageContaining("Packed is not allowed");
   }
 
   @Test

@@ -28,7 +28,7 @@ final class ClusteredApplication {
             new BalsaClientOptions().setEndpoints(clientUrls),
             new BalsaClusterOptions()
                 .setClusterName("shop")
-                .allowClasses("com.example.shop.model.*", "io.vertx.ext.web.sstore.*"));
+                .allowClasses("com.example.shop.model.*"));
     return manager;
   }
 

@@ -8,9 +8,12 @@ import io.balsa.clustering.BalsaClusterManager;
 import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TestMember;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.ext.auth.User;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.handler.BasicAuthHandler;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,19 +44,24 @@ class ClusteredApplicationTest {
     Vertx vertx = await(ClusteredApplication.start(options, manager));
     nodes.add(vertx);
     Router router = ClusteredApplication.router(vertx, manager);
-    router.get("/").handler(call -> call.end(call.session().put("cart", "tea").id()));
+    router
+        .get("/login")
+        .handler(
+            BasicAuthHandler.create(credentials -> Future.succeededFuture(User.fromName("ada"))))
+        .handler(call -> call.end(call.session().id()));
+    router.get("/user").handler(call -> call.end(call.user().subject()));
     String url =
         "http://127.0.0.1:"
             + await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"))
                 .actualPort();
 
     assertThat(Http.send("GET", url + "/ready", "").statusCode()).isEqualTo(200);
-    String key =
-        "/v1/kv/balsa/vertx/shop/maps/vertx-web.sessions/string:"
-            + Http.send("GET", url + "/", "").body();
+    String session = Http.send("GET", url + "/login", "", "Authorization", "Basic YTpi").body();
 
+    String key = "/v1/kv/balsa/vertx/shop/maps/vertx-web.sessions/string:" + session;
     until(
-        "the session is stored",
-        () -> Http.send("GET", urls.get(0) + key, "").body().endsWith("tea"));
+        "the session is stored", () -> Http.send("GET", urls.get(0) + key, "").statusCode() == 200);
+    assertThat(Http.send("GET", url + "/user", "", "Cookie", "vertx-web.session=" + session).body())
+        .isEqualTo("ada");
   }
 }

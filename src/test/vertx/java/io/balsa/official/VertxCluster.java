@@ -53,9 +53,7 @@ record VertxCluster(String name, String endpoints) {
   ClusterManager manager() {
     return BalsaClusterManager.client(
         new BalsaClientOptions().setEndpoints(List.of(endpoints.split(","))),
-        new BalsaClusterOptions()
-            .setClusterName(name)
-            .allowClasses("io.vertx.tests.shareddata.*", "io.vertx.ext.web.sstore.*"));
+        new BalsaClusterOptions().setClusterName(name).allowClasses("io.vertx.tests.shareddata.*"));
   }
 
   private static String startMembers() throws IOException {
