@@ -20,7 +20,7 @@ final class ClusterMirror {
   private static final long PAUSE_MILLIS_MAX = 1_000;
 
   interface Reader {
-    /** The value is null if the key was deleted. */
+    /** Of a deleted key, the value is null and the revision 0. */
     void changed(String key, Buffer value, long modRevision);
   }
 

@@ -1,11 +1,11 @@
 package io.balsa.clustering;
 
-import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Condition;
 import io.balsa.client.Operation;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.Txn;
+import io.balsa.client.TxnResult;
 import io.balsa.client.recipe.StandingLease;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ final class LeasedKeys {
   private record Waiter(long change, Promise<Void> promise) {}
 
   private final PrivateLoop loop;
-  private final BalsaClient client;
+  private final Function<Txn, Future<TxnResult>> sender;
   private final NodeLease lease;
   private final String mark;
   private final String version;
@@ -52,14 +53,19 @@ final class LeasedKeys {
   private final Deque<Waiter> waiters = new ArrayDeque<>();
   private long changes;
   private long transactions;
-  private String markSeen = "";
+  private long markRevision; // As the mirror reported it last.
   private boolean isWriting;
   private String lastFailure;
   private volatile BalsaException stall; // Why waiters fail; null while writes succeed.
 
-  LeasedKeys(PrivateLoop loop, BalsaClient client, NodeLease lease, String mark, String version) {
+  LeasedKeys(
+      PrivateLoop loop,
+      Function<Txn, Future<TxnResult>> sender,
+      NodeLease lease,
+      String mark,
+      String version) {
     this.loop = loop;
-    this.client = client;
+    this.sender = sender;
     this.lease = lease;
     this.mark = mark;
     this.version = version;
@@ -107,15 +113,14 @@ final class LeasedKeys {
     wanted.keySet().forEach(this::touch);
   }
 
-  /** The mirror reports one of the node's keys; the value is null if it was deleted. */
-  void noticed(String key, Buffer value) {
+  /** The mirror reports one of the node's keys, with mod revision 0 if it was deleted. */
+  void noticed(String key, long modRevision) {
     if (key.equals(mark)) {
-      String seen = value == null ? "" : value.toString();
-      if (seen.compareTo(markSeen) <= 0) { // The store has gone back.
+      if (modRevision <= markRevision) { // The lease has ended, or the store was restored.
         rewrite();
       }
-      markSeen = seen;
-    } else if (wanted.containsKey(key) == (value == null) && !batch.containsKey(key)) {
+      markRevision = modRevision;
+    } else if (wanted.containsKey(key) == (modRevision == 0) && !batch.containsKey(key)) {
       touch(key);
     }
   }
@@ -187,8 +192,8 @@ final class LeasedKeys {
                 value == null ? Operation.delete(key) : Operation.put(key, value, living.id())));
     txn.otherwise(Operation.put(mark, number, living.id()))
         .otherwise(Operation.put(version, Buffer.buffer()));
-    return client
-        .txn(txn)
+    return sender
+        .apply(txn)
         .onFailure(
             failure -> {
               if (ClusterErrors.is(failure, "lease-not-found")) {

@@ -99,7 +99,7 @@ final class Node {
     StandardClient client = opened.client();
     data = client.inSessions(SESSION_TTL_SECONDS);
     lease = new NodeLease(client, options.getTtlSeconds(), () -> own.rewrite());
-    own = new LeasedKeys(loop, client, lease, keys.mark(id), keys.version());
+    own = new LeasedKeys(loop, client::idempotentTxn, lease, keys.mark(id), keys.version());
     consumers = new ConsumerGroups(own, keys.consumers(id));
     barrier = new ReadBarrier(loop, client, keys.version());
     locks = new Locks(loop, lease);
@@ -172,14 +172,14 @@ final class Node {
     if (key.equals(keys.version())) {
       barrier.reached(modRevision);
     } else if (key.equals(keys.mark(id)) || key.startsWith(keys.consumers(id))) {
-      own.noticed(key, value);
+      own.noticed(key, modRevision);
     } else if (key.startsWith(keys.consumers())) {
       String owner = key.substring(keys.consumers().length()).split("/", 2)[0];
       routes.setGroup(key, owner, ConsumerGroups.parse(value));
     } else if (key.startsWith(keys.nodes())) {
       nodes.set(key.substring(keys.nodes().length()), value);
       if (key.equals(keys.nodes() + id)) {
-        own.noticed(key, value);
+        own.noticed(key, modRevision);
         joined.tryComplete();
       }
     }

@@ -166,6 +166,19 @@ class ClusterManagerTest {
   }
 
   @Test
+  void registersThroughAnotherMemberWhenItsOwnIsFrozen() {
+    FaultyProxy frozen = FaultyProxy.start(vertx, member.port());
+    BalsaClientOptions both =
+        TestNodes.clientOf(frozen.url()).setEndpoints(List.of(frozen.url(), member.url()));
+    TestNode a = await(nodes.start(BalsaClusterManager.client(both, nodes.options())));
+
+    frozen.freeze();
+
+    await(a.consume("work").completion());
+    assertThat(await(nodes.client(member.url()).request("work"))).isEqualTo(a.id());
+  }
+
+  @Test
   void writesItsKeysAgainWhenSomebodyDeletesThemAndIgnoresForeignOnes() {
     TestNode a = nodes.client(member.url());
     TestNode b = nodes.client(member.url());

@@ -5,15 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Txn;
+import io.balsa.client.TxnResult;
 import io.balsa.client.recipe.StandardClient;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,17 +33,13 @@ class LeasedKeysTest {
     await(loop.start());
     StandardClient client =
         (StandardClient) BalsaClient.create(loop.vertx(), TestNodes.clientOf(member.url()));
-    BalsaClient lossy =
-        (BalsaClient)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {BalsaClient.class},
-                (proxy, txn, arguments) -> {
-                  sent.add((Txn) arguments[0]);
-                  return toLose.getAndDecrement() > 0
-                      ? Future.failedFuture(ClusterErrors.unanswered("lost"))
-                      : client.txn((Txn) arguments[0]);
-                });
+    Function<Txn, Future<TxnResult>> lossy =
+        txn -> {
+          sent.add(txn);
+          return toLose.getAndDecrement() > 0
+              ? Future.failedFuture(ClusterErrors.unanswered("lost"))
+              : client.txn(txn);
+        };
     keys =
         new LeasedKeys(
             loop, lossy, new NodeLease(client, 60, () -> keys.rewrite()), "mark", "version");
@@ -68,9 +65,9 @@ class LeasedKeysTest {
   @Test
   void writesEverythingAgainWhenTheStoreGoesBack() {
     change(() -> keys.put("k", () -> Buffer.buffer("old")));
-    Buffer earlier = await(member.client().get("mark")).value();
+    long earlier = await(member.client().get("mark")).modRevision();
     change(() -> keys.put("k", () -> Buffer.buffer("new")));
-    Buffer later = await(member.client().get("mark")).value();
+    long later = await(member.client().get("mark")).modRevision();
     change(() -> keys.noticed("mark", later));
     assertThat(sent).hasSize(2);
 

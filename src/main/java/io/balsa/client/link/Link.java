@@ -89,6 +89,11 @@ public interface Link {
     return call(RequestKind.TXN, txn.toJson(), Effect.WRITE, once).map(TxnResult::new);
   }
 
+  /** Sends a transaction that may be applied any number of times, so that it is safe to repeat. */
+  default Future<TxnResult> idempotentTxn(Txn txn) {
+    return call(RequestKind.TXN, txn.toJson(), Effect.LEASE, null).map(TxnResult::new);
+  }
+
   /** Deletes a key that nobody writes again, so that the request is safe to repeat. */
   default Future<Void> deleteForGood(Buffer key) {
     return call(RequestKind.DELETE, new JsonObject().put("key", key), Effect.LEASE, null)

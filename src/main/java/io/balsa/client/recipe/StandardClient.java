@@ -145,6 +145,11 @@ public final class StandardClient implements BalsaClient {
     return txn.isReadOnly() ? call(() -> link.txn(txn, null)) : write(once -> link.txn(txn, once));
   }
 
+  /** A transaction that may be applied any number of times: it fails over as a read does. */
+  public Future<TxnResult> idempotentTxn(Txn txn) {
+    return call(() -> link.idempotentTxn(txn));
+  }
+
   @Override
   public Future<Identity> whoAmI() {
     return call(link::whoAmI);

@@ -10,8 +10,9 @@ import io.vertx.core.buffer.Buffer;
  * A lease that carries locks as well as its owner's keys, so that all of them go in one revision.
  *
  * <p>Unlike a {@link Lease}, it is not given up when renewals fail: it ends only when the cluster
- * says so. That suits an owner who cannot tell the holders of its locks to stop. After an outage of
- * the whole cluster they still hold them. Any thread.
+ * says so. That suits an owner who cannot tell the holders of its locks to stop. A new leader
+ * renews all leases, so they still hold them after an election or a restart of all members. Any
+ * thread.
  */
 public final class StandingLease {
   private final StandardClient client;
