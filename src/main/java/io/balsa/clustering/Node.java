@@ -17,6 +17,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.NodeInfo;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,8 @@ final class Node {
 
   // A write whose outcome is unknown is repeated for this long.
   private static final long SESSION_TTL_SECONDS = 10;
+  // Time for another node to find its lease gone and to register again.
+  private static final long HOLD_MILLIS_MIN = 3_000;
   private static final long JOIN_PAUSE_MILLIS_MAX = 500;
 
   private final PrivateLoop loop;
@@ -48,6 +52,7 @@ final class Node {
   private LeasedKeys own;
   private ConsumerGroups consumers;
   private ReadBarrier barrier;
+  private HeldDeletions others;
   private Locks locks;
   private ExpiryLeases expiry;
   private MapQueue mapQueue;
@@ -102,6 +107,9 @@ final class Node {
     own = new LeasedKeys(loop, client::idempotentTxn, lease, keys.mark(id), keys.version());
     consumers = new ConsumerGroups(own, keys.consumers(id));
     barrier = new ReadBarrier(loop, client, keys.version());
+    long holdMillis =
+        Math.max(HOLD_MILLIS_MIN, TimeUnit.SECONDS.toMillis(options.getTtlSeconds()) / 2);
+    others = new HeldDeletions(loop, lease::isOverdue, holdMillis, this::otherChanged);
     locks = new Locks(loop, lease);
     expiry = new ExpiryLeases(client);
     mapQueue = new MapQueue();
@@ -171,17 +179,23 @@ final class Node {
   private void changed(String key, Buffer value, long modRevision) {
     if (key.equals(keys.version())) {
       barrier.reached(modRevision);
+    } else if (key.equals(keys.nodes() + id)) {
+      nodes.set(id, value);
+      own.noticed(key, modRevision);
+      joined.tryComplete();
     } else if (key.equals(keys.mark(id)) || key.startsWith(keys.consumers(id))) {
       own.noticed(key, modRevision);
-    } else if (key.startsWith(keys.consumers())) {
+    } else {
+      others.changed(key, value, modRevision);
+    }
+  }
+
+  private void otherChanged(String key, Buffer value, long modRevision) {
+    if (key.startsWith(keys.consumers())) {
       String owner = key.substring(keys.consumers().length()).split("/", 2)[0];
       routes.setGroup(key, owner, ConsumerGroups.parse(value));
     } else if (key.startsWith(keys.nodes())) {
       nodes.set(key.substring(keys.nodes().length()), value);
-      if (key.equals(keys.nodes() + id)) {
-        own.noticed(key, modRevision);
-        joined.tryComplete();
-      }
     }
   }
 
@@ -203,9 +217,23 @@ final class Node {
     return list();
   }
 
+  /**
+   * Asks the cluster if the copy lacks it: a new node's request may arrive first, and needs a
+   * reply.
+   */
   Future<NodeInfo> info(String node) {
-    Future<Void> current = nodes.info(node).isPresent() ? Future.succeededFuture() : catchUp();
-    return current.map(none -> nodes.info(node).orElseThrow(() -> ClusterErrors.unknownNode(node)));
+    return nodes
+        .info(node)
+        .map(Future::succeededFuture)
+        .orElseGet(
+            () ->
+                connection
+                    .client()
+                    .get(keys.nodes() + node)
+                    .map(
+                        item ->
+                            Optional.ofNullable(item).map(KeyValue::value).flatMap(Nodes::parse))
+                    .map(found -> found.orElseThrow(() -> ClusterErrors.unknownNode(node))));
   }
 
   Future<Void> addConsumer(long sequence, String address) {

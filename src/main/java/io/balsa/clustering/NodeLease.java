@@ -14,6 +14,7 @@ final class NodeLease {
   private final long ttlSeconds;
   private final Runnable onLoss;
   private volatile Future<StandingLease> current; // Null while there is none.
+  private StandingLease last; // Null before the first.
 
   NodeLease(StandardClient client, long ttlSeconds, Runnable onLoss) {
     this.client = client;
@@ -27,6 +28,7 @@ final class NodeLease {
       current =
           client
               .standingLease(ttlSeconds)
+              .onSuccess(lease -> last = lease)
               .onSuccess(lease -> lease.ended().onFailure(why -> lost(lease)));
     }
     return current;
@@ -40,6 +42,11 @@ final class NodeLease {
       lease.revoke(); // Stops its renewals.
       onLoss.run();
     }
+  }
+
+  /** Whether the node had a lease that has ended or may have, and has no other yet. */
+  boolean isOverdue() {
+    return last != null && last.isOverdue();
   }
 
   /** Any thread. */

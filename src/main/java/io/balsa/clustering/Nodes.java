@@ -49,7 +49,8 @@ final class Nodes {
     return json.toBuffer();
   }
 
-  private static Optional<NodeInfo> parse(Buffer value) {
+  /** The inverse of {@link #value}; empty also if the value is malformed. */
+  static Optional<NodeInfo> parse(Buffer value) {
     try {
       JsonObject json = new JsonObject(value);
       return json.getValue("host") instanceof String host

@@ -2,7 +2,6 @@ package io.balsa.clustering;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.failure;
-import static io.balsa.kit.Await.never;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,11 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.Change;
+import io.balsa.client.LeaseInfo;
 import io.balsa.client.Operation;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.recipe.StandardClient;
 import io.balsa.clustering.TestNodes.TestNode;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
@@ -31,15 +32,16 @@ import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.VertxServiceProvider;
 import io.vertx.core.spi.cluster.NodeListener;
+import io.vertx.core.streams.ReadStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -126,23 +128,29 @@ class ClusterManagerTest {
   }
 
   @Test
-  void withoutAMajorityRoutesMessagesRefusesTheRestAndKeepsItsLocks(@TempDir Path directory) {
+  void routesMessagesThroughAnOutageThatEndsAllLeasesAndRefusesTheRest(@TempDir Path directory) {
     BalsaOptions options = TestMember.small(directory);
     TestMember only = TestMember.start(vertx, options);
-    TestNode a = nodes.client(only.url(), nodes.options().setTtlSeconds(2));
-    TestNode b = nodes.client(only.url(), nodes.options().setTtlSeconds(2));
-    List<String> events = events(b);
+    BalsaClientOptions impatient =
+        TestNodes.clientOf(only.url()).setRequestTimeoutMillis(4_500); // Beyond lease and grace.
+    BalsaClusterOptions brief = nodes.options().setTtlSeconds(2);
+    TestNode a = await(nodes.start(BalsaClusterManager.client(impatient, brief)));
+    TestNode b = await(nodes.start(BalsaClusterManager.client(impatient, brief)));
     await(a.consume("work").completion());
     until(() -> b.consumers("work") == 1);
-    Lock held = await(a.lock("job", 0));
+    List<String> events = events(b);
+    FaultyProxy proxy = FaultyProxy.start(vertx, only.port());
+    TestNode dying = nodes.client(proxy.url(), brief);
+    until(() -> events.size() == 1);
 
     only.stop();
+    proxy.hangUp();
 
     List<Future<?>> refused =
         List.of(
             b.map("m").put("k", "v"),
             b.map("m").get("k"),
-            b.lock("other", 0),
+            b.lock("job", 0),
             b.vertx().sharedData().getCounter("c").compose(Counter::incrementAndGet));
     a.consume("late");
     assertThat(await(b.request("work"))).isEqualTo(a.id());
@@ -151,25 +159,51 @@ class ClusterManagerTest {
 
     TestMember.start(vertx, options);
 
-    until("the late consumer is registered", () -> b.consumers("late") == 1);
-    never(
-        "the lock is free",
-        Duration.ofMillis(2_500),
-        () -> await(b.lock("job", 0).map(true).otherwise(false)));
-    assertThat(events).isEmpty();
+    until(
+        "the dead node has left",
+        () -> {
+          assertThat(await(b.request("work"))).isEqualTo(a.id());
+          return events.contains("left " + dying.id() + " 2");
+        });
+    assertThat(events).noneMatch(event -> event.contains(a.id()));
+    assertThat(await(b.request("late"))).isEqualTo(a.id());
     assertThat(await(b.map("m").size())).isZero();
-    held.release();
-    await(b.lock("job", 10_000));
-    await(b.lock("other", 10_000));
-    await(a.vertx().close());
-    await(b.vertx().close());
+    await(a.lock("job", 10_000));
+    proxy.heal();
+    await(Future.all(a.vertx().close(), b.vertx().close(), dying.vertx().close()));
   }
 
   @Test
-  void registersThroughAnotherMemberWhenItsOwnIsFrozen() {
+  void keepsALockForAsLongAsTheClusterKeepsItsLease() {
+    FaultyProxy proxy = FaultyProxy.start(vertx, member.port());
+    TestNode holder = nodes.client(proxy.url(), nodes.options().setTtlSeconds(2));
+    TestNode other = nodes.client(member.url());
+    Lock held = await(holder.lock("job", 0));
+    String lease = await(member.client().get(nodes.keys().nodes() + holder.id())).leaseId();
+    AtomicInteger renewals = new AtomicInteger();
+    ReadStream<LeaseInfo> keeper =
+        ((StandardClient) member.client())
+            .keepAlive(lease)
+            .handler(renewed -> renewals.incrementAndGet());
+
+    proxy.hangUp();
+    until("its own renewals are overdue", () -> renewals.get() > 4);
+    proxy.heal();
+    until("it is back", holder.manager()::isConnected);
+
+    keeper.handler(null);
+    assertThat(failure(other.lock("job", 0))).hasMessageStartingWith("Timed out");
+    held.release();
+    await(other.lock("job", 10_000));
+  }
+
+  @Test
+  void registersAndRepliesThroughAnotherMemberWhenItsOwnIsFrozen() {
     FaultyProxy frozen = FaultyProxy.start(vertx, member.port());
     BalsaClientOptions both =
-        TestNodes.clientOf(frozen.url()).setEndpoints(List.of(frozen.url(), member.url()));
+        TestNodes.clientOf(frozen.url())
+            .setEndpoints(List.of(frozen.url(), member.url()))
+            .setRequestTimeoutMillis(7_500);
     TestNode a = await(nodes.start(BalsaClusterManager.client(both, nodes.options())));
 
     frozen.freeze();
@@ -253,11 +287,7 @@ class ClusterManagerTest {
   void aUserNeedsOnePrefixForManyConsumersAndIsRefusedWithoutIt(@TempDir Path directory) {
     TestMember guarded = TestMember.start(vertx, TestMember.small(directory));
     TestUsers users = new TestUsers(guarded.url()).enable();
-    BalsaClientOptions login =
-        TestNodes.clientOf(guarded.url())
-            .setUser("u")
-            .setPassword("upw")
-            .setRequestTimeoutMillis(10_000);
+    BalsaClientOptions login = TestNodes.clientOf(guarded.url()).setUser("u").setPassword("upw");
     assertThat(failure(nodes.start(BalsaClusterManager.client(login))))
         .isInstanceOfSatisfying(
             RefusedException.class, denied -> assertThat(denied.status()).isEqualTo(403));
@@ -290,9 +320,9 @@ class ClusterManagerTest {
             failure(
                 nodes.start(
                     BalsaClusterManager.client(
-                        nowhere, new BalsaClusterOptions().setJoinTimeoutMillis(1_000)))))
+                        nowhere, new BalsaClusterOptions().setJoinTimeoutMillis(2_000)))))
         .hasMessageContainingAll(
-            "cannot join cluster default within 1000 ms", nowhere.getEndpoints().get(0));
+            "cannot join cluster default within 2000 ms", nowhere.getEndpoints().get(0));
     assertThat(failure(nodes.start(BalsaClusterManager.client(TestNodes.clientOf("ftp://x")))))
         .hasMessageContaining("endpoints: found 'ftp://x'");
     assertThat(
@@ -327,6 +357,7 @@ class ClusterManagerTest {
     List<BalsaOptions> members = TestMember.cluster(3, directory, TestMember::small);
     List<TestNode> first = startMembers(members);
     await(first.get(0).consume("work").completion());
+    until("it is seen", () -> first.get(2).consumers("work") == 1); // Elections may delay that.
     assertThat(await(first.get(2).request("work"))).isEqualTo(first.get(0).id());
     await(first.get(1).map("m").put("k", "v", 600_000));
     await(first.get(0).vertx().close());

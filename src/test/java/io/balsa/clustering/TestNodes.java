@@ -19,9 +19,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Starts clustered Vert.x instances in one Vert.x cluster, and closes them after the test. */
 final class TestNodes implements AfterEachCallback {
-  /** Short, so that calls fail soon without a majority. */
-  static final long REQUEST_MILLIS = 2_000;
-
   record TestNode(Vertx vertx, BalsaClusterManager manager) {
     String id() {
       return manager.getNodeId();
@@ -66,9 +63,7 @@ final class TestNodes implements AfterEachCallback {
   }
 
   static BalsaClientOptions clientOf(String url) {
-    return new BalsaClientOptions()
-        .setEndpoints(List.of(url))
-        .setRequestTimeoutMillis(REQUEST_MILLIS);
+    return new BalsaClientOptions().setEndpoints(List.of(url));
   }
 
   TestNode client(String url) {

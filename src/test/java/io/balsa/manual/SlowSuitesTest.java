@@ -22,7 +22,7 @@ class SlowSuitesTest {
 
   /** Properties of Maven and pom.xml. */
   private static final Set<String> OF_THE_BUILD =
-      Set.of("excludedGroups", "groups", "test", "it.test", "test.heap", "test.jvm");
+      Set.of("excludedGroups", "groups", "test", "it.test", "test.heap", "test.jvm", "unit.forks");
 
   private static List<Path> classes;
   private static List<String> suites;

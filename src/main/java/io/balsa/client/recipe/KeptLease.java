@@ -117,6 +117,11 @@ final class KeptLease implements Lease {
     return !isOver() && System.nanoTime() - askedNanos < ttlNanos / 2;
   }
 
+  /** Whether no renewal has succeeded for its whole time to live. */
+  boolean isOverdue() {
+    return remainingMillis() <= 0;
+  }
+
   private void schedule(long millis, Runnable next) {
     clientContext.cancel(renewal);
     renewal = clientContext.after(millis, next);
@@ -192,7 +197,7 @@ final class KeptLease implements Lease {
 
   /** After a pause, the timer of the deadline may not have fired yet. */
   void expireIfOverdue() {
-    if (!isOver() && remainingMillis() <= 0) {
+    if (!isOver() && isOverdue()) {
       expire();
     }
   }

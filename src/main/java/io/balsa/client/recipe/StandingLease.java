@@ -10,8 +10,8 @@ import io.vertx.core.buffer.Buffer;
  * A lease that carries locks as well as its owner's keys, so that all of them go in one revision.
  *
  * <p>Unlike a {@link Lease}, it is not given up when renewals fail: it ends only when the cluster
- * says so. That suits an owner who cannot tell the holders of its locks to stop. A new leader
- * renews all leases, so they still hold them after an election or a restart of all members. Any
+ * says so. That suits an owner who cannot tell the holders of its locks to stop. They keep their
+ * locks through an election or a short restart, for which a new leader allows a grace period. Any
  * thread.
  */
 public final class StandingLease {
@@ -34,6 +34,11 @@ public final class StandingLease {
   /** Whether more than half of its time to live is left, as it is while renewals succeed. */
   public boolean isFresh() {
     return lease.isFresh();
+  }
+
+  /** Whether it has ended, or may have. */
+  public boolean isOverdue() {
+    return lease.isOver() || lease.isOverdue();
   }
 
   /** Succeeds after {@link #revoke}; fails when the cluster says that the lease is gone. */
