@@ -179,10 +179,12 @@ final class Node {
   private void changed(String key, Buffer value, long modRevision) {
     if (key.equals(keys.version())) {
       barrier.reached(modRevision);
+      if (nodes.ids().contains(id)) { // The version comes last, so the copy has all other nodes.
+        joined.tryComplete();
+      }
     } else if (key.equals(keys.nodes() + id)) {
       nodes.set(id, value);
       own.noticed(key, modRevision);
-      joined.tryComplete();
     } else if (key.equals(keys.mark(id)) || key.startsWith(keys.consumers(id))) {
       own.noticed(key, modRevision);
     } else {

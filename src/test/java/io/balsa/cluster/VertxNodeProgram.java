@@ -53,6 +53,7 @@ final class VertxNodeProgram {
         settings.containsKey("hazelcast") ? hazelcast(settings) : balsa(settings);
     VertxOptions options =
         new VertxOptions().setMaxEventLoopExecuteTime(Long.MAX_VALUE); // It is frozen on purpose.
+    options.setEventLoopPoolSize(settings.getInteger("loops", options.getEventLoopPoolSize()));
     options.getEventBusOptions().setHost(settings.getString("host"));
     Vertx vertx =
         Vertx.builder().with(options).withClusterManager(manager).buildClustered().await();

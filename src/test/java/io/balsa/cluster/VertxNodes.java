@@ -89,6 +89,8 @@ final class VertxNodes implements AutoCloseable {
     for (int i = 0; i < SIZE; i++) {
       JsonObject node =
           JsonObject.of("name", name(i), "host", places.get(i).host(), "port", Ports.free());
+      Optional.ofNullable(Integer.getInteger("nodes.loops"))
+          .ifPresent(loops -> node.put("loops", loops));
       if (setup.timeoutSeconds() != null) {
         node.put("timeoutSeconds", setup.timeoutSeconds());
       }
