@@ -19,6 +19,7 @@ import io.balsa.client.recipe.StandardClient;
 import io.balsa.clustering.TestNodes.TestNode;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
@@ -40,6 +41,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -365,6 +367,24 @@ class ClusterManagerTest {
     await(Future.all(first.stream().map(node -> node.vertx().close()).toList()));
 
     assertThat(await(startMembers(members).get(0).map("m").get("k"))).isEqualTo("v");
+  }
+
+  @Test
+  void aNodeWhoseMemberIsRemovedSaysSoAndStillCloses(@TempDir Path directory) {
+    List<BalsaOptions> members = TestMember.cluster(3, directory, TestMember::small);
+    TestNode removed = startMembers(members).get(2);
+    String url =
+        members.get(0).toJson().getJsonArray("listenClientUrls").getString(0) + "/v1/members/n3";
+
+    until(
+        "it is removed",
+        () -> Set.of(200, 404).contains(Http.send("DELETE", url, "").statusCode()));
+
+    until("it has noticed", () -> !removed.manager().isConnected());
+    until(
+        "calls say why",
+        () -> failure(removed.map("m").get("k")).getMessage().contains("n3 was removed"));
+    await(removed.vertx().close());
   }
 
   @Test
