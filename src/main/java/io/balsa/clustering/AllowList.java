@@ -28,6 +28,7 @@ record AllowList(List<String> patterns) {
           "io.vertx.core.buffer.impl.BufferImpl",
           "io.vertx.core.json.JsonObject",
           "io.vertx.core.json.JsonArray");
+  private static final Pattern OBJECT_ARRAY = Pattern.compile("^\\[+L(.*);$");
   private static final Pattern PRIMITIVE_ARRAY = Pattern.compile("\\[+[ZBCSIJFD]");
 
   /**
@@ -50,7 +51,7 @@ record AllowList(List<String> patterns) {
    * @throws RefusedException if the class is not allowed
    */
   void require(String name) {
-    String element = name.replaceFirst("^\\[+L(.*);$", "$1");
+    String element = OBJECT_ARRAY.matcher(name).replaceFirst("$1");
     if (!PRIMITIVE_ARRAY.matcher(name).matches()
         && !BUILT_IN.matcher(element).matches()
         && !OF_SESSIONS.contains(element)

@@ -1,8 +1,8 @@
 package io.balsa.clustering;
 
-import io.balsa.client.BalsaException;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
+import io.balsa.client.recipe.ClientErrors;
 import io.balsa.data.Text;
 import io.balsa.net.ForeignText;
 
@@ -12,8 +12,6 @@ final class ClusterErrors {
   private static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
   private static final int LOCKED = 423;
-  private static final int TOO_MANY_REQUESTS = 429;
-  private static final int SERVER_ERROR = 500;
   private static final int UNAVAILABLE = 503;
   private static final int TIMEOUT = 504;
 
@@ -59,10 +57,6 @@ final class ClusterErrors {
         "Timed out waiting to get lock " + name + " after " + millis + " ms");
   }
 
-  static RefusedException tooMany(String detail) {
-    return new RefusedException(TOO_MANY_REQUESTS, "too-many-requests", detail);
-  }
-
   static RefusedException unavailable(String detail) {
     return new RefusedException(UNAVAILABLE, "unavailable", detail);
   }
@@ -95,11 +89,8 @@ final class ClusterErrors {
     return failure instanceof RefusedException refused && refused.kind().equals(kind);
   }
 
-  /** Whether the same request may succeed later. */
+  /** Whether a request may succeed later, if need be on another lease. */
   static boolean isTemporary(Throwable failure) {
-    return failure instanceof OutcomeUnknownException
-        || is(failure, "lease-not-found")
-        || failure instanceof BalsaException known
-            && (known.status() == TOO_MANY_REQUESTS || known.status() >= SERVER_ERROR);
+    return ClientErrors.isTemporary(failure) || ClientErrors.isLeaseNotFound(failure);
   }
 }

@@ -6,6 +6,7 @@ import io.balsa.client.Operation;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
+import io.balsa.client.recipe.ClientErrors;
 import io.balsa.client.recipe.StandingLease;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
@@ -196,7 +197,7 @@ final class LeasedKeys {
         .apply(txn)
         .onFailure(
             failure -> {
-              if (ClusterErrors.is(failure, "lease-not-found")) {
+              if (ClientErrors.isLeaseNotFound(failure)) {
                 lease.lost(living);
               }
             })

@@ -2,6 +2,7 @@ package io.balsa.clustering;
 
 import io.balsa.client.BalsaLock;
 import io.balsa.client.RefusedException;
+import io.balsa.client.recipe.ClientErrors;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -29,7 +30,7 @@ final class Locks {
 
   Future<Lock> acquire(String name, String prefix, long timeoutMillis) {
     if (waiting == WAITING_MAX) {
-      return Future.failedFuture(ClusterErrors.tooMany(WAITING_MAX + " requests wait for locks"));
+      return Future.failedFuture(ClientErrors.tooMany(WAITING_MAX + " requests wait for locks"));
     }
     waiting++;
     long limitMillis = Math.min(timeoutMillis, Long.MAX_VALUE - GRACE_MILLIS) + GRACE_MILLIS;

@@ -1,5 +1,6 @@
 package io.balsa.clustering;
 
+import io.balsa.client.recipe.ClientErrors;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -48,7 +49,7 @@ final class MapQueue {
   private <T> Future<T> add(Turn<T> turn) {
     if (pending == PENDING_MAX) {
       return Future.failedFuture(
-          ClusterErrors.tooMany(PENDING_MAX + " operations on maps are pending"));
+          ClientErrors.tooMany(PENDING_MAX + " operations on maps are pending"));
     }
     pending++;
     Line line = lines.computeIfAbsent(turn.key(), key -> new Line());

@@ -13,8 +13,8 @@ final class NodeLease {
   private final StandardClient client;
   private final long ttlSeconds;
   private final Runnable onLoss;
-  private volatile Future<StandingLease> current; // Null while there is none.
-  private StandingLease last; // Null before the first.
+  private Future<StandingLease> current; // Null while there is none.
+  private volatile StandingLease last; // Null before the first.
 
   NodeLease(StandardClient client, long ttlSeconds, Runnable onLoss) {
     this.client = client;
@@ -51,7 +51,6 @@ final class NodeLease {
 
   /** Any thread. */
   boolean isFresh() {
-    Future<StandingLease> lease = current;
-    return lease != null && lease.succeeded() && lease.result().isFresh();
+    return last != null && last.isFresh();
   }
 }

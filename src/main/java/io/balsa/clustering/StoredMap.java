@@ -7,6 +7,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.RangeOptions;
+import io.balsa.client.recipe.ClientErrors;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -134,7 +135,7 @@ final class StoredMap {
     return writeExpiring(key, value, ttlMillis, options)
         .recover(
             failure ->
-                ClusterErrors.is(failure, "lease-not-found")
+                ClientErrors.isLeaseNotFound(failure)
                     ? writeExpiring(key, value, ttlMillis, options)
                     : Future.failedFuture(failure));
   }
@@ -151,7 +152,7 @@ final class StoredMap {
                     .put(key, expiring, new PutOptions(options).setLeaseId(lease))
                     .onFailure(
                         failure -> {
-                          if (ClusterErrors.is(failure, "lease-not-found")) {
+                          if (ClientErrors.isLeaseNotFound(failure)) {
                             expiry.forget(lease);
                           }
                         }));

@@ -37,6 +37,7 @@ record ValueCodec(AllowList allowed, ClassLoader loader) {
           Long.class, "long",
           Float.class, "float",
           Double.class, "double");
+  private static final Map<String, Boolean> BOOLEANS = Map.of("true", true, "false", false);
 
   /** As {@link #encode}, but equal JSON and equal numbers have the same bytes on every JVM. */
   Buffer encodeKey(Object key) {
@@ -143,7 +144,7 @@ record ValueCodec(AllowList allowed, ClassLoader loader) {
       throws IOException, ReflectiveOperationException {
     return switch (tag) {
       case "string" -> content.toString();
-      case "boolean" -> Map.of("true", true, "false", false).get(content.toString());
+      case "boolean" -> BOOLEANS.get(content.toString());
       case "byte" -> Byte.valueOf(content.toString());
       case "short" -> Short.valueOf(content.toString());
       case "int" -> Integer.valueOf(content.toString());

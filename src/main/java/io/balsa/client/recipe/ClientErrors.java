@@ -7,7 +7,7 @@ import io.balsa.data.Text;
 import java.util.Set;
 
 /** The errors that a client makes itself, and how it classifies those of the cluster. */
-final class ClientErrors {
+public final class ClientErrors {
   static final String LEASE_NOT_FOUND = "lease-not-found";
   static final String COMPACTED = "compacted";
 
@@ -49,7 +49,7 @@ final class ClientErrors {
     return invalid;
   }
 
-  static RefusedException tooMany(String detail) {
+  public static RefusedException tooMany(String detail) {
     return new RefusedException(TOO_MANY_REQUESTS, "too-many-requests", detail);
   }
 
@@ -147,7 +147,7 @@ final class ClientErrors {
         CONFLICT, "not-a-number", "the value of " + key + " is not a decimal number of 64 bits");
   }
 
-  static boolean isLeaseNotFound(Throwable failure) {
+  public static boolean isLeaseNotFound(Throwable failure) {
     return failure instanceof RefusedException refused && refused.kind().equals(LEASE_NOT_FOUND);
   }
 
@@ -201,7 +201,7 @@ final class ClientErrors {
   }
 
   /** Whether the failure is temporary, so that the same request may succeed later. */
-  static boolean isTemporary(Throwable failure) {
+  public static boolean isTemporary(Throwable failure) {
     return failure instanceof OutcomeUnknownException
         || failure instanceof BalsaException refused
             && (refused.status() == TOO_MANY_REQUESTS || refused.status() >= SERVER_ERROR);
