@@ -81,7 +81,7 @@ class LocalValueFilesTest {
     for (int segment = 1; segment <= 100; segment++) {
       written.begin(segment).write(random(new Random(segment), 20_000));
     }
-    CountDownLatch reading = new CountDownLatch(3);
+    CountDownLatch reading = new CountDownLatch(2);
     Callable<Integer> untilAllAreGone =
         () -> {
           int count = 0;
@@ -89,7 +89,9 @@ class LocalValueFilesTest {
             try {
               for (; ; count++) {
                 assertThat(files.read(each.place(), each.length())).isEqualTo(each.value());
-                reading.countDown();
+                if (count == 0) { // Once per reader: a fast one must not count for the other.
+                  reading.countDown();
+                }
               }
             } catch (StorageException e) {
               assertThat(e).hasMessageStartingWith("values: there is no segment");
