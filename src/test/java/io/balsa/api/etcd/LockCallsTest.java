@@ -181,7 +181,9 @@ class LockCallsTest {
       gone.write("POST", "/v3/lock/lock", body);
     }
 
-    Future<Answer<LockResponse>> last = enter("q", 3, 2).answer();
+    Future<Answer<LockResponse>> last = etcd.start(LockGrpcClient.Lock, request("q", 3)).answer();
+    // Not just two places: the second could be that of the closed connection.
+    until("the last to be next", () -> etcd.keys("q/").equals(List.of("q/1", "q/3")));
     unlock(owner);
     await(last).ok();
     until("nobody but the owner", () -> etcd.keys("q/").equals(List.of("q/3")));

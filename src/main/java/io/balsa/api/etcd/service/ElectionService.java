@@ -65,18 +65,7 @@ public final class ElectionService {
                                   .setRev(waiter.created())
                                   .setLease(lease))
                           .build());
-          waiter.enter(
-              found -> {
-                if (found == null || found.value().equals(value)) {
-                  waiter.await(elected);
-                } else {
-                  proclaim(
-                      call,
-                      Op.Put.of(waiter.key(), value, lease),
-                      waiter.created(),
-                      revision -> waiter.await(elected));
-                }
-              });
+          waiter.enter(() -> waiter.await(elected));
         });
   }
 

@@ -32,9 +32,9 @@ public final class LockService {
         request.getLease(),
         lease -> {
           StatusException lost = new StatusException(GrpcCode.UNKNOWN, "mutex: session is expired");
-          LockWaiter waiter = new LockWaiter(call, name, Bytes.EMPTY, lease, lost);
+          LockWaiter waiter = new LockWaiter(call, name, null, lease, lost);
           waiter.enter(
-              found ->
+              () ->
                   waiter.await(
                       revision ->
                           call.reply(

@@ -24,13 +24,21 @@ import java.util.function.LongConsumer;
  * The replica holds the waiter as a {@link Request.LockWait}.
  *
  * <pre>
- *   NEW      the key is being written          -> QUEUED, FRONT
+ *   NEW      the key is being claimed          -> QUEUED, FRONT
  *   QUEUED   the key exists                    -> WAITING, FRONT
  *   WAITING  others are in front, the call counts as a watch  -> FRONT
  *   FRONT    the key is in front, the call is answered
  * </pre>
  *
- * <p>A call that ends while QUEUED or WAITING deletes its key.
+ * <p>A call that ends before it is answered deletes its key. But all calls on one lease share that
+ * key, and the deletion may be applied after the next call has begun, at any member. So:
+ *
+ * <ul>
+ *   <li>A call claims the key by writing it, and deletes it only if that write is still the last.
+ *   <li>A claim requires the mod revision that the call saw while it was open. A delayed claim of
+ *       an ended call therefore cannot replace the claim of a later call.
+ *   <li>A key in front that was written twice is never deleted: another call may hold the lock.
+ * </ul>
  */
 final class LockWaiter {
   private static final long OWN_LEASE_SECONDS = 60;
@@ -47,17 +55,19 @@ final class LockWaiter {
   private final UnaryCall call;
   private final Bytes prefix;
   private final Bytes key;
-  private final Bytes value;
+  private final Bytes value; // Null for a lock, which keeps the value of an existing key.
   private final long lease;
   private final StatusException lost; // The error if the key is deleted while the call waits.
   private State state = State.NEW;
   private long created; // The key's create revision.
+  private long claimed; // The revision at which this call wrote the key.
   private long enteredRevision;
   private long timer = NO_TIMER;
 
   /**
    * A waiter that is not in the queue yet.
    *
+   * @param value what a candidate proclaims; null for a lock
    * @param lost the error if the key is deleted before it is in front
    */
   LockWaiter(UnaryCall call, Bytes name, Bytes value, long lease, StatusException lost) {
@@ -146,40 +156,87 @@ final class LockWaiter {
     return enteredRevision;
   }
 
-  /**
-   * Writes the key, or finds that the lease has it already.
-   *
-   * @param then called with the found key, or null
-   */
-  void enter(Consumer<KeyValue> then) {
+  /** Creates the key, or claims the one that the lease has already. */
+  void enter(Runnable then) {
     call.whenOver(this::over);
     long wanted = call.wantedMillis();
     if (wanted > 0) {
       timer = call.loop().vertx().setTimer(wanted, none -> call.fail(Errors.deadlineExceeded()));
     }
+    claim(null, false, then);
+  }
+
+  /**
+   * Writes the key if it is unchanged, or else reads it.
+   *
+   * @param seen the key as it was last read; null if it is expected to be missing
+   * @param wasFirst whether it was in front then
+   */
+  private void claim(KeyValue seen, boolean wasFirst, Runnable then) {
+    Op.Put put =
+        seen == null || changesValue(seen)
+            ? Op.Put.of(key, value == null ? Bytes.EMPTY : value, lease)
+            : new Op.Put(key, Bytes.EMPTY, 0, false, true, true);
     Op.Txn txn =
         new Op.Txn(
-            List.of(Compare.number(key, Compare.Target.CREATE_REVISION, Compare.Operator.EQUAL, 0)),
-            List.of(Op.Put.of(key, value, lease), front(prefix)),
+            List.of(lastWrittenAt(seen == null ? 0 : seen.modRevision())),
+            List.of(put, front(prefix)),
             List.of(Op.Range.of(KeyRange.of(key), 0, 0, false), front(prefix)));
     // Not call.ask, which drops a late reply: the key of a call that has ended must be deleted, or
     // it would block the queue.
-    write(txn).onSuccess(reply -> call.run(() -> entered(reply, then)));
+    write(txn).onSuccess(reply -> call.run(() -> entered(reply, seen, wasFirst, then)));
   }
 
-  private void entered(Reply reply, Consumer<KeyValue> then) {
+  private void entered(Reply reply, KeyValue seen, boolean wasFirst, Runnable then) {
     Reply.Done written = expect(Reply.Done.class, reply);
     OpResult.Txn txn = (OpResult.Txn) written.result();
-    KeyValue found = txn.succeeded() ? null : items(txn.results().get(0)).get(0);
-    created = found == null ? written.revision() : found.createRevision();
-    enteredRevision = written.revision();
-    boolean isFirst = items(txn.results().get(1)).get(0).createRevision() == created;
-    state = isFirst ? State.FRONT : State.QUEUED;
-    if (!call.isClosed()) {
-      then.accept(found);
-    } else if (found == null || !isFirst) { // A key that was found may belong to another call.
-      leave();
+    if (!txn.succeeded()) {
+      if (!call.isClosed()) {
+        found(txn, written.revision(), then);
+      }
+      return;
     }
+    claimed = written.revision();
+    created = seen == null ? claimed : seen.createRevision();
+    if (!wasFirst) { // As in etcd, a holder that asks again gets the revision of the read.
+      enteredRevision = claimed;
+    }
+    state = isFirst(txn) ? State.FRONT : State.QUEUED;
+    if (call.isClosed()) {
+      leave();
+    } else {
+      then.run();
+    }
+  }
+
+  private void found(OpResult.Txn txn, long revision, Runnable then) {
+    List<KeyValue> items = items(txn.results().get(0));
+    if (items.isEmpty()) {
+      claim(null, false, then);
+      return;
+    }
+    KeyValue found = items.get(0);
+    created = found.createRevision();
+    enteredRevision = revision;
+    boolean isFirst = isFirst(txn);
+    if (isFirst && found.version() > 1 && !changesValue(found)) { // No ended call deletes it.
+      state = State.FRONT;
+      then.run();
+    } else {
+      claim(found, isFirst, then);
+    }
+  }
+
+  private boolean isFirst(OpResult.Txn txn) {
+    return items(txn.results().get(1)).get(0).createRevision() == created;
+  }
+
+  private boolean changesValue(KeyValue found) {
+    return value != null && !value.equals(found.value());
+  }
+
+  private Compare lastWrittenAt(long revision) {
+    return Compare.number(key, Compare.Target.MOD_REVISION, Compare.Operator.EQUAL, revision);
   }
 
   /** Waits for the front; {@code inFront} is called with the store's revision when it is there. */
@@ -228,9 +285,20 @@ final class LockWaiter {
     }
   }
 
-  /** Deletes the key. If that fails, the key goes with its lease. */
+  /** Deletes the key unless another call may rely on it. If that fails, it goes with its lease. */
   private void leave() {
-    write(ifCreated(key, created, new Op.DeleteRange(KeyRange.of(key), false)));
+    Op delete = new Op.DeleteRange(KeyRange.of(key), false);
+    if (claimed != created) {
+      Compare noneIsOlder =
+          new Compare(
+              KeyRange.prefix(prefix),
+              Compare.Target.CREATE_REVISION,
+              Compare.Operator.GREATER,
+              Bytes.EMPTY,
+              created - 1);
+      delete = new Op.Txn(List.of(noneIsOlder), List.of(), List.of(delete));
+    }
+    write(new Op.Txn(List.of(lastWrittenAt(claimed)), List.of(delete), List.of()));
   }
 
   private Future<Reply> write(Op op) {
