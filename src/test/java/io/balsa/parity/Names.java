@@ -1,5 +1,6 @@
 package io.balsa.parity;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -43,6 +44,8 @@ final class Names {
   /** What differs from run to run besides, and what stands for it. */
   private static final List<Mask> MASKS =
       List.of(
+          // Another thread prints the progress bar, so the verdict may begin on its line.
+          new Mask("\r *\\d+ / \\d+ [^\r\n]*?(?:\n|(?=\r|PASS|FAIL|\\z))", ""),
           new Mask("\"(ts|took|size)\":(?:\"[^\"]*\"|[0-9.]+)", "\"$1\":VARIES"),
           new Mask("client-[0-9a-f-]{36}", "client-ID"),
           new Mask("(\"(?:raft_term\":|RaftTerm\" : ))[0-9]+", "$1TERM"),
@@ -57,12 +60,21 @@ final class Names {
           new Mask("\"attempt\":\\d+", "\"attempt\":N"),
           // How often depends on the time.
           new Mask("^(.*(?:keepalived with|retrying of) .*\n)\\1+", "$1"),
-          // The columns of a table are as wide as what stands in them.
+          // The columns of a table are as wide as what stands in them. Newer versions of etcdctl
+          // draw its borders with box characters.
+          new Mask(printed("│"), "|"),
+          new Mask(printed("─"), "-"),
+          new Mask(printed("┌|┬|┐|├|┼|┤|└|┴|┘"), "+"),
           new Mask("-{2,}\\+", "-+"),
           new Mask(" {2,}(?=[^ |\n][^|\n]*\\|)", " "),
           new Mask(" {2,}\\|", " |"));
 
   private final Map<String, String> values = new LinkedHashMap<>();
+
+  /** As {@code Subprocess} reads it: one char for each byte. */
+  private static String printed(String text) {
+    return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+  }
 
   /** Gives a name to a value. */
   synchronized void put(String name, Object value) {
