@@ -1,0 +1,56 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 'run' || 'full' }}
+    runs-on: ubuntu-24.04
+    # Debian 13 has etcd 3.5. Network cuts and full disks need a privileged root.
+    container:
+      image: debian:13
+      options: --privileged --init
+    timeout-minutes: 120
+    env:
+      LANG: C.UTF-8
+      IS_FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+    steps:
+      - name: Install tools
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates curl git iproute2 maven openssl procps strace tzdata
+      - name: Install the tools of .ci/full
+        if: env.IS_FULL == 'true'
+        run: apt-get install -y --no-install-recommends chromium-driver etcd-client etcd-server faketime python3
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The released commits.
+      - name: Trust the checkout, which belongs to another user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: | # The last is the default.
+            25
+            17
+      - if: env.IS_FULL != 'true'
+        run: .ci/run
+      - if: env.IS_FULL == 'true'
+        run: MAVEN_ARGS="-Djava25.home=$JAVA_HOME_25_X64" .ci/full
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: logs
+          path: |
+            target/*-reports
+            target/full
+            target/cluster/**/*.log
