@@ -42,6 +42,7 @@
     <junit.version>5.14.5</junit.version>
     <kubernetes-model.version>7.4.0</kubernetes-model.version>
     <jmh.version>1.37</jmh.version>
+    <asm.version>9.11.1</asm.version>
     <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/main/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
@@ -56,7 +57,7 @@
     <!-- -DskipTests skips all tests; Failsafe alone would run those with real processes. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- Excluded from all test runs; src/test/slow/run runs the slow suites. -->
+    <!-- Excluded from all test runs; src/test/run runs the slow suites. -->
     <excludedGroups>slow</excludedGroups>
     <!-- Heap of the unit tests; the state explorer needs more. -->
     <test.heap>1g</test.heap>
@@ -67,6 +68,9 @@
     <!-- The tests that are compiled and run: see profile vertx-tests. -->
     <test.sources>src/test/java</test.sources>
     <test.classes>${project.build.directory}/test-classes</test.classes>
+    <test.reports>${project.build.directory}/surefire-reports</test.reports>
+    <!-- The jar that tests with real processes start: see src/test/run. -->
+    <test.jar>${project.build.directory}/balsa.jar</test.jar>
     <!-- Options of JMH: see package io.balsa.raft.bench. -->
     <jmh.args>-prof gc</jmh.args>
     <!-- JVM options that Hazelcast needs; the manifest of balsa.jar has them too. -->
@@ -725,6 +729,42 @@
             </configuration>
           </execution>
           <execution>
+            <!-- This and the next are for src/test/compile, src/test/run and .ci/lint. -->
+            <id>runtime-classpath</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputFile>${project.build.directory}/runtime.classpath</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-classpath</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${test.classes}.classpath</outputFile>
+              <regenerateFile>true</regenerateFile>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Not bound to a phase: see .ci/lint. Later versions of Error Prone need Java 21. -->
+            <id>error-prone</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/lint/tools</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.42.0</version><classifier>with-dependencies</classifier></artifactItem>
+                <artifactItem><groupId>io.github.eisop</groupId><artifactId>dataflow-errorprone</artifactId><version>3.41.0-eisop1</version></artifactItem>
+                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></artifactItem>
+                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <!-- For GuestTest: versions that the BOMs of applications choose. -->
             <id>old-libraries</id>
             <phase>process-test-resources</phase>
@@ -732,7 +772,6 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
               <outputDirectory>${project.build.directory}/old-libraries</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>4.5.27</version></artifactItem>
@@ -817,18 +856,23 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Cluster tests start target/balsa.jar: they run in the integration-test phase. -->
+          <!-- Cluster tests start target/balsa.jar: they run in the integration-test phase, unless
+               src/test/run names them. -->
           <excludes>
             <exclude>io/balsa/cluster/**</exclude>
             <exclude>io/balsa/bench/**</exclude>
           </excludes>
           <excludedGroups>${excludedGroups}</excludedGroups>
           <forkCount>${unit.forks}</forkCount>
+          <reportsDirectory>${test.reports}</reportsDirectory>
           <!-- The same order on every machine, with the long simulation first. -->
           <runOrder>reversealphabetical</runOrder>
           <argLine>-XX:+EnableDynamicAgentLoading ${test.jvm} -Xmx${test.heap} -Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber} ${hazelcast.access}</argLine>
           <systemPropertyVariables>
             <test.fork>${surefire.forkNumber}</test.fork>
+            <balsa.jar>${test.jar}</balsa.jar>
+            <balsa.version>${project.version}</balsa.version>
+            <maven.repository>${settings.localRepository}</maven.repository>
             <vertx.logger-delegate-factory-class-name>io.vertx.core.logging.SLF4JLogDelegateFactory</vertx.logger-delegate-factory-class-name>
           </systemPropertyVariables>
         </configuration>
@@ -848,7 +892,7 @@
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
             <test.fork>${surefire.forkNumber}</test.fork>
-            <balsa.jar>${project.build.directory}/balsa.jar</balsa.jar>
+            <balsa.jar>${test.jar}</balsa.jar>
             <balsa.version>${project.version}</balsa.version>
             <maven.repository>${settings.localRepository}</maven.repository>
             <vertx.logger-delegate-factory-class-name>io.vertx.core.logging.SLF4JLogDelegateFactory</vertx.logger-delegate-factory-class-name>
@@ -1205,6 +1249,17 @@
               <target>
                 <copy file="src/main/sh/balsa" todir="${project.build.directory}" overwrite="true"/>
                 <chmod file="${project.build.directory}/balsa" perm="755"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>distribution</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
                 <tar destfile="${project.build.directory}/balsa-${project.version}.tar.gz" compression="gzip">
                   <tarfileset file="${project.build.directory}/balsa" prefix="balsa-${project.version}" filemode="755"/>
                   <tarfileset file="${project.build.directory}/balsa.jar" prefix="balsa-${project.version}"/>
@@ -1265,7 +1320,7 @@
             <!-- For src/main/build/java. -->
             <groupId>org.ow2.asm</groupId>
             <artifactId>asm-commons</artifactId>
-            <version>9.11.1</version>
+            <version>${asm.version}</version>
           </dependency>
         </dependencies>
       </plugin>
@@ -1363,6 +1418,62 @@
             <directory>src/test/vertx/resources</directory>
           </testResource>
         </testResources>
+      </build>
+    </profile>
+    <profile>
+      <!-- The quick start: mvn -Pserver package builds target/balsa and target/balsa.jar alone. -->
+      <id>server</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution><id>default-testResources</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution><id>runtime-classpath</id><phase>none</phase></execution>
+              <execution><id>test-classpath</id><phase>none</phase></execution>
+              <execution><id>old-libraries</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution><id>default-testCompile</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution><id>default-test</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution><id>testkit</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution><id>test-folder</id><phase>none</phase></execution>
+              <execution><id>say-what-is-skipped</id><phase>none</phase></execution>
+              <execution><id>distribution</id><phase>none</phase></execution>
+              <execution><id>shaded</id><phase>none</phase></execution>
+              <execution><id>class-archive</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>

@@ -5,7 +5,7 @@ COPY pom.xml LICENSE ./
 COPY .mvn .mvn
 COPY src/main src/main
 COPY deploy/docker deploy/docker
-RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -Dmaven.test.skip=true package \
+RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -Pserver package \
     && deploy/docker/layout.sh target /layout
 
 # The tag follows the security updates of Java 25. Older ones may miss a container's memory limit on

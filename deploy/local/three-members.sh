@@ -49,7 +49,7 @@ if [[ ! $wait_seconds =~ ^[0-9]{1,4}$ ]]; then
 fi
 program=${balsa[${#balsa[@]} - 1]}
 if [[ ! -f $program ]]; then
-  echo "no $program: run mvn -B -ntp -q -Dmaven.test.skip package first" >&2
+  echo "no $program: run mvn -B -ntp -q -Pserver package first" >&2
   exit 2
 fi
 IFS=, read -r -a client <<<"$ports"

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * How the CPU time of each heavy request grows from 100,000 to 1,000,000 keys or versions: {@code
- * src/test/slow/run request-cost}. It measures one thread on a {@link Store} whose values are all
- * at hand, in the steps and parts that a member takes, and prints medians.
+ * src/test/run request-cost}. It measures one thread on a {@link Store} whose values are all at
+ * hand, in the steps and parts that a member takes, and prints medians.
  *
  * <p>CPU time also grows with cache misses, and varies from run to run. So the suite judges the
  * allocated bytes, which follow the work done, and fails on CPU time only far above linear growth.

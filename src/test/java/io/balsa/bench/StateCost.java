@@ -23,9 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>Pauses go by the clock: on a busy machine they include waits for a processor, and may exceed
  * the CPU time of the member. The live heap is that of the whole member, divided by the keys.
  *
- * <p>No build runs it. {@code mvn verify -Dit.test=StateCost -Dtest=None
- * -Dsurefire.failIfNoSpecifiedTests=false} does; {@code -Dstate.seconds=N} sets how long the keys
- * are overwritten.
+ * <p>{@code src/test/run state-cost} runs it; {@code -Dstate.seconds=N} sets how long the keys are
+ * overwritten.
  */
 class StateCost {
   private static final int KEYS = 100_000;

@@ -8,6 +8,6 @@
  * io.balsa.bench.HotKeyLoad} increments one counter, by commands of a machine or by
  * compare-and-set.
  *
- * <p>{@code src/test/slow/run core-bench} runs the classes that end in {@code Benchmark}, with JMH.
+ * <p>{@code src/test/run core-bench} runs the classes that end in {@code Benchmark}, with JMH.
  */
 package io.balsa.bench;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.balsa.cluster.MavenProject.Program;
 import io.balsa.kit.Ports;
+import io.balsa.manual.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,12 +23,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Builds the applications in {@code src/test/applications} from what {@code mvn install} installs,
- * and runs them. Each that should work has its framework's own BOM, without exclusions or version
+ * Builds the applications in {@code src/test/applications} from the artifacts of this build, and
+ * runs them. Each that should work has its framework's own BOM, without exclusions or version
  * overrides, and checks itself with {@code Checks.java}. {@code ManualTest} compares their versions
  * with the manual's table.
  */
 @Tag("slow")
+@Tag("packaged")
 class ApplicationsTest {
   private static final Path APPLICATIONS = Path.of("src/test/applications");
   private static final Path JAVA = Path.of(System.getProperty("java.home"));
@@ -41,7 +43,23 @@ class ApplicationsTest {
 
   @BeforeAll
   static void install() throws IOException {
-    repository = MavenRepository.withInstalledArtifacts(servers.directory());
+    repository = MavenRepository.withBuiltArtifacts(servers.directory());
+  }
+
+  @Test
+  void theManualInstallsBothLibrariesAndTheTestKit() throws IOException {
+    String version = System.getProperty("balsa.version");
+    assertThat(Page.of("docs/embed.md").text()).contains("\nmvn -B -ntp -q -DskipTests install\n");
+
+    MavenRepository installed =
+        MavenRepository.withInstalledArtifacts(servers.directory().resolve("installed"));
+
+    for (String artifact : List.of(UNSHADED, SHADED)) {
+      String name = artifact + "-" + version;
+      assertThat(installed.files(artifact))
+          .contains(name + ".pom", name + ".jar", name + "-sources.jar", name + "-javadoc.jar");
+    }
+    assertThat(installed.files(UNSHADED)).contains("balsa-" + version + "-testkit.jar");
   }
 
   @Test

@@ -106,7 +106,10 @@ final class BalsaJar {
   private static List<String> command(
       Path jar, Path directory, List<String> jvmOptions, List<String> arguments) {
     List<String> command = java(directory);
-    command.add("-XX:SharedArchiveFile=" + jar.resolveSibling("balsa.jsa")); // Of the build.
+    Path archive = jar.resolveSibling("balsa.jsa"); // Of mvn package.
+    if (Files.exists(archive)) {
+      command.add("-XX:SharedArchiveFile=" + archive);
+    }
     command.addAll(jvmOptions);
     command.addAll(List.of("-jar", jar.toString()));
     command.addAll(arguments);

@@ -39,11 +39,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * no gap and no repeat in a watch, and all members equal soon after.
  *
  * <p>As root on Linux it also fills a disk; with {@code strace} it slows syncs down or lets them
- * fail; with {@code ip}, in the network namespace that {@code src/test/slow/run chaos} makes, it
- * cuts networks. {@code -Dchaos.minutes=0} runs each fault once, {@code -Dseed=} chooses their
- * order, {@code -Dchaos.faults=PAUSE_LEADER,KILL_ONE} which ones.
+ * fail; with {@code ip}, in the network namespace that {@code src/test/run chaos} makes, it cuts
+ * networks. It runs each fault once, and repeats that for {@code -Dchaos.minutes}. {@code -Dseed=}
+ * chooses their order, {@code -Dchaos.faults=PAUSE_LEADER,KILL_ONE} which ones.
  */
 @Tag("slow")
+@Tag("network")
 class ChaosTest {
   private static final int CLIENTS = 8;
   private static final int KEYS = 8;
@@ -79,7 +80,7 @@ class ChaosTest {
         () -> cluster.endpoints().stream().anyMatch(member -> member.batchesServed() > 10));
     chaos.run(
         Chaos.chosenFaults(EnumSet.allOf(Fault.class)),
-        Duration.ofMinutes(Integer.getInteger("chaos.minutes", 10)));
+        Duration.ofMinutes(Integer.getInteger("chaos.minutes", 0)));
 
     long ended = System.nanoTime();
     List<Operation> history = clients.finish();

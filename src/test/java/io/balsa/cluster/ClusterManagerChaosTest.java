@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A clustered Vert.x application in five JVMs, of which three run a member and two are clients. */
 @Tag("slow")
+@Tag("network")
 class ClusterManagerChaosTest {
   private static final int ROUNDS = Integer.getInteger("nodes.rounds", 1);
   private static final int TTL_SECONDS = 5;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * member, and prints the figures of {@code docs/cluster.md}. It judges nothing.
  */
 @Tag("slow")
+@Tag("network")
 class ClusterManagerComparison {
   private static final int ROUNDS = 3;
   private static final int RATE_MILLIS = 1_500;

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The two walk-throughs of {@code docs/embed.md}: Maven projects of their own that depend on the
  * jars as any application would. They run by the page's commands, but on other ports.
  */
+@Tag("packaged")
 class EmbeddedApplicationTest {
   private static final Path PLAIN = Path.of("src/test/applications/plain");
   private static final Path VERTX = Path.of("src/test/application");

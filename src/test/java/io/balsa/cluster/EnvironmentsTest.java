@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * what is not ASCII. {@code -Denvironments=IPV6|ARABIC} chooses some.
  */
 @Tag("slow")
+@Tag("packaged")
 class EnvironmentsTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String KEY = "TITLE/größe";

@@ -2,7 +2,6 @@ package io.balsa.cluster;
 
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,11 +108,11 @@ class FavouriteLeaderTest {
   }
 
   @Test
+  @Tag("upgrade")
   void aMemberOfAnEarlierReleaseCountsAsTheDefault() {
-    String released = System.getProperty("upgrade.jar");
-    assumeTrue(released != null, "skipped: name the jar of a release with -Dupgrade.jar=");
+    Path jar = Release.V0_2_0.jar(); // The last without priorities.
     prepare();
-    ordinary.start(Path.of(released).toAbsolutePath());
+    ordinary.start(jar);
     far.start();
     awaitLeader(ordinary, "after the start of two");
     favourite.start();

@@ -2,7 +2,6 @@ package io.balsa.cluster;
 
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
@@ -28,6 +27,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Members that nobody gave a list of addresses. How often the slow test of new members forms a
@@ -114,16 +115,17 @@ class HazelcastTest {
     }
   }
 
-  /** Name the jar of 0.1.0 (8ded25f), which has another Hazelcast, or of 0.2.0 (1fb431e). */
-  @Test
+  /** Release 0.1.0 has another Hazelcast. */
+  @ParameterizedTest
+  @EnumSource
   @Tag("slow")
-  void growsAfterARollingUpgrade() {
-    String released = System.getProperty("upgrade.jar");
-    assumeTrue(released != null, "skipped: name the jar of an earlier release with -Dupgrade.jar=");
+  @Tag("upgrade")
+  void growsAfterARollingUpgrade(Release release) {
+    Path jar = release.jar();
     Hazelcast hazelcast = new Hazelcast();
     List<ServerProcess> members =
         FOUNDERS.stream().map(name -> member(name, hazelcast, name, "run")).toList();
-    members.forEach(member -> member.start(Path.of(released).toAbsolutePath()));
+    members.forEach(member -> member.start(jar));
     members.forEach(member -> member.awaitReady(LIMIT));
     assertThat(members.get(0).endpoint().put("greeting", "hello").status()).isEqualTo(200);
 
@@ -186,13 +188,13 @@ class HazelcastTest {
 
   @Test
   @Tag("slow")
+  @Tag("upgrade")
   void growsAfterTheLeaderAloneIsUpgradedIfTheNewMemberHasALimit() {
-    String released = System.getProperty("upgrade.jar");
-    assumeTrue(released != null, "skipped: name the jar of an earlier release with -Dupgrade.jar=");
+    Path jar = Release.V0_2_0.jar(); // The last without a limit on voters.
     Hazelcast hazelcast = new Hazelcast();
     List<ServerProcess> members =
         FOUNDERS.stream().map(name -> member(name, hazelcast, name, "run")).toList();
-    members.forEach(member -> member.start(Path.of(released).toAbsolutePath()));
+    members.forEach(member -> member.start(jar));
     members.forEach(member -> member.awaitReady(LIMIT));
     ServerProcess fourth = limitedMember("n4", hazelcast, 5);
     fourth.start();

@@ -60,7 +60,7 @@ class HeavyRequestsTest {
   private static final int LARGE_VALUES = 72; // Of 1 MiB: more than a write may read.
   private static final int SMALL_BYTES = 16 << 10;
   private static final long BYTES =
-      Math.max(LARGE_VALUES + 8L, Integer.getInteger("heavy.mib", 1024)) * MIB;
+      Math.max(LARGE_VALUES + 8L, Integer.getInteger("heavy.mib", 160)) * MIB;
   private static final int SMALL_VALUES = (int) ((BYTES - LARGE_VALUES * MIB) / SMALL_BYTES);
 
   private static final String PREFIX = "v/";

@@ -32,9 +32,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * A member with a heap of 256 MiB under attack: whatever strangers do to its ports, a client that
  * behaves is served meanwhile, memory stays bounded, and the log stays short and without traces.
- *
- * <p>The slow ones: {@code mvn verify -DexcludedGroups= -Dgroups=slow -Dit.test=HostileClientsTest
- * -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false}.
  */
 class HostileClientsTest {
   private static final int VALUE_BYTES_MAX = 1_572_864;

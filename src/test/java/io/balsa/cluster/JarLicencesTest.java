@@ -17,9 +17,11 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who passes balsa.jar on passes on the licences and notices of all that is in it. */
+@Tag("packaged")
 class JarLicencesTest {
   private static final Path REPOSITORY = Path.of(System.getProperty("maven.repository"));
 

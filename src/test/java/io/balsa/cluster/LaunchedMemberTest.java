@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Members that {@code target/balsa} starts, as a service manager would. */
 @EnabledOnOs(OS.LINUX)
+@Tag("packaged")
 class LaunchedMemberTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String ACCENTED = "\"$(printf 'my donn\\303\\251es')\"";

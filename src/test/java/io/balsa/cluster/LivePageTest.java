@@ -337,12 +337,13 @@ class LivePageTest {
   }
 
   /**
-   * For {@code -Dpage.minutes=60}. The member keeps a history of ten minutes, so it grows before.
+   * For {@code -Dpage.minutes}, 2 or more. The member keeps a history of ten minutes, so it grows
+   * before.
    */
   @Test
   @Tag("slow")
   void watchingCostsTheMemberNoMemory() throws IOException {
-    int minutes = Integer.getInteger("page.minutes", 60);
+    int minutes = Integer.getInteger("page.minutes", 2);
     ServerProcess member = cluster.members().get(0);
     browser.go(member.endpoint().base().toString());
     browser.await("All 3 members are up");
@@ -351,7 +352,7 @@ class LivePageTest {
       member.endpoint().put("minute", "value " + minute);
       Await.never("the member ends", Duration.ofMinutes(1), () -> !member.isRunning());
       long live = member.liveBytes();
-      before = minute <= HISTORY_MINUTES ? live : before;
+      before = minute <= Math.min(HISTORY_MINUTES, minutes - 1) ? live : before;
       System.out.println("minute=" + minute + " liveKib=" + (live >> 10));
       assertThat(live).as("bytes alive").isLessThan(before + GROWTH_BYTES_MAX);
     }

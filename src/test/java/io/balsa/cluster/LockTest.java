@@ -3,7 +3,6 @@ package io.balsa.cluster;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
@@ -26,6 +25,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Sixteen contenders in three processes for one lock, while processes that hold it are killed, or
@@ -95,12 +96,13 @@ class LockTest {
     assertThat(waits).allMatch(seconds -> seconds <= TTL_SECONDS + 1.0);
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource
   @Tag("slow")
-  void clientsOfAReleaseAndOfThisBuildTakeTurnsThroughARollingUpgrade() throws Exception {
-    String released = System.getProperty("upgrade.jar");
-    assumeTrue(released != null, "skipped: name the jar of a release with -Dupgrade.jar=");
-    Path jar = Path.of(released).toAbsolutePath();
+  @Tag("upgrade")
+  void clientsOfAReleaseAndOfThisBuildTakeTurnsThroughARollingUpgrade(Release release)
+      throws Exception {
+    Path jar = release.jar();
     TestCluster cluster =
         servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), List.of()));
     cluster.members().forEach(member -> member.start(jar));

@@ -2,7 +2,6 @@ package io.balsa.cluster;
 
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.cluster.Chaos.Fault;
 import io.balsa.cluster.Ledger.Expire;
@@ -40,11 +39,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * its keys. Clients of plain keys run beside it.
  *
  * <p>{@code -Dmachines.minutes} is the least length for each size of cluster, which meets every
- * fault. With 0, three members meet a few faults once.
+ * fault. Without it, each meets a few faults once.
  */
 @Tag("slow")
+@Tag("network")
 class MachineChaosTest {
-  private static final int MINUTES = Integer.getInteger("machines.minutes", 10);
+  private static final int MINUTES = Integer.getInteger("machines.minutes", 0);
 
   /** Those that leave commands and timers in doubt. {@link Chaos} always adds a kill of all. */
   private static final Set<Fault> FEW =
@@ -67,7 +67,6 @@ class MachineChaosTest {
 
   @Test
   void fiveMembersApplyEachCommandAndTimerOnce() {
-    assumeTrue(MINUTES > 0, "the short round has three members");
     run(5);
   }
 

@@ -2,10 +2,12 @@ package io.balsa.cluster;
 
 import io.balsa.kit.Subprocess;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the commands of the manual. */
+@Tag("packaged")
 class ManualCommandsTest {
   @RegisterExtension final Servers servers = new Servers();
 

@@ -13,6 +13,11 @@ import java.util.List;
 record MavenRepository(Path directory) {
   private static final String VERSION = System.getProperty("balsa.version");
 
+  /** The repository that this build uses, for builds that install nothing. */
+  static MavenRepository ofTheMachine() {
+    return new MavenRepository(Path.of(System.getProperty("maven.repository")));
+  }
+
   /** With copies of the jars and POMs that this build has made, which takes a second. */
   static MavenRepository withBuiltArtifacts(Path parent) throws IOException {
     MavenRepository repository = withoutBalsa(parent);
@@ -25,10 +30,10 @@ record MavenRepository(Path directory) {
   static MavenRepository withInstalledArtifacts(Path parent) throws IOException {
     MavenRepository repository = withoutBalsa(parent);
     Path clone = Files.createDirectories(parent.resolve("balsa"));
-    for (String path : List.of("pom.xml", "LICENSE", "src")) {
+    for (String path : List.of("pom.xml", ".mvn", "LICENSE", "src")) {
       Servers.copyAll(Path.of(path), clone.resolve(path));
     }
-    new MavenProject(clone, repository).maven("-Dmaven.test.skip", "install");
+    new MavenProject(clone, repository).maven("-DskipTests", "install");
     return repository;
   }
 
@@ -39,16 +44,24 @@ record MavenRepository(Path directory) {
             "sh",
             "-c",
             "cp -al \"$0\" \"$1\" 2>/dev/null || { rm -rf \"$1\"; cp -a \"$0\" \"$1\"; }",
-            System.getProperty("maven.repository"),
+            ofTheMachine().directory().toString(),
             directory.toString())
         .ok();
     Servers.deleteAll(directory.resolve("io/balsa"));
     return new MavenRepository(directory);
   }
 
+  /** The names of an artifact's files. */
+  List<String> files(String artifact) {
+    return List.of(folder(artifact).toFile().list());
+  }
+
+  private Path folder(String artifact) {
+    return directory.resolve(Path.of("io/balsa", artifact, VERSION));
+  }
+
   private void add(String artifact, String jarFolder, String pom) throws IOException {
-    Path folder =
-        Files.createDirectories(directory.resolve(Path.of("io/balsa", artifact, VERSION)));
+    Path folder = Files.createDirectories(folder(artifact));
     String name = artifact + "-" + VERSION;
     Files.copy(Path.of(jarFolder, name + ".jar"), folder.resolve(name + ".jar"));
     Files.copy(Path.of(pom), folder.resolve(name + ".pom"));

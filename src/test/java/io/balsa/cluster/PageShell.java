@@ -85,7 +85,7 @@ final class PageShell implements AutoCloseable {
         "[ \"$1 $2\" = '-jar target/balsa.jar' ] || exit 9\nshift 2\nexec '%s' \"$@\""
             .formatted(String.join("' '", java)));
     // The build has made the jar.
-    program("mvn", "[ \"$*\" = '-B -ntp -q -Dmaven.test.skip package' ]");
+    program("mvn", "[ \"$*\" = '-B -ntp -q -Pserver package' ]");
   }
 
   private void program(String name, String script) throws IOException {

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** io.balsa:balsa-shaded shares nothing with the libraries of an application. */
+@Tag("packaged")
 class ShadedJarTest {
   private static final String VERSION = System.getProperty("balsa.version");
   private static final Path JAR =

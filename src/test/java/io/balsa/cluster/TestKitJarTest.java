@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The artifact with the classifier {@code testkit}. */
+@Tag("packaged")
 class TestKitJarTest {
   private static final String VERSION = System.getProperty("balsa.version");
   private static final String KIT = "target/balsa-" + VERSION + "-testkit.jar";

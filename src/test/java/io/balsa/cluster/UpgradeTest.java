@@ -2,7 +2,6 @@ package io.balsa.cluster;
 
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.kit.Seed;
 import io.balsa.parity.JsonProgram;
@@ -15,15 +14,13 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Three members of release 0.2.0 are upgraded one after the other under random calls. Build {@code
- * target/balsa.jar} in a checkout of that release (1fb431e), and name it with {@code
- * -Dupgrade.jar=}.
- */
+/** Three members of a release are upgraded one after the other under random calls. */
 @Tag("slow")
+@Tag("upgrade")
 class UpgradeTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int ROUNDS = 5;
@@ -38,15 +35,14 @@ class UpgradeTest {
   private int sequence;
   private int repeated;
 
-  @Test
-  void hashesAgreeAtEachStepAndTheVersionRisesWithTheLast() {
-    String released = System.getProperty("upgrade.jar");
-    assumeTrue(released != null, "skipped: name the jar of release 0.2.0 with -Dupgrade.jar=");
+  @ParameterizedTest
+  @EnumSource
+  void hashesAgreeAtEachStepAndTheVersionRisesWithTheLast(Release release) {
+    Path jar = release.jar();
     cluster = servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), List.of()));
     List<ServerProcess> members = cluster.members();
-    members.forEach(member -> member.start(Path.of(released).toAbsolutePath()));
+    members.forEach(member -> member.start(jar));
     members.forEach(ServerProcess::awaitReady);
-    assertThat(clusterVersion(members.get(0))).as("cluster version of the release").isNull();
     session =
         members
             .get(0)
@@ -65,7 +61,7 @@ class UpgradeTest {
         callAndCompare(members.get(i) + " leads");
         assertThat(members.subList(0, i + 1))
             .extracting(UpgradeTest::clusterVersion)
-            .containsOnly(2);
+            .containsOnly(Math.max(2, release.clusterVersion()));
       }
     }
     until(

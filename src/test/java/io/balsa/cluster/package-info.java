@@ -26,7 +26,8 @@
  * <p>The seed also decides how many {@link io.balsa.cluster.Processors} the servers of a test see.
  * Claims about time go through {@link io.balsa.cluster.TimeLimits}.
  *
- * <p>One test: {@code src/test/slow/run ZoneinfoLoadTest}. The slow ones: {@code src/test/slow/run
- * slow-processes}.
+ * <p>{@code src/test/run CLASS} runs one test, without packaging. A class has the tag {@code
+ * packaged} if it needs the files of {@code mvn package} all the same, and {@code network} if it
+ * needs a network namespace. A {@link io.balsa.cluster.Release} has the jar of an earlier release.
  */
 package io.balsa.cluster;

@@ -66,7 +66,7 @@ class ApiTest {
     }
     Api added = today.without(Api.read(RELEASED));
     Api recorded = Api.read(UNRELEASED);
-    String cure = "if that is intended: mvn test -Dtest=ApiTest -Dapi.record=additions";
+    String cure = "if that is intended: src/test/run ApiTest -Dapi.record=additions";
     assertThat(added.without(recorded).signatures()).as("not recorded; " + cure).isEmpty();
     assertThat(recorded.without(added).signatures()).as("recorded but gone; " + cure).isEmpty();
   }

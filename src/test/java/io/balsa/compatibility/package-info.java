@@ -3,7 +3,7 @@
  * src/test/api/released.txt} lists what the last release published, and {@code unreleased.txt} what
  * was added since. {@link io.balsa.compatibility.ApiTest} compares them with the classes.
  *
- * <p>Record additions with {@code mvn test -Dtest=ApiTest -Dapi.record=additions}. A release moves
+ * <p>Record additions with {@code src/test/run ApiTest -Dapi.record=additions}. A release moves
  * them to {@code released.txt} with {@code -Dapi.record=release}. Neither accepts an incompatible
  * change.
  */

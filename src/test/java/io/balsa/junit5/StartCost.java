@@ -13,7 +13,7 @@ import org.junit.jupiter.api.RepeatedTest;
 /**
  * How long {@link BalsaExtension} keeps a test waiting: from the start of an endpoint to its first
  * write, in a new JVM and after that. It prints the figures and judges none. No build runs it;
- * {@code src/test/slow/run start-cost} does.
+ * {@code src/test/run start-cost} does.
  */
 class StartCost {
   private static final int STARTS = 5;

@@ -11,9 +11,7 @@ public final class Seed {
   /** That of {@code -Dseed=} if it is given, otherwise a new one for each JVM. */
   public static long of(Class<?> test) {
     String name = test.getSimpleName();
-    boolean needsJar = test.getPackageName().equals("io.balsa.cluster");
-    String run = needsJar ? "verify -Dit.test" : "test -Dtest";
-    System.out.printf("%s: seed %d; repeat: mvn %s=%s -Dseed=%d%n", name, SEED, run, name, SEED);
+    System.out.printf("%s: seed %d; repeat: src/test/run %s -Dseed=%d%n", name, SEED, name, SEED);
     return SEED;
   }
 

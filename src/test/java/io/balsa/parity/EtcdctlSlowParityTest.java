@@ -7,9 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * What takes long. In 4 minutes: {@code mvn test -DexcludedGroups= -Dtest=EtcdctlSlowParityTest}.
- */
+/** The scripts that take long. */
 @Tag("slow")
 class EtcdctlSlowParityTest {
   /** Short commands, of which each costs the start of two processes. */

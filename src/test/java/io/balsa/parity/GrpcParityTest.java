@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 /** A random program over gRPC: the answers are equal, field by field. */
 class GrpcParityTest {
   private static final String NAME = "GrpcParityTest";
+  private static final int PROGRAMS = Integer.getInteger("parity.programs", 4);
   private static final long SEED = Long.getLong("seed", new Random().nextInt(1_000_000));
 
   @Test
@@ -21,14 +22,13 @@ class GrpcParityTest {
     run(SEED, Integer.getInteger("parity.calls", 1_500), false);
   }
 
-  /** In about 10 minutes: {@code mvn test -DexcludedGroups= -Dtest=GrpcParityTest}. */
   @Test
   @Tag("slow")
-  void twentyLongProgramsAreAnsweredAsByEtcd() throws Exception {
+  void longProgramsAreAnsweredAsByEtcd() throws Exception {
     int broken = 0;
-    for (long seed = SEED; seed < SEED + 20; seed++) {
+    for (long seed = SEED; seed < SEED + PROGRAMS; seed++) {
       try {
-        run(seed, Integer.getInteger("parity.calls", 20_000), seed % 2 == 0);
+        run(seed, Integer.getInteger("parity.calls", 5_000), seed % 2 == 0);
       } catch (AssertionError e) {
         // etcd 3.5.30 ends itself when a transaction that writes reads what a compaction has just
         // taken away ("range failed to find revision pair").
@@ -39,7 +39,9 @@ class GrpcParityTest {
         broken++;
       }
     }
-    assertThat(broken).as("programs that etcd did not survive").isLessThan(5);
+    assertThat(broken)
+        .as("programs that etcd did not survive")
+        .isLessThanOrEqualTo(PROGRAMS / 5 + 1);
   }
 
   private static void run(long seed, int calls, boolean hasCache) throws Exception {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The same random program by the JSON gateway. */
 class JsonParityTest {
   private static final String NAME = "JsonParityTest";
+  private static final int PROGRAMS = Integer.getInteger("parity.programs", 4);
   private static final long SEED = Long.getLong("seed", new Random().nextInt(1_000_000));
 
   /** What came back, without what two clusters differ in. */
@@ -35,12 +36,11 @@ class JsonParityTest {
     run(SEED, Integer.getInteger("parity.calls", 600), false);
   }
 
-  /** In about 10 minutes: {@code mvn test -DexcludedGroups= -Dtest=JsonParityTest}. */
   @Test
   @Tag("slow")
-  void twentyLongProgramsAreAnsweredAsByEtcd() throws Exception {
-    for (long seed = SEED; seed < SEED + 20; seed++) {
-      run(seed, Integer.getInteger("parity.calls", 3_000), seed % 2 == 0);
+  void longProgramsAreAnsweredAsByEtcd() throws Exception {
+    for (long seed = SEED; seed < SEED + PROGRAMS; seed++) {
+      run(seed, Integer.getInteger("parity.calls", 1_000), seed % 2 == 0);
     }
   }
 

@@ -10,8 +10,8 @@
  * that some do (b2). Tests without a package are here or in {@code io.balsa}, others below it;
  * {@link io.balsa.raft.CapabilityTableTest} keeps the names true.
  *
- * <p>Below it stand the mutants that survive all tests ({@code src/test/slow/run mutation}), each
- * with the reason.
+ * <p>Below it stand the mutants that survive all tests ({@code src/test/run mutation}), each with
+ * the reason.
  *
  * <table>
  * <caption>Capability and test</caption>

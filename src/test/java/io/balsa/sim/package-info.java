@@ -81,9 +81,9 @@
  * change of the engine or the simulator changes what a seed does, so a seed is no regression test:
  * give each defect that it finds a test of its own.
  *
- * <p>{@code src/test/slow/run simulation} tries fresh seeds on all processors for an hour, {@code
+ * <p>{@code src/test/run --long simulation} tries fresh seeds on all processors for an hour, {@code
  * -Dsim.minutes=M} for another time, {@code -Dsim.seed=N} repeats one. A failure prints its seed
- * and the few faults that suffice for it. {@code src/test/slow/run flaws} looks for all flaws, also
+ * and the few faults that suffice for it. {@code src/test/run flaws} looks for all flaws, also
  * those that lie deep. Read {@link io.balsa.sim.Simulation} first.
  *
  * <p>The test kit, {@link io.balsa.machine.testkit}, runs an application's machine here through

@@ -43,8 +43,6 @@ import org.junit.jupiter.api.Test;
 /**
  * A client of etcd has all its calls on one connection, and cancels those that it wants no more by
  * a reset: nothing else on that connection may notice.
- *
- * <p>The slow one: {@code mvn test -DexcludedGroups= -Dtest=CancelledCallsTest}.
  */
 class CancelledCallsTest {
   private static final int IN_FLIGHT = 50;

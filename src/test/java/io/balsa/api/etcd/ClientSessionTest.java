@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
  * thousands of watches, leases renewed once, watches given up, calls that need a leader, and long
  * lists. No call may fail, and the connection stays.
  *
- * <p>The slow one takes ten minutes: {@code mvn test -DexcludedGroups= -Dtest=ClientSessionTest}.
+ * <p>The slow one lasts for {@code -Dsession.seconds}.
  */
 class ClientSessionTest {
   private static final int WATCHES = 2_100; // Each on a stream of its own, as jetcd has them.
@@ -63,8 +63,8 @@ class ClientSessionTest {
 
   @Test
   @Tag("slow")
-  void norInTenMinutes() throws Exception {
-    run(600);
+  void norInALongSession() throws Exception {
+    run(Integer.getInteger("session.seconds", 30));
   }
 
   private void run(int seconds) throws Exception {

@@ -26,8 +26,6 @@ import org.junit.jupiter.api.Test;
 /**
  * Many watches at a real member, opened while it is written to: each hears of every revision once
  * and in order.
- *
- * <p>The slow ones: {@code mvn test -DexcludedGroups= -Dtest=WatchCrowdTest}.
  */
 class WatchCrowdTest {
   private static final int IN_FLIGHT = 32;

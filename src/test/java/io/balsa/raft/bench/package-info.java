@@ -14,7 +14,7 @@
  * <p>New entries cost a leader besides: the entry, which is not the proposal because it has a term
  * and an index, one reference while it is appended, and the arrays of the log, which double.
  *
- * <p>{@code src/test/slow/run core-bench} measures, in about three minutes on two idle cores:
+ * <p>{@code src/test/run core-bench} measures, in about three minutes on two idle cores:
  *
  * <ul>
  *   <li>{@link io.balsa.raft.bench.ReplicationBenchmark}: entries each second through three cores,

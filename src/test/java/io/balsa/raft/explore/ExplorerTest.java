@@ -15,10 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** See the package. How far to go: {@code -Dexplore.states=N}. */
+/** See the package. How far the slow tests go: {@code -Dexplore.states=N}. */
 class ExplorerTest {
-  private static final int STATES_MAX = Integer.getInteger("explore.states", 20_000);
-  private static final int STATES_MAX_LARGE = Integer.getInteger("explore.states", 10_000_000);
+  private static final int STATES_MAX = 20_000;
+  private static final int STATES_MAX_LARGE = Integer.getInteger("explore.states", 1_000_000);
 
   private static final ConfChange[] REMOVE_ANY = {remove(1), remove(2), remove(3)};
   private static final ConfState ONE_AND_TWO = ConfState.ofVoters(List.of(1L, 2L));

@@ -27,7 +27,7 @@
  * breaks one rule of the core. Read {@link io.balsa.raft.explore.Explorer} first. What is not
  * covered: more than three members, timeouts that need real time, and liveness.
  *
- * <p>{@code src/test/slow/run explorer} explores 10 million states and the flaws that lie deep;
+ * <p>{@code src/test/run ExplorerTest} also explores a million states and the flaws that lie deep;
  * {@code -Dexplore.states=N} says how far to go. Nothing here is random.
  */
 package io.balsa.raft.explore;

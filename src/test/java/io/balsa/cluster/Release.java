@@ -1,0 +1,60 @@
+package io.balsa.cluster;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.balsa.kit.Subprocess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The releases of Balsa. Tests that run one have the tag {@code upgrade}. */
+enum Release {
+  V0_1_0("8ded25f", 1),
+  V0_2_0("1fb431e", 2),
+  V0_3_0("e0394c80", 3);
+
+  private final String commit;
+  private final int clusterVersion;
+
+  Release(String commit, int clusterVersion) {
+    this.commit = commit;
+    this.clusterVersion = clusterVersion;
+  }
+
+  /** The highest cluster version that the release supports. */
+  int clusterVersion() {
+    return clusterVersion;
+  }
+
+  /**
+   * The server's jar, built from Git at the first call and kept in {@code target/releases}. Skips
+   * the test if the checkout lacks the commit.
+   */
+  Path jar() {
+    Path jar = Path.of("target", "releases", commit, "balsa.jar").toAbsolutePath();
+    if (!Files.exists(jar)) {
+      assumeTrue(
+          Subprocess.isInstalled("git")
+              && Subprocess.run("git", "cat-file", "-e", commit).exitCode() == 0,
+          "needs a Git clone with the commit " + commit);
+      try {
+        build(jar);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return jar;
+  }
+
+  private void build(Path jar) throws IOException {
+    Path sources = jar.resolveSibling("sources");
+    Servers.deleteAll(sources);
+    Files.createDirectories(sources);
+    Subprocess.run("sh", "-c", "git archive $0 | tar -x -C \"$1\"", commit, sources.toString())
+        .ok();
+    new MavenProject(sources, MavenRepository.ofTheMachine()).maven("-Dmaven.test.skip", "package");
+    Files.move(sources.resolve("target/balsa.jar"), jar);
+    Servers.deleteAll(sources);
+  }
+}
