@@ -116,6 +116,14 @@ public final class ResponsePool {
     return false;
   }
 
+  /**
+   * The stream is about to produce, and asks again if it still needs room. An outdated refusal
+   * would make {@link #check} cut off others for a stream that has nothing to send.
+   */
+  void stopWaiting(ResponseStream stream) {
+    waitingStreams.remove(stream);
+  }
+
   void fill(long bytes) {
     streamingBytes += bytes;
   }

@@ -121,6 +121,7 @@ public final class ResponseStream {
   }
 
   private void proceed() {
+    pool.stopWaiting(this);
     if (isClosed || isProducing) { // A write may complete at once.
       wake();
       return;

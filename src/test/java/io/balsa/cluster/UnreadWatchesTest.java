@@ -29,8 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * to all the while. Each has a key of its own, so that nothing of what waits for them is shared,
  * nor kept by the store for long.
  *
- * <p>{@code mvn verify -DexcludedGroups= -Dgroups=slow -Dit.test=UnreadWatchesTest -Dtest=None
- * -Dsurefire.failIfNoSpecifiedTests=false}.
+ * <p>{@code src/test/run UnreadWatchesTest}.
  */
 @Tag("slow")
 class UnreadWatchesTest {

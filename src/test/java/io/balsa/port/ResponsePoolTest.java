@@ -79,19 +79,52 @@ class ResponsePoolTest {
     assertThat(other.hadRoomWhenWoken).isTrue();
   }
 
-  /** Reads nothing. */
+  @Test
+  void stalledStreamsStayWhenAnotherHasCaughtUpSinceItWasRefused() {
+    Client stalled = new Client();
+    Client reader = new Client();
+    stalled.stream.send(out -> out.appendBytes(new byte[10_000]));
+    reader.wantedBytes = 9_000;
+    reader.stream.send(out -> out.appendBytes(new byte[9_000]));
+    assertThat(reader.hadRoomWhenWoken).isFalse();
+    reader.written.complete();
+    assertThat(reader.hadRoomWhenWoken).isTrue();
+
+    pool.check(System.nanoTime() + TimeUnit.SECONDS.toNanos(11));
+
+    assertThat(stalled.stream.bufferedBytes()).isEqualTo(10_000);
+  }
+
+  @Test
+  void stalledStreamsAreCutOffWhenAnotherHasCaughtUpAndStillHasNoRoom() {
+    Client stalled = new Client();
+    Client reader = new Client();
+    stalled.stream.send(out -> out.appendBytes(new byte[10_000]));
+    reader.stream.send(out -> out.appendBytes(new byte[9_000]));
+    reader.written.complete();
+    assertThat(reader.hadRoomWhenWoken).isFalse();
+
+    pool.check(System.nanoTime() + TimeUnit.SECONDS.toNanos(11));
+
+    assertThat(stalled.stream.bufferedBytes()).isZero();
+    assertThat(reader.hadRoomWhenWoken).isTrue();
+  }
+
+  /** Reads nothing until the test completes {@link #written}. */
   private final class Client implements ResponseStream.Producer {
     final ResponseStream stream = new ResponseStream(pool, Runnable::run, this);
+    final Promise<Void> written = Promise.promise();
+    long wantedBytes = 50_000;
     boolean hadRoomWhenWoken;
 
     @Override
     public void produce() {
-      hadRoomWhenWoken = stream.hasRoomFor(50_000);
+      hadRoomWhenWoken = stream.hasRoomFor(wantedBytes);
     }
 
     @Override
     public Future<Void> write(Buffer part) {
-      return Promise.<Void>promise().future();
+      return written.future();
     }
 
     @Override
