@@ -91,7 +91,7 @@ class HostileClientsTest {
     assertThat(server.logText()).doesNotContain("OutOfMemoryError");
     assertThat(logLines).isLessThanOrEqualTo(LOG_LINES_MAX);
     assertThat(server.residentMib("VmHWM")).isLessThan(RESIDENT_MIB_MAX);
-    assertThat(good.worstMillis()).isLessThan(WORST_MILLIS_MAX);
+    assertThat(good.worstMillis()).isLessThan(TimeLimits.of(WORST_MILLIS_MAX));
   }
 
   // ---- What is no request

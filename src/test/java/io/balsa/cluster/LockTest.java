@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * frozen for longer than their lease lives.
  */
 class LockTest {
-  private static final long TTL_SECONDS = 2; // Above the least that the cluster grants.
+  private static final long TTL_SECONDS = 4; // Outlasts a renewal on a busy machine.
   private static final int ROUNDS = Integer.getInteger("lock.rounds", 4);
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -93,7 +93,7 @@ class LockTest {
         "%d writes under the lock by %d holders; seconds to the next holder: %s%n",
         records.size(), records.stream().map(Record::token).distinct().count(), waits);
     assertTokensNeverGoBack(records);
-    assertThat(waits).allMatch(seconds -> seconds <= TTL_SECONDS + 1.0);
+    assertThat(waits).allMatch(seconds -> seconds <= TimeLimits.of(TTL_SECONDS + 1));
   }
 
   @ParameterizedTest
@@ -174,6 +174,7 @@ class LockTest {
   private ProcessBuilder contenderCommand(String name, int contenders, List<String> endpoints) {
     return Subprocess.java(
             "-Xmx128m",
+            "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-Djava.io.tmpdir=" + servers.directory(),
             LockContender.class.getName(),

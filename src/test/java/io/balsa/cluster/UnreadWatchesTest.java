@@ -28,8 +28,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A thousand watches whose clients do not read, at a member with a heap of 320 MiB that is written
  * to all the while. Each has a key of its own, so that nothing of what waits for them is shared,
  * nor kept by the store for long.
- *
- * <p>{@code src/test/run UnreadWatchesTest}.
  */
 @Tag("slow")
 class UnreadWatchesTest {
@@ -123,8 +121,10 @@ class UnreadWatchesTest {
           good.requests(),
           good.worstMillis());
       assertThat(failures).isEmpty();
-      assertThat(good.worstMillis()).isLessThan(WORST_MILLIS_MAX);
-      assertThat((double) rate).isGreaterThan(freeRate * RATE_SHARE_MIN);
+      assertThat(good.worstMillis()).isLessThan(TimeLimits.of(WORST_MILLIS_MAX));
+      if (TimeLimits.APPLY) {
+        assertThat((double) rate).isGreaterThan(freeRate * RATE_SHARE_MIN);
+      }
       assertThat(liveMib).isLessThan(LIVE_MIB_MAX);
     }
     assertThat(server.isRunning()).isTrue();

@@ -150,7 +150,8 @@ class ManualTest {
     Set<String> known = new TreeSet<>(EtcdSettings.keys());
     Stream.of(Flag.values()).forEach(flag -> known.add(flag.key()));
     known.addAll(List.of("help", "cert", "key")); // The last two with a prefix in the code.
-    for (String source : List.of("src/main/java/io/balsa/cli", "deploy/local", "src/test/run", ".ci")) {
+    for (String source :
+        List.of("src/main/java/io/balsa/cli", "deploy/local", "src/test/run", ".ci")) {
       try (Stream<Path> files = Files.walk(Path.of(source))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           known.addAll(find(FLAG, Files.readString(file)));
