@@ -20,6 +20,12 @@ class JsonParityTest {
           response.status(), response.type(), masked(Json.decodeValue(response.body())));
     }
 
+    /** The gateway of etcd 3.4 answers FAILED_PRECONDITION with 412; later ones with 400. */
+    static Response ofEtcd(JsonPort.Response response) {
+      Response found = of(response);
+      return found.status() == 412 ? new Response(400, found.type(), found.body()) : found;
+    }
+
     long revision() {
       JsonObject header = body instanceof JsonObject json ? json.getJsonObject("header") : null;
       return header == null ? 0 : Long.parseLong(header.getString("revision"));
@@ -69,7 +75,7 @@ class JsonParityTest {
           Response response =
               dialogue.add(
                   path + " " + json,
-                  etcd.send(path, json).map(Response::of),
+                  etcd.send(path, json).map(Response::ofEtcd),
                   balsa.send(path, json).map(Response::of));
           watches.after(call, response.revision());
           program.learn(response.revision());
