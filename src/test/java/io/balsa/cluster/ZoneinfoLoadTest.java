@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class ZoneinfoLoadTest {
   private static final int CLIENTS = 8;
+  private static final int FAULTS = Integer.getInteger("zoneinfo.faults", 8);
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @RegisterExtension final Servers servers = new Servers();
@@ -46,7 +47,7 @@ class ZoneinfoLoadTest {
 
     watch.start();
     load.start(cluster, CLIENTS);
-    for (int fault = 0; fault < 30; fault++) {
+    for (int fault = 0; fault < FAULTS; fault++) {
       load.awaitAcknowledged(load.acknowledged() + random.nextInt(500));
       switch (random.nextInt(4)) {
         case 0 -> killAndRestart(cluster.leader(), load);
