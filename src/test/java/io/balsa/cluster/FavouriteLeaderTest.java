@@ -114,6 +114,7 @@ class FavouriteLeaderTest {
     prepare();
     ordinary.start(jar);
     far.start();
+    ordinary.awaitReady();
     awaitLeader(ordinary, "after the start of two");
     favourite.start();
     favourite.awaitReady();
