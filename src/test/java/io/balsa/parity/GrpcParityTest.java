@@ -1,7 +1,5 @@
 package io.balsa.parity;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -9,7 +7,6 @@ import org.junit.jupiter.api.Test;
 /** A random program over gRPC: the answers are equal, field by field. */
 class GrpcParityTest {
   private static final String NAME = "GrpcParityTest";
-  private static final int PROGRAMS = Integer.getInteger("parity.programs", 4);
   private static final long SEED = Long.getLong("seed", new Random().nextInt(1_000_000));
 
   @Test
@@ -25,23 +22,8 @@ class GrpcParityTest {
   @Test
   @Tag("slow")
   void longProgramsAreAnsweredAsByEtcd() throws Exception {
-    int broken = 0;
-    for (long seed = SEED; seed < SEED + PROGRAMS; seed++) {
-      try {
-        run(seed, Integer.getInteger("parity.calls", 5_000), seed % 2 == 0);
-      } catch (AssertionError e) {
-        // etcd 3.5.30 ends itself when a transaction that writes reads what a compaction has just
-        // taken away ("range failed to find revision pair").
-        if (!e.getMessage().startsWith(Dialogue.NO_ETCD)) {
-          throw e;
-        }
-        System.out.printf("%s: seed %d: %s%n", NAME, seed, Dialogue.NO_ETCD);
-        broken++;
-      }
-    }
-    assertThat(broken)
-        .as("programs that etcd did not survive")
-        .isLessThanOrEqualTo(PROGRAMS / 5 + 1);
+    int calls = Integer.getInteger("parity.calls", 5_000);
+    LongPrograms.run(SEED, seed -> run(seed, calls, seed % 2 == 0));
   }
 
   private static void run(long seed, int calls, boolean hasCache) throws Exception {

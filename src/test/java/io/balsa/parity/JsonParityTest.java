@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 /** The same random program by the JSON gateway. */
 class JsonParityTest {
   private static final String NAME = "JsonParityTest";
-  private static final int PROGRAMS = Integer.getInteger("parity.programs", 4);
   private static final long SEED = Long.getLong("seed", new Random().nextInt(1_000_000));
 
   /** What came back, without what two clusters differ in. */
@@ -45,9 +44,8 @@ class JsonParityTest {
   @Test
   @Tag("slow")
   void longProgramsAreAnsweredAsByEtcd() throws Exception {
-    for (long seed = SEED; seed < SEED + PROGRAMS; seed++) {
-      run(seed, Integer.getInteger("parity.calls", 1_000), seed % 2 == 0);
-    }
+    int calls = Integer.getInteger("parity.calls", 1_000);
+    LongPrograms.run(SEED, seed -> run(seed, calls, seed % 2 == 0));
   }
 
   private static void run(long seed, int calls, boolean hasCache) throws Exception {
