@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +44,11 @@ class UpgradeTest {
     List<ServerProcess> members = cluster.members();
     members.forEach(member -> member.start(jar));
     members.forEach(ServerProcess::awaitReady);
+    Integer reported = release.clusterVersion() < 3 ? null : release.clusterVersion();
+    until(
+        "the release reports the cluster version " + reported,
+        LIMIT,
+        () -> Objects.equals(clusterVersion(members.get(0)), reported));
     session =
         members
             .get(0)
