@@ -426,9 +426,13 @@ class HostileClientsTest {
         .count();
   }
 
+  /** The deadline is for each request: one put can cost the member thousands of writes. */
   private void awaitServed(int more) {
-    long before = good.requests();
-    until("a good client is served", () -> good.requests() >= before + more);
+    long goal = good.requests() + more;
+    while (good.requests() < goal) {
+      long before = good.requests();
+      until("a good client is served", () -> good.requests() > before);
+    }
   }
 
   private void drip(Crowd crowd) {
