@@ -40,13 +40,17 @@ class LockWaitTest {
   @TempDir private Path directory;
 
   private static long metric(TestMember member, String name) {
-    return Http.get(member.port(), "/metrics")
-        .body()
-        .lines()
-        .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-        .findFirst()
-        .orElseThrow();
+    // A scrape lacks the member's figures if the replica is too busy to respond in time.
+    return Await.value(
+        "a scrape with " + name,
+        Duration.ofSeconds(30),
+        () ->
+            Http.get(member.port(), "/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .map(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .findFirst());
   }
 
   private static void untilHeld(TestMember member, int waits) {
