@@ -91,7 +91,10 @@ class LayeringTest {
           entry("engine.request", List.of("data", "mvcc.auth", "mvcc.command")),
           entry("engine", List.of("data", "raft.message", "mvcc..", "storage", "engine.request")),
           entry("engine.ReplicaOptions", List.of("data", "mvcc", "engine.machine")),
-          entry("engine.machine", List.of("data", "machine", "mvcc..", "engine.MachineEntry")),
+          entry("engine.machine", List.of("data", "machine", "mvcc..")),
+          entry(
+              "engine.legacy",
+              List.of("data", "machine", "mvcc..", "engine.MachineEntry", "engine.machine")),
           entry("engine.joining", List.of("data", "storage..", "engine")),
           entry(
               "engine.consensus",
@@ -108,11 +111,14 @@ class LayeringTest {
           entry("engine.replica.state", replica("replication")),
           entry("engine.replica.cluster", replica("replication", "state")),
           entry("engine.replica.store", replica("replication", "state", "cluster")),
+          entry("engine.replica.machine", replica("replication", "state", "cluster", "store")),
           entry("engine.replica.snapshot", replica("replication", "state", "store")),
-          entry("engine.replica.status", replica("replication", "state", "cluster", "store")),
+          entry(
+              "engine.replica.status",
+              replica("replication", "state", "cluster", "store", "machine")),
           entry(
               "engine.replica",
-              replica("replication", "state", "cluster", "store", "snapshot", "status")),
+              replica("replication", "state", "cluster", "store", "machine", "snapshot", "status")),
           entry("protocol", List.of("data", "engine.request", "mvcc.command")),
           entry("wire..", List.of("data", "raft.message", "wire..")),
           entry(
@@ -502,6 +508,7 @@ class LayeringTest {
             "engine",
             "engine.backup",
             "engine.disk",
+            "engine.legacy",
             "engine.machine",
             "machine",
             "engine.request");

@@ -6,14 +6,18 @@ package io.balsa.engine;
  * rules, and old logs replay as they ran.
  *
  * <p>Version 3 limits what a write may read ({@link io.balsa.mvcc.WorkLimits}), and adds the {@link
- * Envelope.Notice}s and the {@link MachineEntry}s.
+ * Envelope.Notice}s and the {@link MachineEntry}s. Version 4 has the outcomes of machines' commands
+ * in the log, in place of the commands.
  */
 public final class ClusterVersion {
   /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */
   public static final int FIRST = 2;
 
+  /** From this version on, only the leader runs the application's code. */
+  public static final int OUTCOMES = 4;
+
   /** Of this release. */
-  public static final int LATEST = 3;
+  public static final int LATEST = 4;
 
   private ClusterVersion() {}
 }

@@ -211,20 +211,34 @@ public record Envelope(long origin, long number, Payload payload) {
     return new Id(reader.fixed64(), reader.varint());
   }
 
-  /** Whether applying the entry runs the application's code. Decodes only entries of machines. */
-  public static boolean isMachineWork(Entry entry) {
-    if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
-      return false;
-    }
+  /** Whether the proposal is a {@link MachineEntry.Submission}, which must not enter the log. */
+  public static boolean isSubmission(Entry entry) {
     try {
-      ByteReader reader = new ByteReader(entry.data());
-      reader.fixed64();
-      reader.varint();
-      return reader.u8() == MACHINE
-          && MachineEntryCodec.decode(reader) instanceof MachineEntry.Work;
+      ByteReader reader = ofMachine(entry);
+      return reader != null && MachineEntryCodec.isSubmission(reader);
     } catch (MalformedException e) {
       return false; // Applying it reports that.
     }
+  }
+
+  /** The payload of an entry that concerns a machine; else null. Decodes no other entries. */
+  public static MachineEntry machineEntry(Entry entry) {
+    try {
+      ByteReader reader = ofMachine(entry);
+      return reader == null ? null : MachineEntryCodec.decode(reader);
+    } catch (MalformedException e) {
+      return null; // Applying it reports that.
+    }
+  }
+
+  private static ByteReader ofMachine(Entry entry) throws MalformedException {
+    if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
+      return null;
+    }
+    ByteReader reader = new ByteReader(entry.data());
+    reader.fixed64();
+    reader.varint();
+    return reader.u8() == MACHINE ? reader : null;
   }
 
   public static Envelope decode(Bytes data) throws MalformedException {

@@ -1,5 +1,6 @@
 package io.balsa.engine;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Trace;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Entry;
@@ -78,6 +79,14 @@ public sealed interface RaftInput {
     /** Commands that are not traced. */
     public Propose(long term, List<Entry> entries) {
       this(term, entries, Map.of());
+    }
+  }
+
+  /** This leader will never run these {@link ReplicaInput.Submitted} requests of a member. */
+  record Refuse(long member, List<Long> numbers, Refusal refusal, String detail)
+      implements RaftInput {
+    public Refuse {
+      numbers = List.copyOf(numbers);
     }
   }
 

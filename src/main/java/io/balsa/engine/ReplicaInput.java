@@ -4,6 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.PlaceSearch;
+import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import java.util.List;
@@ -46,6 +47,13 @@ public sealed interface ReplicaInput {
   record Refused(List<Long> proposals, String code, String detail) implements ReplicaInput {
     public Refused {
       proposals = List.copyOf(proposals);
+    }
+  }
+
+  /** A member's {@link MachineEntry.Submission}s for one machine and the leader of this term. */
+  record Submitted(long term, List<Entry> entries) implements ReplicaInput {
+    public Submitted {
+      entries = List.copyOf(entries);
     }
   }
 

@@ -21,6 +21,8 @@ public final class ReplicaOptions {
   public boolean mayLead = true; // If not, it leaves a vacancy to other learners for a while.
 
   public MachineCode machines = MachineCode.NONE;
+  public long machineTimeoutMillis =
+      5_000; // A command, timer or query that runs longer is refused.
 
   // Of what waits at once; more is refused.
   public int pendingMax =
@@ -146,16 +148,9 @@ public final class ReplicaOptions {
     return this;
   }
 
-  /**
-   * Installs the application's machines; call it after {@link #configured}. A start holds the log
-   * from their first command on in memory, so a large snapshot waits for less log.
-   */
+  /** Installs the application's machines. */
   public ReplicaOptions withMachines(MachineCode installed) {
     machines = installed;
-    if (!installed.isEmpty()) {
-      replayEntries = snapshotEntries;
-      replayBytes = Math.min(replayBytes, snapshotLogBytes);
-    }
     return this;
   }
 

@@ -33,4 +33,14 @@ public interface Codec {
    * @throws IllegalArgumentException if the bytes are not a value of this class
    */
   <T> T decode(byte[] bytes, Class<T> type);
+
+  default void check(MachineType<?, ?> type) {}
+
+  default byte[] encodeValue(Object value) {
+    return encode(value);
+  }
+
+  default <T> T decodeCommand(byte[] bytes, Class<T> type) {
+    return decode(bytes, type);
+  }
 }

@@ -1,16 +1,15 @@
 package io.balsa.machine;
 
 /**
- * Application code that every member runs for each command, in log order.
+ * Application code that the leader runs for each command, one at a time. Only its writes, timers
+ * and result are replicated, so it need not be deterministic.
  *
- * <p><b>It must be deterministic.</b> Its writes and its result may depend only on the command and
- * on the {@link State}: not on fields that change, clocks, random numbers, I/O, the locale,
- * identity hash codes, or the iteration order of {@code Set.of} and {@code Map.of}. It must have no
- * side effects, because a member may run the same command more than once. To act on a change, watch
- * the machine's keys.
+ * <p><b>It must keep its state in the {@link State}, and have no side effects.</b> Leadership
+ * moves, and a command whose outcome was not committed runs again. To act on a change, watch the
+ * machine's keys.
  *
- * <p>Commands run on one thread and queries on another, never on an event loop. While a command
- * runs, all later writes to the store wait.
+ * <p>Commands and queries run on Balsa's own threads, never on an event loop, and queries run
+ * beside commands. They must not call the store through a client.
  *
  * @param <C> commands and queries, usually a sealed interface of records
  * @param <R> results
@@ -22,8 +21,9 @@ public interface Machine<C, R> {
   /**
    * Applies a command. Its writes become one revision.
    *
-   * <p>An exception discards the writes and refuses the command, with the exception's message. An
-   * {@link OutOfMemoryError} or a {@link LinkageError} stops the member instead.
+   * <p>Whatever it throws discards the writes and refuses the command, with the exception's
+   * message. A command that does not return within {@code machine-timeout} is refused too, and its
+   * thread is interrupted.
    *
    * @return may be null
    */
@@ -40,11 +40,12 @@ public interface Machine<C, R> {
   }
 
   /**
-   * The version of this code, from 1. Any change in what a command does needs a new version.
+   * The version of this code, from 1. An ordinary upgrade need not change it: deploy the new code
+   * in place of the old.
    *
-   * <p>To upgrade, install the new version beside the old one. The cluster runs the old version
-   * until every member has the new one, and then switches at one log entry. The new version must
-   * decode the values and timers of the old one.
+   * <p>If old and new code must not take turns during a deployment, install a higher version beside
+   * the old one. The cluster runs the old version until every member has the new one, and then
+   * switches at one log entry.
    */
   default int version() {
     return 1;

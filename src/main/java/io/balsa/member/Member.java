@@ -39,6 +39,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.LocalMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -190,7 +191,7 @@ public final class Member {
     if (!code.skipped().isEmpty()) {
       LOG.warn(
           "skipping commands ids={}: remove --skip-commands once all members are past them",
-          code.skipped());
+          code.skipped().stream().map(HexFormat.of()::toHexDigits).sorted().toList());
     }
     return failingOnThrow(() -> MemberTls.open(vertx, config))
         .compose(

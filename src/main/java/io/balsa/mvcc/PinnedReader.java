@@ -12,10 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Reads a store as it was when the reader was created, for code that cannot wait for the disk in
- * the middle of its work. If a value is missing, the code is abandoned, the caller has the reader
- * {@link #load} it, and the code runs again. The reader keeps every value that it has returned, so
- * each attempt gets further than the last.
+ * Reads a store as it was when the reader was created, for code that runs beside the store's
+ * thread. If a value is missing, that code waits while the store's thread has the reader {@link
+ * #load} it. The reader keeps every value that it has returned.
  *
  * <p>It keeps its history from being freed until it is closed.
  */
@@ -82,7 +81,11 @@ public final class PinnedReader implements AutoCloseable {
     }
   }
 
-  /** The value of a key that a search has found; null if it must be loaded first. */
+  public boolean contains(Bytes key) {
+    return version(key) != null;
+  }
+
+  /** The value of a key that exists; null if it must be loaded first. */
   public Bytes value(Bytes key) {
     Bytes value = values.get(key);
     try {
@@ -96,7 +99,7 @@ public final class PinnedReader implements AutoCloseable {
     return value;
   }
 
-  /** Has the value of a key that a search has found loaded with the missing ones. */
+  /** Has the value of a key that exists loaded with the missing ones. */
   public void want(Bytes key) {
     if (!values.containsKey(key)) {
       missing.add(key);

@@ -5,11 +5,13 @@ import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
+import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 
 /** The puts and deletions of a machine's command, which reach the store all at once or never. */
 public final class StagedWrites {
@@ -39,6 +41,20 @@ public final class StagedWrites {
     return bytes;
   }
 
+  /** All writes, in the order of their keys. An empty value is a deletion. */
+  public SortedMap<Bytes, Optional<Bytes>> all() {
+    return Collections.unmodifiableSortedMap(writes);
+  }
+
+  public boolean touches(Bytes key) {
+    return writes.containsKey(key);
+  }
+
+  /** The value of a key that they {@linkplain #touches touch}; null if they delete it. */
+  public Bytes value(Bytes key) {
+    return writes.get(key).orElse(null);
+  }
+
   /** The writes in a range that has an end, or to one key. An empty value is a deletion. */
   public SortedMap<Bytes, Optional<Bytes>> within(KeyRange keys) {
     return keys.isSingle()
@@ -46,20 +62,29 @@ public final class StagedWrites {
         : writes.subMap(keys.key(), keys.end());
   }
 
-  /** By how much they would enlarge the store. */
-  public Footprint growth(Store store) {
+  /**
+   * By how much they would enlarge a store.
+   *
+   * @param lengthBefore of a key's value there; negative if the key does not exist
+   */
+  public Footprint growth(ToIntFunction<Bytes> lengthBefore) {
     long keys = 0;
     long keyBytes = 0;
     long valueBytes = 0;
     for (Map.Entry<Bytes, Optional<Bytes>> write : writes.entrySet()) {
-      Version before = store.tree().locate(write.getKey());
-      boolean existed = before != null && !before.isDeletion();
+      int before = lengthBefore.applyAsInt(write.getKey());
+      boolean existed = before >= 0;
       int added = (write.getValue().isPresent() ? 1 : 0) - (existed ? 1 : 0);
       keys += added;
       keyBytes += (long) added * write.getKey().length();
-      valueBytes += write.getValue().orElse(Bytes.EMPTY).length() - (existed ? before.length : 0);
+      valueBytes += write.getValue().orElse(Bytes.EMPTY).length() - (existed ? before : 0);
     }
     return Footprint.of(keys, keyBytes, valueBytes);
+  }
+
+  /** The size of their puts, as if every key were new. */
+  public Footprint puts() {
+    return growth(key -> -1);
   }
 
   /**

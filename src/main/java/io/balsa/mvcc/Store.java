@@ -305,6 +305,12 @@ public final class Store {
     return newest != null && !newest.isDeletion();
   }
 
+  /** The length of a key's value now; -1 if the key does not exist. */
+  public int valueLength(Bytes key) {
+    Version newest = tree.locate(key);
+    return newest == null || newest.isDeletion() ? -1 : newest.length;
+  }
+
   /**
    * The estimated heap, in bytes, of what is there only for reads of the past and for watches: what
    * a compaction to the present revision frees, and the deletions of that revision itself.

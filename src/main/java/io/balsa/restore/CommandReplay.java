@@ -1,12 +1,11 @@
 package io.balsa.restore;
 
 import io.balsa.data.InvariantException;
-import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
-import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
+import io.balsa.engine.legacy.LoggedCommands;
+import io.balsa.engine.legacy.MissingMachineException;
 import io.balsa.engine.machine.MachineCode;
-import io.balsa.engine.machine.MissingMachineException;
 import io.balsa.engine.replica.snapshot.Replayer;
 import io.balsa.engine.replica.state.Machines;
 import io.balsa.raft.message.Entry;
@@ -17,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the machine commands in a survivor's log, and names one that fails or does not return. */
+/**
+ * Runs the commands of cluster version 3 in a survivor's log, and names one that fails or does not
+ * return.
+ */
 final class CommandReplay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommandReplay.class);
   private static final long OVERDUE_SECONDS = 5;
@@ -34,9 +36,8 @@ final class CommandReplay implements AutoCloseable {
     watchdog.setRemoveOnCancelPolicy(true);
   }
 
-  /** Applies an entry that {@linkplain Envelope#isMachineWork runs the application's code}. */
-  void apply(Entry entry) throws StorageException {
-    MachineEntry.Work work = work(entry);
+  /** Applies an entry with this payload. */
+  void apply(Entry entry, MachineEntry.Work work) throws StorageException {
     Future<?> overdue = watchdog.schedule(() -> warn(work), OVERDUE_SECONDS, TimeUnit.SECONDS);
     try {
       replayer.apply(entry);
@@ -58,16 +59,8 @@ final class CommandReplay implements AutoCloseable {
     }
   }
 
-  private static MachineEntry.Work work(Entry entry) throws StorageException {
-    try {
-      return (MachineEntry.Work) Envelope.decode(entry.data()).payload();
-    } catch (MalformedException e) {
-      throw new StorageException("storage: cannot read the entry at index " + entry.index(), e);
-    }
-  }
-
   private static void warn(MachineEntry.Work work) {
-    String id = MachineCode.idText(work.stamp().seed());
+    String id = LoggedCommands.id(work);
     LOG.warn(
         "command {} of machine {} has not returned for {} s. If it never will, press Ctrl-C and recover with --skip-commands {}",
         id,

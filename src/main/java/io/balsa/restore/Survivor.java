@@ -1,6 +1,7 @@
 package io.balsa.restore;
 
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.disk.FirstKeeper;
@@ -59,7 +60,7 @@ public final class Survivor {
    *
    * @param store of the member
    * @param fresh a blank one for the new cluster, which has the value segments of {@code store}
-   * @param code runs the machine commands in its log
+   * @param code runs the commands of cluster version 3 in its log
    * @param progress follows how the log is applied
    */
   public static Survivor read(
@@ -77,8 +78,8 @@ public final class Survivor {
     Replayer replayer = new Replayer(state, keeper);
     try (CommandReplay commands = new CommandReplay(replayer, state.machines(), code)) {
       for (Entry entry : recovered.entries()) {
-        if (Envelope.isMachineWork(entry)) {
-          commands.apply(entry);
+        if (Envelope.machineEntry(entry) instanceof MachineEntry.Work work) {
+          commands.apply(entry, work);
         } else {
           replayer.apply(entry);
         }

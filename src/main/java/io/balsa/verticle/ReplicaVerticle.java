@@ -2,17 +2,15 @@ package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.Replica;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
-import java.util.function.Supplier;
 
 /**
  * Runs the replica of one member on an event loop, and sends it ticks with the time. The
- * application's machines run on two threads beside it. They hold the replica's lock only to read a
- * key or to commit a command, never while the application's code runs.
+ * application's machines run on threads beside it. They hold the replica's lock only to read a key
+ * or to hand in an outcome, never while the application's code runs.
  */
 final class ReplicaVerticle extends VerticleBase {
   private final Replica replica;
@@ -20,8 +18,7 @@ final class ReplicaVerticle extends VerticleBase {
   private final long tickMillis;
   private final Handler<Throwable> failed;
   private Turns turns;
-  private MachineThread commands;
-  private MachineThread queries;
+  private MachineThreads machines;
 
   ReplicaVerticle(
       Replica replica, Addresses addresses, long tickMillis, Handler<Throwable> failed) {
@@ -34,23 +31,18 @@ final class ReplicaVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     turns = new Turns(context, this::flush, this::fail, System::nanoTime);
-    commands = machineThread("commands", replica::nextCommand);
-    queries = machineThread("queries", replica::nextQuery);
+    machines =
+        new MachineThreads(
+            addresses.prefix(),
+            replica,
+            () -> context.runOnContext(none -> turns.again()),
+            this::fail);
     vertx
         .eventBus()
         .<ReplicaInput>localConsumer(addresses.replica(), message -> take(message.body()));
     vertx.setPeriodic(tickMillis, timer -> take(new ReplicaInput.Tick()));
     turns.again();
     return Future.succeededFuture();
-  }
-
-  private MachineThread machineThread(String name, Supplier<MachineRun> next) {
-    return new MachineThread(
-        addresses.prefix() + "." + name,
-        replica,
-        next,
-        () -> context.runOnContext(none -> turns.again()),
-        this::fail);
   }
 
   private void take(ReplicaInput input) {
@@ -65,8 +57,7 @@ final class ReplicaVerticle extends VerticleBase {
   private void flush() {
     synchronized (replica) {
       replica.flush();
-      commands.execute(replica.takeCommand());
-      queries.execute(replica.takeQuery());
+      machines.flushed();
       if (replica.hasMoreWork()) {
         turns.again();
       }
@@ -81,8 +72,7 @@ final class ReplicaVerticle extends VerticleBase {
 
   private void closeThreads() {
     synchronized (replica) {
-      commands.close();
-      queries.close();
+      machines.close();
     }
   }
 

@@ -102,7 +102,9 @@ public class MachineSettingsTest {
 
     assertThat(code.names()).containsExactly("bank", "tally");
     assertThat(code.versions("bank")).containsExactly(1, 2);
-    assertThat(List.of(-2L, 42L, 43L)).filteredOn(code::skips).containsExactly(-2L, 42L);
+    assertThat(List.of(-2L, 42L, 43L))
+        .filteredOn(code.skipped()::contains)
+        .containsExactly(-2L, 42L);
   }
 
   @Test
@@ -116,7 +118,9 @@ public class MachineSettingsTest {
     MachineCode code = read(Map.of(Flag.CONFIG_FILE, file.toString()));
 
     assertThat(code.names()).containsExactly("tally");
-    assertThat(List.of(8L, 10L, 16L, 480L)).filteredOn(code::skips).containsExactly(16L, 480L);
+    assertThat(List.of(8L, 10L, 16L, 480L))
+        .filteredOn(code.skipped()::contains)
+        .containsExactly(16L, 480L);
   }
 
   @ParameterizedTest

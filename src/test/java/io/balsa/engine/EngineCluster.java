@@ -42,6 +42,7 @@ final class EngineCluster {
   final TreeMap<Long, EngineMember> members = new TreeMap<>();
   final Map<Long, Integer> priorities = new TreeMap<>(); // Read when a member starts.
   final Map<Long, MachineCode> machines = new TreeMap<>(); // The same.
+  final Map<Long, Integer> releases = new TreeMap<>(); // The same: its highest cluster version.
   long quotaBytes = 1 << 30;
   Predicate<Message> loses = message -> false;
   long catchUpEntries = 20;
@@ -104,6 +105,7 @@ final class EngineCluster {
   ReplicaOptions options(MemberInfo self) {
     ReplicaOptions options = ReplicaOptions.of(CLUSTER, self);
     options.replayEntries = replayEntries;
+    options.release = releases.getOrDefault(self.id(), ClusterVersion.LATEST);
     return options
         .configured(
             quotaBytes,

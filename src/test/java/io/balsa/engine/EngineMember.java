@@ -7,6 +7,7 @@ import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.SnapshotCopy;
 import io.balsa.engine.disk.ValueKeeper;
+import io.balsa.engine.machine.Host;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
@@ -21,6 +22,7 @@ import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +30,7 @@ import java.util.Map;
 import java.util.Random;
 
 /** The engine of one member over a simulated disk, one step at a time. */
-final class EngineMember implements Outbox {
+final class EngineMember implements Outbox, Host {
   static final Path DIRECTORY = Path.of("/balsa");
   static final int PART_BYTES = 100_000;
   private static final int ELECTION_TICKS = 10;
@@ -57,6 +59,7 @@ final class EngineMember implements Outbox {
   boolean removed;
   Part stalled; // Takes no inputs; null for none.
   boolean hangs; // The application's code is begun, and never returns.
+  final List<MachineRun> hanging = new ArrayList<>();
   long clockAheadMillis;
   RaftView view;
   PeerInput.Members told;
@@ -164,18 +167,48 @@ final class EngineMember implements Outbox {
 
   /** Returns whether any code has run. */
   private boolean runMachines() {
-    MachineRun command = replica.takeCommand();
-    MachineRun query = replica.takeQuery();
-    if (hangs) {
-      return false;
+    boolean hasRun = false;
+    for (MachineRun first = replica.takeRun(); first != null; first = replica.takeRun()) {
+      if (hangs) {
+        hanging.add(first);
+        continue;
+      }
+      hasRun = true;
+      for (MachineRun run = first; run != null; run = replica.nextRun(run)) {
+        run.execute(this);
+      }
     }
-    for (MachineRun run = command; run != null; run = replica.nextCommand()) {
-      run.execute(replica);
+    return hasRun;
+  }
+
+  @Override
+  public Object lock() {
+    return replica;
+  }
+
+  @Override
+  public long nanos() {
+    return cluster.nowNanos();
+  }
+
+  /**
+   * Lets this member's value keeper and replica work until it is served, unless they are stalled.
+   */
+  @Override
+  public void awaitValues(MachineRun run) {
+    replica.flush();
+    try {
+      while (run.isLoading() && !(isIdle(Part.VALUES) && isIdle(Part.REPLICA))) {
+        if (isIdle(Part.VALUES)) {
+          replica.handle((ReplicaInput) queues.get(Part.REPLICA).remove(), cluster.nowNanos());
+          replica.flush();
+        } else {
+          step(Part.VALUES);
+        }
+      }
+    } catch (StorageException e) {
+      throw new AssertionError(e);
     }
-    for (MachineRun run = query; run != null; run = replica.nextQuery()) {
-      run.execute(replica);
-    }
-    return command != null || query != null;
   }
 
   /** A message has arrived from the network. */

@@ -17,6 +17,7 @@ import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.storage.file.StorageException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -93,6 +94,12 @@ final class MachineCluster {
     return this;
   }
 
+  /** The same, with the cluster version of release 0.3.0. */
+  MachineCluster startAtVersion3() throws StorageException {
+    LongStream.rangeClosed(1, 3).forEach(id -> engines.releases.put(id, 3));
+    return start();
+  }
+
   void restart(long member) throws StorageException {
     engines.members.get(member).crash(0);
     engines.members.get(member).start();
@@ -129,6 +136,25 @@ final class MachineCluster {
 
   Reply.MemberStatus status(EngineMember member) throws StorageException {
     return ((Reply.Status) engines.call(member, new Request.Status())).status();
+  }
+
+  /** The machine as a member lists it. */
+  Reply.Machine listed(EngineMember member) throws StorageException {
+    return ((Reply.Machines) engines.call(member, new Request.MachineList())).machines().get(0);
+  }
+
+  /** The value of "n". */
+  String count() throws StorageException {
+    return read(view -> view.get("n", Long.class).orElse(0L));
+  }
+
+  void schedule(String name, int seconds, String command) throws StorageException {
+    result(
+        run(
+            state -> {
+              state.schedule(name, Duration.ofSeconds(seconds), command);
+              return null;
+            }));
   }
 
   void assertMembersAgree() throws StorageException {

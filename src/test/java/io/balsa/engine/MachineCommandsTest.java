@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
-import io.balsa.engine.replica.SoloReplica;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.machine.State;
@@ -139,52 +138,87 @@ class MachineCommandsTest {
   }
 
   @Test
-  void theMessageOfAnExceptionMayDifferBetweenMembers() throws StorageException {
+  void aCommandRunsOnceInTheClusterAndNoStartRunsItAgain() throws StorageException {
     cluster.start();
     AtomicInteger runs = new AtomicInteger();
-    cluster.define(
-        "fail",
-        state -> {
-          throw new IllegalStateException("run " + runs.incrementAndGet());
-        });
+    Request command =
+        cluster.define("run", state -> putMany(state, "k", 1, runs.incrementAndGet()));
 
-    cluster.call(command("fail", new Once(SESSION, 1)));
+    result(engines.call(engines.follower(), command));
+    for (long id = 1; id <= 3; id++) {
+      cluster.restart(id);
+    }
 
     cluster.assertMembersAgree();
-    assertThat(runs).hasValue(3);
+    assertThat(runs).hasValue(1);
+    assertThat(cluster.read(view -> view.scan("k", Integer.class))).isEqualTo("{k0=1}");
   }
 
   @Test
-  void aMemberThatAloneThrowsStopsServingAndNamesTheMachine() throws StorageException {
+  void everyErrorIsARefusal() throws StorageException {
     cluster.start();
-    AtomicInteger runs = new AtomicInteger();
+    Error hostile =
+        new Error() {
+          @Override
+          public String getMessage() {
+            throw new AssertionError("no message");
+          }
+        };
 
-    cluster.run(state -> 0 / (runs.incrementAndGet() % 3));
-    engines.ticks(100);
-
-    List<Reply.Diverged> diverged = cluster.status(engines.leader()).agreement().diverged();
-    assertThat(diverged).hasSize(1);
-    assertThat(
-            cluster
-                .status(engines.members.get(diverged.get(0).member()))
-                .warnings()
-                .get(0)
-                .detail())
-        .contains("machine scripted may not be deterministic", "ArithmeticException");
+    for (Error error :
+        List.of(new OutOfMemoryError("heap"), new NoClassDefFoundError("Prices"), hostile)) {
+      Reply reply =
+          cluster.run(
+              state -> {
+                add(state, "n");
+                throw error;
+              });
+      assertRefused(reply, Refusal.COMMAND_REFUSED, error.getClass().getName());
+    }
     assertThat(result(cluster.call(command("add", null)))).isEqualTo("1");
   }
 
   @Test
-  void membersWhoseResultsAllDifferNameTheMachineAndServeOtherKeys() throws StorageException {
-    cluster.start();
+  void codeThatOverflowsItsStackWhileItReadsLeavesTheStoreWhole() throws StorageException {
+    cluster.start().call(command("add", null));
+
+    assertRefused(
+        cluster.run(state -> readAtEachDepth(state, new AtomicInteger())),
+        Refusal.COMMAND_REFUSED,
+        "StackOverflowError");
+
+    assertThat(result(cluster.call(command("add", null)))).isEqualTo("2");
+  }
+
+  /** Reads in each of the deepest frames, from the end of the stack upwards. */
+  private static Object readAtEachDepth(State state, AtomicInteger reads) {
+    try {
+      return readAtEachDepth(state, reads);
+    } catch (StackOverflowError e) {
+      if (reads.incrementAndGet() < 900) {
+        state.get("absent", Long.class);
+      }
+      throw e;
+    }
+  }
+
+  @Test
+  void aCommandWaitsForValuesOnTheDiskAndRunsOnce() throws StorageException {
+    cluster.start().run(state -> putMany(state, "k", 300, 1));
+    engines.ticks(5);
     AtomicInteger runs = new AtomicInteger();
 
-    cluster.run(state -> runs.incrementAndGet());
-    engines.ticks(100);
+    Reply reply =
+        cluster.run(
+            state -> {
+              runs.incrementAndGet();
+              return IntStream.range(0, 300)
+                  .map(i -> state.get("k" + i, Integer.class).orElseThrow())
+                  .sum();
+            });
 
-    assertThat(cluster.status(engines.leader()).warnings().get(0).detail())
-        .contains("no majority agrees", "machine scripted may not be deterministic");
-    assertThat(cluster.call(SoloReplica.write("k", "v"))).isInstanceOf(Reply.Done.class);
+    assertThat(result(reply)).isEqualTo("300");
+    assertThat(runs).hasValue(1);
   }
 
   @Test
@@ -251,7 +285,7 @@ class MachineCommandsTest {
   }
 
   @Test
-  void timeAndRandomnessComeFromTheEntryAndTimeNeverGoesBack() throws StorageException {
+  void timeIsTheLeadersAndNeverGoesBack() throws StorageException {
     cluster.start();
     engines.leader().clockAheadMillis = 60_000;
     engines.ticks(10);
@@ -262,6 +296,8 @@ class MachineCommandsTest {
 
     assertThat(Long.parseLong(ahead)).isEqualTo(engines.nowMillis() + 60_000);
     assertThat(result(engines.call(engines.follower(), now))).isEqualTo(ahead);
+    cluster.call(new Request.TransferLeader("m" + engines.follower().id));
+    assertThat(result(cluster.call(now))).isEqualTo(ahead);
     assertThat(result(cluster.call(dice))).isNotEqualTo(result(cluster.call(dice)));
     cluster.assertMembersAgree();
   }
@@ -344,6 +380,10 @@ class MachineCommandsTest {
     assertRefused(engines.call(member, query, writer), Refusal.PERMISSION_DENIED, "denied");
     assertRefused(
         engines.call(member, new Request.MachineRemove(NAME), writer),
+        Refusal.PERMISSION_DENIED,
+        "denied");
+    assertRefused(
+        engines.call(member, new Request.MachineUnpark(NAME, Bytes.utf8("t"), true), writer),
         Refusal.PERMISSION_DENIED,
         "denied");
     assertRefused(engines.call(member, command("add", null)), Refusal.NO_CREDENTIALS, "user");

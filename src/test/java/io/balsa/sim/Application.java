@@ -18,6 +18,7 @@ import java.util.function.Predicate;
  * @param queries null for none
  * @param invariants by name
  * @param timeout of one call of the application's code, in real time
+ * @param isDeterministic whether a second run of a command or query must do the same
  */
 public record Application(
     Class<? extends Machine<?, ?>> machine,
@@ -26,4 +27,5 @@ public record Application(
     Function<Random, ?> commands,
     Function<Random, ?> queries,
     Map<String, Predicate<View>> invariants,
-    Duration timeout) {}
+    Duration timeout,
+    boolean isDeterministic) {}

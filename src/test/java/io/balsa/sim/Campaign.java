@@ -21,7 +21,7 @@ final class Campaign {
     String report() {
       StringBuilder text = new StringBuilder();
       text.append("seed %d: %s%n".formatted(seed, cause));
-      text.append("repeat: mvn test -Dtest=SimulationTest -Dsim.seed=%d%n".formatted(seed));
+      text.append("repeat: src/test/run SimulationTest -Dsim.seed=%d%n".formatted(seed));
       text.append("these faults suffice:");
       faults.forEach(fault -> text.append(' ').append(fault).append(';'));
       return text.toString();
@@ -69,7 +69,7 @@ final class Campaign {
    */
   static Simulation simulation(long seed, List<Fault> plan) {
     return seed % 4 == 0
-        ? Simulation.ofAll(seed, plan, Churn.APPLICATION)
+        ? Simulation.ofAll(seed, plan, seed % 12 == 0 ? Churn.ERRATIC : Churn.APPLICATION)
         : new Simulation(seed, Flaw.NONE, plan);
   }
 

@@ -14,15 +14,60 @@ class Churn implements Machine<Long, Long> {
       MachineType.of("churn", Long.class, Long.class);
   private static final int KEYS = 12;
 
-  static final Application APPLICATION =
-      new Application(
-          Churn.class,
-          Second.class,
-          List.of(),
-          random -> random.nextLong(1_000_000),
-          random -> random.nextLong(1_000_000),
-          Map.of("keys are counted", view -> count(view) == view.scan("v/", String.class).size()),
-          Duration.ofMinutes(1));
+  static final Application APPLICATION = application(Churn.class, Second.class, true);
+
+  /** Differs between runs, members and deployments, but a seed still repeats it. */
+  static final Application ERRATIC = application(Erratic.class, Redeployed.class, false);
+
+  static final Application CLOCKED = application(Clocked.class, null, false);
+
+  private static Application application(
+      Class<? extends Churn> machine, Class<? extends Churn> upgrade, boolean isDeterministic) {
+    return new Application(
+        machine,
+        upgrade,
+        List.of(),
+        random -> random.nextLong(1_000_000),
+        random -> random.nextLong(1_000_000),
+        Map.of("keys are counted", view -> count(view) == view.scan("v/", String.class).size()),
+        Duration.ofMinutes(1),
+        isDeterministic);
+  }
+
+  /**
+   * Keeps state in fields. One process in three refuses half of the commands after their writes.
+   */
+  static class Erratic extends Churn {
+    private long calls;
+    private long firstCommand;
+
+    @Override
+    public Long apply(Long command, State state) {
+      firstCommand = calls == 0 ? command : firstCommand;
+      long result = super.apply(command + ++calls / 4, state);
+      if (firstCommand % 3 == 0 && command % 2 == 0) {
+        throw new IllegalStateException("not in this process");
+      }
+      return result + calls;
+    }
+  }
+
+  /** Other code of the same version. */
+  static final class Redeployed extends Erratic {
+    @Override
+    public Long apply(Long command, State state) {
+      return -super.apply(command / 2, state);
+    }
+  }
+
+  /** Reads the real clock, so no seed repeats it. */
+  static final class Clocked extends Churn {
+    @Override
+    public Long apply(Long command, State state) {
+      state.put("nanos", System.nanoTime());
+      return super.apply(command + System.currentTimeMillis() / 1_000, state);
+    }
+  }
 
   /** Its version is in every value. */
   static final class Second extends Churn {

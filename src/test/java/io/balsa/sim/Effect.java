@@ -2,8 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.machine.MachineRun;
-import io.balsa.mvcc.command.KeyRange;
-import io.balsa.mvcc.command.MachineKeys;
+import io.balsa.mvcc.StagedWrites;
 import io.balsa.mvcc.command.OpResult;
 import java.io.Serializable;
 import java.util.Optional;
@@ -23,21 +22,23 @@ record Effect(boolean isRefused, String answer, SortedMap<String, String> writes
   private static final int SHOWN_CHARS_MAX = 200;
   private static final String UNTOUCHED = "not written";
 
-  /** Of a run that is done. */
+  /** Of a run that has an outcome. */
   static Effect of(MachineRun run) {
+    return of(run.outcome().answer(), run.outcome().writes());
+  }
+
+  static Effect of(OpResult.Answered answer, StagedWrites staged) {
     SortedMap<String, String> writes = new TreeMap<>();
-    run.outcome()
-        .writes()
-        .within(KeyRange.prefix(MachineKeys.PREFIX))
+    staged
+        .all()
         .forEach(
             (key, value) ->
                 writes.put(key.toString(), value.map(Bytes::toString).orElse("deleted")));
-    OpResult.Answered answer = run.outcome().answer();
     return new Effect(answer.refusal() != null, answer.value().toString(), writes);
   }
 
   /**
-   * The first difference that would make members diverge. The reason for a refusal is none.
+   * The first difference. The reason for a refusal is none.
    *
    * @param where the other run was
    */

@@ -1,7 +1,11 @@
 package io.balsa.sim;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.engine.DiskInput;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ValueInput;
@@ -9,6 +13,9 @@ import io.balsa.engine.ValueIo;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.ValueKeeper;
+import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.machine.Overlay;
+import io.balsa.engine.machine.Task;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.request.Answers;
@@ -21,6 +28,7 @@ import io.balsa.raft.log.RaftLog;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
+import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.HardState;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Message.StorageAppend;
@@ -487,7 +495,102 @@ enum Flaw {
         raft.handle(input);
       }
     }
+  },
+
+  // ---- Machines
+
+  /** A command reads the store, and not the writes of those before it that are in flight. */
+  COMMANDS_DO_NOT_SEE_WRITES_IN_FLIGHT {
+    @Override
+    void run(SimMember member, MachineRun run) {
+      if (run.task() instanceof Task.Command) {
+        EngineInsight.plantOverlay(run, new Overlay());
+      }
+    }
+  },
+
+  /** A query at the leader reads writes that are not committed. */
+  QUERIES_SEE_WRITES_IN_FLIGHT {
+    @Override
+    void run(SimMember member, MachineRun run) {
+      Overlay inFlight = EngineInsight.overlay(member.replica(), run.program().type().name());
+      if (run.task() instanceof Task.Query && inFlight != null) {
+        EngineInsight.plantOverlay(run, inFlight);
+      }
+    }
+  },
+
+  /** An outcome takes effect although the one that it was computed on was refused. */
+  OUTCOME_OUTLIVES_ITS_PREDECESSOR {
+    @Override
+    void raft(SimMember member, RaftInput input, RaftLoop raft) {
+      if (input instanceof RaftInput.Propose propose
+          && propose.entries().size() == 2
+          && Envelope.machineEntry(propose.entries().get(0)) instanceof MachineEntry.Outcome first
+          && Envelope.machineEntry(propose.entries().get(1)) instanceof MachineEntry.Outcome next) {
+        member.refuse(propose.entries().subList(0, 1), Refusal.TOO_MANY_REQUESTS);
+        MachineEntry orphan =
+            new MachineEntry.Outcome(
+                next.machine(),
+                next.id(),
+                first.previous(),
+                next.ticket(),
+                next.once(),
+                next.by(),
+                next.answer(),
+                next.writes(),
+                next.isGrowing());
+        raft.handle(
+            new RaftInput.Propose(propose.term(), List.of(with(propose.entries().get(1), orphan))));
+      } else {
+        raft.handle(input);
+      }
+    }
+  },
+
+  /** The leader does not recognise a command that comes a second time. */
+  LEADER_TAKES_A_COMMAND_TWICE {
+    @Override
+    void replica(SimMember member, ReplicaInput input, Replica replica) {
+      super.replica(member, input, replica);
+      if (input instanceof ReplicaInput.Submitted submitted
+          && Envelope.machineEntry(submitted.entries().get(0))
+              instanceof MachineEntry.Submission sent
+          && sent.run() % 2 == 0) {
+        MachineEntry stranger =
+            new MachineEntry.Submission(
+                sent.machine(),
+                sent.kind(),
+                sent.input(),
+                sent.once(),
+                sent.by(),
+                sent.run() + 1,
+                sent.timeoutMillis());
+        member.toReplica(
+            new ReplicaInput.Submitted(
+                submitted.term(), List.of(with(submitted.entries().get(0), stranger))));
+      }
+    }
   };
+
+  /** Whether it shows only with a machine. */
+  boolean isOfMachines() {
+    return compareTo(COMMANDS_DO_NOT_SEE_WRITES_IN_FLIGHT) >= 0;
+  }
+
+  /** A thread begins a run of the application's code. */
+  void run(SimMember member, MachineRun run) {}
+
+  /** The same proposal with another payload. */
+  private static Entry with(Entry proposal, MachineEntry payload) {
+    try {
+      Envelope.Id id = Envelope.idOf(proposal);
+      return Entry.proposal(
+          EntryType.NORMAL, Envelope.seal(id.origin(), id.number(), Envelope.encode(payload)));
+    } catch (MalformedException e) {
+      throw new AssertionError(e);
+    }
+  }
 
   /** The file system as the store of a member sees it. */
   FileSystem files(FileSystem files) {

@@ -83,7 +83,11 @@ class FlawTest {
   private static void find(Flaw flaw) {
     long first = firstSeed(flaw);
     for (long seed = first; seed < first + SEEDS_MAX; seed++) {
-      Optional<Throwable> cause = Campaign.cause(new Simulation(seed, flaw, plan(flaw, seed)));
+      Optional<Throwable> cause =
+          Campaign.cause(
+              flaw.isOfMachines()
+                  ? Simulation.ofOnly(seed, flaw, Churn.APPLICATION)
+                  : new Simulation(seed, flaw, plan(flaw, seed)));
       if (cause.isPresent()) {
         String text = cause.get().getMessage().lines().findFirst().orElseThrow();
         System.out.printf("%s: seed %d: %.300s%n", flaw, seed, text);

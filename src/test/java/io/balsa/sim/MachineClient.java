@@ -13,11 +13,11 @@ import java.util.function.Function;
 
 /**
  * Sends the application's commands and queries, one at a time. It repeats a command under its
- * session until it is answered, and sometimes once more.
+ * session until it is answered, and sometimes once more. Without a session it sends each once.
  */
 final class MachineClient extends SimClient {
   private final SimMachine machine;
-  private final long session;
+  private final long session; // 0 for none.
   private final Deque<Object> setUp;
   private long sequence;
   private Request.MachineCommand command; // Null while none is under way.
@@ -77,9 +77,19 @@ final class MachineClient extends SimClient {
   }
 
   private void submit(Bytes encoded) {
-    command = new Request.MachineCommand(machine.name(), encoded, new Once(session, ++sequence));
+    sequence++;
+    command =
+        session == 0
+            ? new Request.MachineCommand(machine.name(), unique(encoded), null)
+            : new Request.MachineCommand(machine.name(), encoded, new Once(session, sequence));
     since = world.knownRevision();
     send();
+  }
+
+  /** The same JSON, with its number in trailing white space. */
+  private Bytes unique(Bytes json) {
+    return json.append(
+        Bytes.utf8(Long.toBinaryString(sequence).replace('0', ' ').replace('1', '\t')));
   }
 
   private void send() {
@@ -92,7 +102,7 @@ final class MachineClient extends SimClient {
 
   private void answered(Reply reply) {
     lastReply = reply;
-    Reply expected = machine.oracle.replyTo(command.once());
+    Reply expected = machine.oracle.replyTo(command);
     boolean isTrue =
         reply instanceof Reply.Refused refused && expected instanceof Reply.Refused first
             ? refused.refusal() == first.refusal()
@@ -104,7 +114,10 @@ final class MachineClient extends SimClient {
       world.know(done.revision());
       world.coverage.writesAcknowledged++;
     }
-    if (!isTrue || random.nextInt(10) == 0) {
+    if (session == 0 && !isTrue && reply instanceof Reply.Refused refused && !refused.unknown()) {
+      machine.oracle.refused(command.command());
+    }
+    if (session != 0 && (!isTrue || random.nextInt(10) == 0)) {
       timeline.after((1 + random.nextInt(300)) * Timeline.MILLIS, this::send);
     } else {
       command = null;

@@ -1,33 +1,44 @@
 package io.balsa.sim;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
+import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.machine.MachineRun;
-import io.balsa.engine.replica.state.Machines;
+import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
 import io.balsa.machine.Machine;
 import io.balsa.machine.MachineType;
 import io.balsa.machine.View;
+import io.balsa.mvcc.Store;
+import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
+import io.balsa.raft.message.Entry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
- * The part of the {@link Oracle} that knows what each command did when it ran first. Every other
- * run of it must do the same; no command or timer takes effect twice; the invariants hold after
- * each; a query is answered from a revision that was current while it was under way.
+ * The part of the {@link Oracle} that judges a machine. Each outcome that takes effect is that of a
+ * leader's run, and equals a run on the true state, with nothing in flight; no command or timer
+ * takes effect twice; the invariants hold after each; a query is answered from a revision that was
+ * current while it was under way.
  */
 final class MachineOracle {
   private static final int RECENT_MAX = 8;
@@ -35,10 +46,15 @@ final class MachineOracle {
   private final Simulation world;
   private final SimMachine machine;
   private final MachineKeys keys;
-  private final Map<Long, Effect> effects = new HashMap<>(); // By index.
+  private final Map<MachineEntry.Ticket, Bytes> commands = new HashMap<>();
+  private final Map<Effect, Set<Execution>> executed = new HashMap<>();
+  private final Map<Long, Execution> committed = new HashMap<>(); // By index.
   private final Map<Once, Reply> replies = new HashMap<>();
+  private final Map<Bytes, Reply> repliesWithoutSession = new HashMap<>(); // By command.
+  private final Set<Bytes> refusedWithoutSession = new HashSet<>();
   private final Set<KeyValue> fired = new HashSet<>(); // The keys of timers, as they were set.
   private final Deque<String> recent = new ArrayDeque<>();
+  private String lastRun; // Names the run of the last outcome; null if it had none.
   private long accepted;
 
   MachineOracle(Simulation world, SimMachine machine) {
@@ -47,14 +63,23 @@ final class MachineOracle {
     this.keys = new MachineKeys(machine.name());
   }
 
-  /** Of the entry at an index; null if it ran no code. */
-  Effect effectAt(long index) {
-    return effects.get(index);
+  /** Of the entry at an index; null unless that is the outcome of the application's code. */
+  Execution executionAt(long index) {
+    return committed.get(index);
   }
 
   /** The one answer to a command; null if it has not run. */
-  Reply replyTo(Once once) {
-    return replies.get(once);
+  Reply replyTo(Request.MachineCommand command) {
+    return command.once() == null
+        ? repliesWithoutSession.get(command.command())
+        : replies.get(command.once());
+  }
+
+  /** A client was told that a command without a session has had no effect, and never will. */
+  void refused(Bytes command) {
+    Violation.unless(
+        !repliesWithoutSession.containsKey(command), "refused %s took effect", command);
+    refusedWithoutSession.add(command);
   }
 
   /** How many commands after the set-up the machine has not refused. */
@@ -81,12 +106,105 @@ final class MachineOracle {
 
   // ---- Commands
 
-  /** Runs a command twice, as a member does whose values are on disk: state in a field shows. */
-  void execute(MachineRun run) {
-    machine.watchdog.execute(run, this);
-    Effect first = Effect.of(run);
-    machine.watchdog.execute(run, this);
-    compare(first, run, "when it ran again");
+  /** A leader has received commands. */
+  void submitted(List<Entry> entries) {
+    for (Entry entry : entries) {
+      try {
+        Envelope envelope = Envelope.decode(entry.data());
+        MachineEntry.Submission sent = (MachineEntry.Submission) envelope.payload();
+        commands.put(
+            new MachineEntry.Ticket(envelope.origin(), sent.run(), envelope.number()),
+            sent.input());
+      } catch (MalformedException e) {
+        throw new Violation("a command cannot be read", e);
+      }
+    }
+  }
+
+  /** A member has run the application's code to its end. */
+  void ran(MachineRun run) {
+    MachineRun.Outcome outcome = run.outcome();
+    if (outcome.answer().refusal() == Refusal.COMMAND_LIMIT) {
+      throw new MachineDefect(run + " exceeds a limit: " + outcome.answer().value());
+    }
+    if (outcome.bug() != null) {
+      throw new MachineDefect(
+          run + " threw an unexpected exception: " + outcome.answer().value() + recent(),
+          outcome.thrown());
+    }
+    Execution execution = Execution.of(run, machine.releases);
+    if (execution != null) {
+      executed.computeIfAbsent(execution.effect(), first -> new LinkedHashSet<>()).add(execution);
+    }
+  }
+
+  /** Has the true state apply an outcome, and repeats its run on the state before. */
+  EngineInsight.Applied apply(MachineEntry.Outcome outcome, Supplier<EngineInsight.Applied> apply) {
+    Store store = world.oracle.store();
+    List<Execution> candidates = candidates(outcome);
+    // Twice each, on one instance: state in a field shows.
+    List<MachineRun> runs =
+        candidates.stream()
+            .flatMap(each -> Stream.of(each, each))
+            .map(each -> each.again(machine.releases, store))
+            .toList();
+    EngineInsight.Applied applied = apply.get();
+    lastRun = runs.isEmpty() ? null : runs.get(0).toString();
+    if (applied.result() != null
+        && !candidates.isEmpty()
+        && machine.application.isDeterministic()) {
+      committed.put(world.oracle.lastIndex(), repeat(candidates, runs));
+    }
+    runs.forEach(MachineRun::close);
+    return applied;
+  }
+
+  /** The leaders' runs that may have had this outcome; none if Balsa has made it without code. */
+  private List<Execution> candidates(MachineEntry.Outcome outcome) {
+    OpResult.Answered answer = outcome.answer();
+    if (answer == null
+        || isParking(outcome)
+        || (answer.refusal() != null && answer.refusal() != Refusal.COMMAND_REFUSED)) {
+      return List.of();
+    }
+    Bytes command = commands.get(outcome.ticket());
+    List<Execution> found =
+        executed.getOrDefault(Effect.of(answer, outcome.writes()), Set.of()).stream()
+            .filter(each -> command == null ? each.isTimer() : each.inputBytes().equals(command))
+            .toList();
+    Violation.unless(!found.isEmpty(), "no leader has computed the outcome %s", outcome.id());
+    return found;
+  }
+
+  private boolean isParking(MachineEntry.Outcome outcome) {
+    KeyRange parked = KeyRange.prefix(keys.parked(Bytes.EMPTY));
+    return outcome.writes().within(parked).values().stream().anyMatch(Optional::isPresent);
+  }
+
+  /** Returns the candidate whose two runs have its effect again. */
+  private Execution repeat(List<Execution> candidates, List<MachineRun> runs) {
+    MachineDefect defect = null;
+    for (int i = candidates.size() - 1; i >= 0; i--) {
+      defect = difference(candidates.get(i), runs.get(2 * i));
+      defect = defect != null ? defect : difference(candidates.get(i), runs.get(2 * i + 1));
+      if (defect == null) {
+        return candidates.get(i);
+      }
+    }
+    throw defect;
+  }
+
+  private MachineDefect difference(Execution first, MachineRun again) {
+    machine.watchdog.execute(again);
+    return first
+        .effect()
+        .difference(Effect.of(again), "when it ran again")
+        .map(
+            text ->
+                new MachineDefect(
+                    again + " is not deterministic: " + text + machine.releases.suspects(),
+                    again.outcome().thrown()))
+        .orElse(null);
   }
 
   /**
@@ -94,52 +212,68 @@ final class MachineOracle {
    *
    * @param before the revision before it
    */
-  void applied(MachineEntry entry, Machines.Applied applied, long before) {
-    MachineRun run = applied.run();
-    if (run == null) {
-      if (entry instanceof MachineEntry.Call && applied.result() instanceof Result.Written) {
+  void applied(MachineEntry entry, Result result, long before) {
+    if (entry instanceof MachineEntry.Activation && versionAt(before) > 0) {
+      world.coverage.count(Rare.MACHINE_UPGRADED);
+    } else if (entry instanceof MachineEntry.Trial) {
+      world.coverage.count(Rare.TIMER_TRIED);
+    } else if (entry instanceof MachineEntry.Outcome outcome) {
+      if (result == null) {
+        world.coverage.count(Rare.OUTCOME_VOID);
+      } else if (outcome.answer() == null) {
         world.coverage.count(Rare.COMMAND_REPEATED);
-      } else if (entry instanceof MachineEntry.Activation && versionAt(before) > 0) {
-        world.coverage.count(Rare.MACHINE_UPGRADED);
+      } else {
+        tookEffect(outcome, (Result.Written) result, before);
       }
-      return;
     }
-    Effect effect = Effect.of(run);
-    effects.put(world.oracle.lastIndex(), effect);
-    recent.add(run + ": " + Effect.shown(effect.result(), 0));
+    Violation.unless(
+        !(entry instanceof MachineEntry.Work || entry instanceof MachineEntry.Submission),
+        "the log has a command: %s",
+        entry);
+  }
+
+  private void tookEffect(MachineEntry.Outcome outcome, Result.Written written, long before) {
+    String what = lastRun != null ? lastRun : "an outcome without code";
+    Effect effect = Effect.of(outcome.answer(), outcome.writes());
+    recent.add(what + ": " + Effect.shown(effect.result(), 0));
     if (recent.size() > RECENT_MAX) {
       recent.remove();
     }
-    screen(run);
-    if (!(applied.result() instanceof Result.Written written)) {
-      return; // A timer without room for its writes stays due.
-    }
-    if (entry instanceof MachineEntry.Call call) {
+    if (outcome.ticket() == null) {
+      fired(outcome, what, before);
+    } else {
       boolean wasSetUp = isSetUp();
       Reply reply = Reply.of(written.revision(), written.result());
-      Violation.unless(replies.put(call.once(), reply) == null, "%s took effect twice", run);
+      Bytes command = commands.get(outcome.ticket());
+      Reply first =
+          outcome.once() == null
+              ? repliesWithoutSession.put(command, reply)
+              : replies.put(outcome.once(), reply);
+      Violation.unless(first == null, "%s took effect twice", what);
+      Violation.unless(!refusedWithoutSession.contains(command), "refused %s took effect", what);
       if (!wasSetUp && effect.isRefused()) {
-        throw new MachineDefect("the set-up failed: " + run + " was refused: " + effect.answer());
+        throw new MachineDefect("the set-up failed: " + what + " was refused: " + effect.answer());
       }
       accepted += wasSetUp && reply instanceof Reply.Done ? 1 : 0;
-    } else {
-      fired((MachineEntry.Timer) entry, run, before);
     }
     if (isSetUp()) {
-      machine.application.invariants().forEach((name, holds) -> check(name, holds, run));
+      machine.application.invariants().forEach((name, holds) -> check(name, holds, what));
     }
   }
 
-  private void fired(MachineEntry.Timer timer, MachineRun run, long before) {
-    world.coverage.count(Rare.TIMER_FIRED);
-    KeyValue due = world.oracle.itemAt(timer.due(), before);
-    Violation.unless(due != null && fired.add(due), "%s fired twice, or was cancelled", run);
-    Violation.unless(keys.dueBy(timer.stamp().millis()).contains(due.key()), "%s is early", run);
+  private void fired(MachineEntry.Outcome outcome, String what, long before) {
+    world.coverage.count(isParking(outcome) ? Rare.TIMER_PARKED : Rare.TIMER_FIRED);
+    Execution execution = committed.get(world.oracle.lastIndex());
+    if (execution != null) {
+      KeyValue due = world.oracle.itemAt(execution.inputBytes(), before);
+      Violation.unless(due != null && fired.add(due), "%s fired twice, or was cancelled", what);
+      Violation.unless(keys.dueBy(execution.millis()).contains(due.key()), "%s is early", what);
+    }
   }
 
-  private void check(String invariant, Predicate<View> holds, MachineRun run) {
+  private void check(String invariant, Predicate<View> holds, String after) {
     long revision = world.oracle.revision();
-    View view = new PastView(world.oracle, codeAt(revision).type(), revision);
+    View view = new PastView(world.oracle, codeAt(revision).get(0).type(), revision);
     String what = "invariant \"" + invariant + "\"";
     Throwable thrown = null;
     try {
@@ -150,36 +284,8 @@ final class MachineOracle {
       thrown = e;
     }
     throw new MachineDefect(
-        what + " is broken after " + run + (thrown == null ? "" : ": " + thrown) + recent(),
+        what + " is broken after " + after + (thrown == null ? "" : ": " + thrown) + recent(),
         thrown);
-  }
-
-  /** Fails for the refusals that no application intends. */
-  void screen(MachineRun run) {
-    MachineRun.Outcome outcome = run.outcome();
-    if (outcome.answer().refusal() == Refusal.COMMAND_LIMIT) {
-      throw new MachineDefect(run + " exceeds a limit: " + outcome.answer().value());
-    }
-    Throwable thrown = outcome.thrown();
-    if (thrown != null && !MachineRun.isDeliberate(thrown)) {
-      throw new MachineDefect(run + " threw " + thrown + recent(), thrown);
-    }
-  }
-
-  /** A member has run the command of its next entry to the end. */
-  void commandRan(SimMember member, MachineRun run) {
-    Effect first = effects.get(member.replica().appliedIndex() + 1);
-    Violation.unless(first != null, "member %x runs %s, which must not run", member.id, run);
-    compare(first, run, "on member " + member.self.name());
-  }
-
-  private void compare(Effect first, MachineRun run, String where) {
-    Optional<String> difference = first.difference(Effect.of(run), where);
-    if (difference.isPresent()) {
-      throw new MachineDefect(
-          run + " is not deterministic: " + difference.get() + machine.releases.suspects(),
-          run.outcome().thrown());
-    }
   }
 
   // ---- Queries
@@ -191,6 +297,7 @@ final class MachineOracle {
    */
   void answered(Bytes query, Reply reply, long since) {
     long last = world.oracle.revision();
+    boolean isDeterministic = machine.application.isDeterministic();
     if (reply instanceof Reply.Done done) {
       Violation.unless(
           done.revision() >= since && done.revision() <= last,
@@ -200,13 +307,14 @@ final class MachineOracle {
           since,
           last);
       Optional<Bytes> result = Optional.of(((OpResult.Answered) done.result()).value());
-      if (!result.equals(answerAt(query, done.revision()))) {
-        throw differs(query, result, answerAt(query, done.revision()));
+      if (isDeterministic && !answersAt(query, done.revision()).contains(result)) {
+        throw differs(query, result, answersAt(query, done.revision()).get(0));
       }
-    } else if (LongStream.rangeClosed(since, last) // A refusal has no revision.
-        .filter(revision -> versionAt(revision) > 0)
-        .allMatch(revision -> answerAt(query, revision).isPresent())) {
-      throw differs(query, Optional.empty(), answerAt(query, last));
+    } else if (isDeterministic
+        && LongStream.rangeClosed(since, last) // A refusal has no revision.
+            .filter(revision -> versionAt(revision) > 0)
+            .noneMatch(revision -> answersAt(query, revision).contains(Optional.empty()))) {
+      throw differs(query, Optional.empty(), answersAt(query, last).get(0));
     }
   }
 
@@ -224,15 +332,17 @@ final class MachineOracle {
                 machine.releases.suspects()));
   }
 
-  /** Empty for a refusal. */
-  private Optional<Bytes> answerAt(Bytes query, long revision) {
-    return machine.watchdog.call("query " + query, () -> answer(codeAt(revision), query, revision));
+  /** Of each code that a member may have. Empty for a refusal. */
+  private List<Optional<Bytes>> answersAt(Bytes query, long revision) {
+    return machine.watchdog.call(
+        "query " + query,
+        () -> codeAt(revision).stream().map(code -> answer(code, query, revision)).toList());
   }
 
   private <C, R> Optional<Bytes> answer(Machine<C, R> code, Bytes query, long revision) {
     MachineType<C, R> type = code.type();
     try {
-      C decoded = type.codec().decode(query.toArray(), type.commands());
+      C decoded = type.codec().decodeCommand(query.toArray(), type.commands());
       R result = code.query(decoded, new PastView(world.oracle, type, revision));
       return Optional.of(Bytes.wrap(type.codec().encode(result)));
     } catch (Exception e) {
@@ -240,7 +350,7 @@ final class MachineOracle {
     }
   }
 
-  private Machine<?, ?> codeAt(long revision) {
+  private List<Machine<?, ?>> codeAt(long revision) {
     return machine.releases.of(versionAt(revision));
   }
 }

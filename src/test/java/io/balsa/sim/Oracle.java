@@ -1,6 +1,8 @@
 package io.balsa.sim;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.mvcc.ChangeReader;
@@ -63,10 +65,6 @@ final class Oracle {
     this.world = world;
     this.state = EngineInsight.genesis(founders);
     this.firstIndex = lastIndex() + 1;
-    SimMachine machine = world.machine;
-    if (machine != null) {
-      state.install(machine.releases.reference(), machine.oracle::execute);
-    }
     remember();
   }
 
@@ -145,7 +143,10 @@ final class Oracle {
     entries.add(entry);
     long before = revision();
     int leasesBefore = store().leaseCount();
-    EngineInsight.Applied applied = state.apply(entry);
+    EngineInsight.Applied applied =
+        Envelope.machineEntry(entry) instanceof MachineEntry.Outcome outcome
+            ? world.machine.oracle.apply(outcome, () -> state.apply(entry))
+            : state.apply(entry);
     if (revision() > before) {
       Violation.unless(revision() == before + 1, "an entry made two revisions: %s", entry);
       take(before);
@@ -154,7 +155,7 @@ final class Oracle {
       world.coverage.count(Rare.PROPOSAL_SKIPPED);
     }
     if (applied.machineEntry() != null) {
-      world.machine.oracle.applied(applied.machineEntry(), applied.ofMachine(), before);
+      world.machine.oracle.applied(applied.machineEntry(), applied.result(), before);
     }
     lease(applied, leasesBefore);
     remember();

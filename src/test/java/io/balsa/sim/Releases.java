@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.machine.Program;
 import io.balsa.machine.Machine;
 import io.balsa.machine.MachineType;
 import java.lang.reflect.Constructor;
@@ -15,6 +16,8 @@ import java.util.Set;
 final class Releases {
   private final Machine<?, ?> first;
   private final Machine<?, ?> last;
+  private final Program<?, ?> firstProgram;
+  private final Program<?, ?> lastProgram;
 
   /**
    * @param upgrade null for none
@@ -28,6 +31,12 @@ final class Releases {
           "upgrade: found version %s of machine %s, expected version %s or later of machine %s"
               .formatted(last.version(), last.type().name(), first.version(), type().name()));
     }
+    firstProgram = program(first);
+    lastProgram = program(last);
+  }
+
+  private static Program<?, ?> program(Machine<?, ?> machine) {
+    return new MachineCode(List.of(machine), Set.of()).nearest(machine.type().name(), 1);
   }
 
   private static Machine<?, ?> create(Class<?> type) {
@@ -53,9 +62,16 @@ final class Releases {
     return last.version();
   }
 
-  /** The code that defines a version. */
-  Machine<?, ?> of(int version) {
-    return version == first.version() ? first : last;
+  /** The code that a member may run while a version is active. */
+  List<Machine<?, ?>> of(int version) {
+    if (first.version() == last.version()) {
+      return first == last ? List.of(first) : List.of(first, last);
+    }
+    return List.of(version == first.version() ? first : last);
+  }
+
+  boolean isUpgrade(Program<?, ?> program) {
+    return program.code().getClass() != first.getClass();
   }
 
   /** For a process: a new version stands beside the old one, and other new code replaces it. */
@@ -64,9 +80,9 @@ final class Releases {
     return isUpgraded && !isSameVersion ? code(first, last) : code(isUpgraded ? last : first);
   }
 
-  /** For an oracle: the first code of each version. */
-  MachineCode reference() {
-    return install(first.version() != last.version());
+  /** For an oracle: an instance that no member has. */
+  Program<?, ?> reference(boolean isUpgraded) {
+    return isUpgraded ? lastProgram : firstProgram;
   }
 
   private static MachineCode code(Machine<?, ?>... like) {
@@ -76,15 +92,7 @@ final class Releases {
 
   /** Why two runs of one command may differ. */
   String suspects() {
-    String found = Suspects.in(List.of(first.getClass(), last.getClass()));
-    if (first.getClass() == last.getClass() || first.version() != last.version()) {
-      return found;
-    }
-    return "\n%s and %s both have version %s: a change in behaviour needs a new version%s"
-        .formatted(
-            first.getClass().getSimpleName(),
-            last.getClass().getSimpleName(),
-            first.version(),
-            found);
+    return Suspects.in(List.of(first.getClass(), last.getClass()))
+        + "\nif that is intended, call allowNondeterminism()";
   }
 }

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
- * In the {@link SecondJvm}: applies the committed entries of each run, and compares the effects.
+ * In the {@link SecondJvm}: applies the committed entries of each run, runs the command of each
+ * outcome again, and compares the effects.
  */
 final class Replay {
   /** A {@link Header}, the {@link Log}s, and null. */
@@ -33,9 +34,10 @@ final class Replay {
   record Header(String machine, String upgrade, Duration timeout) implements Serializable {}
 
   /**
-   * @param effect in the first JVM; null if the entry ran no code
+   * @param execution in the first JVM; null unless the entry is the outcome of one
    */
-  record Step(long term, EntryType type, byte[] data, Effect effect) implements Serializable {}
+  record Step(long term, EntryType type, byte[] data, Execution execution)
+      implements Serializable {}
 
   record Log(long seed, int founders, List<Step> steps) implements Serializable {}
 
@@ -83,20 +85,21 @@ final class Replay {
 
   private Optional<String> compare(Log log, Releases releases) {
     EngineInsight.State state = EngineInsight.genesis(Simulation.founders(log.founders()));
-    state.install(releases.reference(), run -> watchdog.execute(run, state));
     for (Step step : log.steps()) {
-      long index = state.appliedIndex() + 1;
-      EngineInsight.Applied applied =
-          state.apply(new Entry(step.term(), index, step.type(), Bytes.wrap(step.data())));
-      if (step.effect() != null) {
-        MachineRun run = applied.ofMachine().run();
-        Optional<String> difference = step.effect().difference(Effect.of(run), "in a second JVM");
+      if (step.execution() != null) {
+        MachineRun run = step.execution().again(releases, state.store());
+        watchdog.execute(run);
+        run.close();
+        Optional<String> difference =
+            step.execution().effect().difference(Effect.of(run), "in a second JVM");
         if (difference.isPresent()) {
           return Optional.of(
               "%s is not deterministic: %s\nthat JVM has another order of Set.of and Map.of, other identity hash codes, and another locale and time zone"
                   .formatted(run, difference.get()));
         }
       }
+      long index = state.appliedIndex() + 1;
+      state.apply(new Entry(step.term(), index, step.type(), Bytes.wrap(step.data())));
     }
     return Optional.empty();
   }

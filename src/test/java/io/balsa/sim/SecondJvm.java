@@ -53,8 +53,8 @@ final class SecondJvm implements AutoCloseable {
   void add(long seed, Simulation world) throws IOException {
     List<Replay.Step> steps = new ArrayList<>();
     for (Entry entry : world.oracle.entries()) {
-      Effect effect = world.machine.oracle.effectAt(entry.index());
-      steps.add(new Replay.Step(entry.term(), entry.type(), entry.data().toArray(), effect));
+      Execution execution = world.machine.oracle.executionAt(entry.index());
+      steps.add(new Replay.Step(entry.term(), entry.type(), entry.data().toArray(), execution));
     }
     input.writeObject(new Replay.Log(seed, world.options.members(), steps));
     input.reset(); // Else the stream keeps every log in memory.
@@ -102,7 +102,7 @@ final class SecondJvm implements AutoCloseable {
   }
 
   private List<String> options() throws IOException {
-    // Turkish has other capitals, and a decimal comma.
+    // Turkish has other capitals, and a decimal comma. The extension gives it other digits too.
     boolean isTurkish = Locale.getDefault().getLanguage().equals("tr");
     List<String> options =
         new ArrayList<>(
@@ -112,6 +112,7 @@ final class SecondJvm implements AutoCloseable {
                 application.machine().desiredAssertionStatus() ? "-ea" : "-da",
                 "-Duser.language=" + (isTurkish ? "en" : "tr"),
                 "-Duser.country=" + (isTurkish ? "US" : "TR"),
+                "-Duser.extensions=u-nu-" + (isTurkish ? "latn" : "arab"),
                 "-Duser.timezone="
                     + (TimeZone.getDefault().getRawOffset() < 0 ? "GMT+14" : "GMT-12"),
                 "-cp",

@@ -54,6 +54,9 @@ final class SimMachine {
       clients.add(new MachineClient(world, this, random.nextLong(), FIRST_SESSION + i, setUp));
       all.add(new Founding(world, "founding " + i, random.nextLong(), FIRST_SESSION + i));
     }
+    if (world.testsBalsa()) {
+      clients.add(new MachineClient(world, this, random.nextLong(), 0, List.of()));
+    }
     all.addAll(clients);
     return all;
   }

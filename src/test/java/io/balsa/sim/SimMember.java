@@ -1,7 +1,11 @@
 package io.balsa.sim;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
 import io.balsa.engine.DiskInput;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
@@ -16,6 +20,7 @@ import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.ValueKeeper;
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.machine.Task;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
@@ -25,6 +30,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.raft.RawNode;
+import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Message.StorageAppend;
 import io.balsa.storage.DataDir;
@@ -600,7 +606,7 @@ final class SimMember implements Outbox {
           world.flaw.values(this, (ValueInput) queue.remove(), keeper);
         }
         case PEERS -> peers((PeerInput) queue.remove());
-        case COMMANDS, QUERIES -> execute(part, (MachineRun) queue.remove());
+        case COMMANDS, QUERIES -> execute((MachineRun) queue.remove());
       }
     } catch (StorageException e) {
       failed(e);
@@ -626,39 +632,66 @@ final class SimMember implements Outbox {
   private void flushReplica() {
     hasRunReturned = false;
     replica.flush();
-    hand(Part.COMMANDS, replica.takeCommand());
-    hand(Part.QUERIES, replica.takeQuery());
+    for (MachineRun run = replica.takeRun(); run != null; run = replica.takeRun()) {
+      hand(run);
+    }
   }
 
-  private void hand(Part thread, MachineRun run) {
-    if (run != null) {
-      put(thread, run);
+  private void hand(MachineRun run) {
+    if (world.testsStore
+        && random.nextInt(400) == 0) { // Its thread stands still past the deadline.
+      later((5_500 + random.nextInt(5_000)) * Timeline.MILLIS, incarnation, () -> queue(run));
+    } else {
+      queue(run);
     }
+  }
+
+  private void queue(MachineRun run) {
+    put(run.task() instanceof Task.Query ? Part.QUERIES : Part.COMMANDS, run);
   }
 
   /** As a thread for the application's code: it may go on to the next run before a flush. */
-  private void execute(Part thread, MachineRun run) {
-    world.machine.watchdog.execute(run, replica);
-    if (!run.isClosed()) {
-      ran(thread, run);
+  private void execute(MachineRun run) {
+    world.flaw.run(this, run);
+    world.machine.watchdog.execute(run);
+    if (run.isOverdue()) {
+      world.coverage.count(Rare.RUN_OVERDUE);
+    } else if (run.isLoading()) {
+      world.coverage.count(Rare.MACHINE_WAITED_FOR_VALUES);
+    } else if (run.outcome() != null) {
+      world.machine.oracle.ran(run);
     }
-    MachineRun next = null;
-    if (random.nextInt(4) > 0) {
-      next = thread == Part.COMMANDS ? replica.nextCommand() : replica.nextQuery();
+    MachineRun next = random.nextInt(4) > 0 ? replica.nextRun(run) : null;
+    if (next != null) {
+      hand(next);
     }
-    hand(thread, next);
-    hasRunReturned |= next == null;
+    hasRunReturned |= next == null || random.nextBoolean();
     plan(Part.REPLICA);
   }
 
-  private void ran(Part thread, MachineRun run) {
-    if (run.isLoading()) {
-      world.coverage.count(Rare.MACHINE_WAITED_FOR_VALUES);
-    } else if (thread == Part.COMMANDS) {
-      world.machine.oracle.commandRan(this, run);
-    } else {
-      world.machine.oracle.screen(run);
+  /** As a raft loop does that is short of memory, or transfers leadership: it breaks a chain. */
+  private boolean isRefusedByChance(RaftInput.Propose propose) {
+    if (world.machine == null
+        || world.isQuiet()
+        || !(Envelope.machineEntry(propose.entries().get(0)) instanceof MachineEntry.Outcome)
+        || random.nextInt(30) > 0) {
+      return false;
     }
+    refuse(propose.entries(), random.nextBoolean() ? Refusal.TOO_MANY_REQUESTS : Refusal.NO_LEADER);
+    return true;
+  }
+
+  /** Tells the replica that these proposals are in no log. */
+  void refuse(List<Entry> proposals, Refusal refusal) {
+    List<Long> numbers = new ArrayList<>();
+    try {
+      for (Entry entry : proposals) {
+        numbers.add(Envelope.numberOf(entry));
+      }
+    } catch (MalformedException e) {
+      throw new AssertionError(e);
+    }
+    toReplica(new ReplicaInput.Refused(numbers, refusal.name(), "refused by chance"));
   }
 
   /** An input as a flaw lets it reach the disk; the raft loop shall not notice. */
@@ -779,6 +812,9 @@ final class SimMember implements Outbox {
 
   @Override
   public void toRaft(RaftInput input) {
+    if (input instanceof RaftInput.Propose propose && isRefusedByChance(propose)) {
+      return;
+    }
     if (input instanceof RaftInput.Stored) {
       world.promises.stored(this, storing);
       put(Part.RAFT, new RaftInput.Stored(storing));
@@ -828,6 +864,8 @@ final class SimMember implements Outbox {
       if (committed.batch().entries().size() > world.options.applyEntries()) {
         world.coverage.count(Rare.APPLIED_IN_STEPS);
       }
+    } else if (input instanceof ReplicaInput.Submitted submitted) {
+      world.machine.oracle.submitted(submitted.entries());
     } else if (input instanceof ReplicaInput.Install) {
       world.coverage.count(Rare.SNAPSHOT_INSTALLED);
     }

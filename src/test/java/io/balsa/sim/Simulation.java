@@ -78,6 +78,11 @@ final class Simulation {
     return new Simulation(seed, Flaw.NONE, null, application, watchdog, false);
   }
 
+  /** The same, to find a flaw in how Balsa runs machines. */
+  static Simulation ofOnly(long seed, Flaw flaw, Application application) {
+    return new Simulation(seed, flaw, null, application, new Watchdog(), false);
+  }
+
   private Simulation(
       long seed,
       Flaw flaw,
@@ -156,6 +161,11 @@ final class Simulation {
     long mixed = (seed ^ (seed >>> 30)) * 0xbf58476d1ce4e5b9L;
     mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
     return mixed ^ (mixed >>> 31);
+  }
+
+  /** False for the test of an application. */
+  boolean testsBalsa() {
+    return testsStore || flaw != Flaw.NONE;
   }
 
   List<Fault> plan() {

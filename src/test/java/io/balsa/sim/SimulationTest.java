@@ -86,6 +86,17 @@ class SimulationTest {
     assertThat(second.timeline.happened()).isEqualTo(first.timeline.happened());
   }
 
+  @Test
+  @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  void machinesNeedNotBeDeterministic() {
+    for (Application application : List.of(Churn.ERRATIC, Churn.CLOCKED)) {
+      Simulation simulation = Simulation.ofOnly(4, application, new Watchdog());
+      simulation.run();
+
+      assertThat(simulation.machine.oracle.accepted()).isPositive();
+    }
+  }
+
   @Tag("slow")
   @Test
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
@@ -99,6 +110,7 @@ class SimulationTest {
                 Rare.MACHINE_WAITED_FOR_VALUES,
                 Rare.QUERY_ANSWERED,
                 Rare.TIMER_FIRED,
+                Rare.OUTCOME_VOID,
                 Rare.MACHINE_UPGRADED))
         .as("states that the run must reach")
         .allMatch(state -> simulation.coverage.of(state) > 0);

@@ -32,7 +32,8 @@ public final class Trial implements BiConsumer<Application, long[]> {
         String text = "the machine refused every command" + world.machine.oracle.recent();
         throw failure(text, seeds[seeds.length - 1], null);
       }
-      Optional<Replay.Finding> finding = second.replay();
+      Optional<Replay.Finding> finding =
+          application.isDeterministic() ? second.replay() : Optional.empty();
       if (finding.isPresent()) {
         throw failure(finding.get().text() + releases.suspects(), finding.get().seed(), null);
       }

@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import io.balsa.data.InvariantException;
+import io.balsa.engine.machine.Host;
 import io.balsa.engine.machine.MachineRun;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Knows which of the application's code is running, and gives up on a call that takes too long. */
-final class Watchdog {
+final class Watchdog implements Host {
   private static final long POLL_MILLIS = 50;
 
   /** Compared by identity: the same code may be called again. */
@@ -21,22 +21,29 @@ final class Watchdog {
   private volatile Call current; // Null outside the application's code.
   private volatile boolean isAbandoned;
 
-  /** Makes one attempt at a run that was taken. */
-  void execute(MachineRun run, Object lock) {
+  /** Makes one attempt at a run. It has no outcome if it needs values from the disk. */
+  void execute(MachineRun run) {
     call(
         run,
         () -> {
-          try {
-            run.execute(lock);
-          } catch (InvariantException e) {
-            if (e.getCause() instanceof LinkageError || e.getCause() instanceof OutOfMemoryError) {
-              throw new MachineDefect(run + " stops the member: " + e.getCause(), e.getCause());
-            }
-            throw e;
-          }
+          run.execute(this);
           return null;
         });
   }
+
+  @Override
+  public Object lock() {
+    return this;
+  }
+
+  @Override
+  public long nanos() {
+    return 0;
+  }
+
+  /** A simulation has one thread, which cannot wait. */
+  @Override
+  public void awaitValues(MachineRun run) {}
 
   /**
    * Calls the application's code.

@@ -40,7 +40,7 @@
  * <td>{@code cluster.ChaosTest}</td></tr>
  * <tr><td>a write with a name is applied once, and answered the same each time</td>
  * <td>{@link io.balsa.sim.KeyClient}</td><td>{@code cluster.SessionCounterTest}</td></tr>
- * <tr><td>a machine's command does the same on every member, and takes effect once; each timer
+ * <tr><td>a machine's outcome is that of a run on the committed state, and takes effect once; each timer
  * fires once and not early; queries are linearizable</td>
  * <td>{@link io.balsa.sim.MachineOracle}, {@link io.balsa.sim.MachineClient}</td>
  * <td>{@code engine.MachineCommandsTest}</td></tr>

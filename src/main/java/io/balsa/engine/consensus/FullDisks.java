@@ -174,6 +174,9 @@ final class FullDisks {
     }
     try {
       Envelope.Payload payload = Envelope.decode(entry.data()).payload();
+      if (payload instanceof MachineEntry.Outcome outcome) {
+        return outcome.isGrowing();
+      }
       return payload instanceof Envelope.KeyValueCommand kv
           ? kv.command().isGrowing()
           : payload instanceof MachineEntry.Work;

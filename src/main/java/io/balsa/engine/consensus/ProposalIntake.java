@@ -5,6 +5,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.Outbox;
+import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.ConfChangeRefusal;
@@ -24,7 +25,7 @@ import org.slf4j.Logger;
 
 /**
  * Takes the proposals of this member and of others: gives them to the core if this member leads,
- * forwards them to the leader, or refuses them.
+ * forwards them to the leader, or refuses them. A leader gives machines' commands to its replica.
  */
 final class ProposalIntake {
   private static final long FORWARDED_BYTES_MAX = 128L << 10;
@@ -135,6 +136,10 @@ final class ProposalIntake {
 
   /** Gives the core what {@code origin} proposes, and tells it what was refused. */
   private void take(long origin, List<Entry> entries) {
+    if (!entries.isEmpty() && Envelope.isSubmission(entries.get(0))) { // Never mixed with others.
+      out.toReplica(new ReplicaInput.Submitted(node.term(), entries));
+      return;
+    }
     List<Entry> taken = withoutRefusedChanges(origin, withoutRefusedGrowth(origin, entries));
     if (taken.isEmpty()) {
       return;
@@ -255,11 +260,18 @@ final class ProposalIntake {
             "proposal cannot be read from={} reason={}", Long.toHexString(origin), e.getMessage());
       }
     }
-    if (origin == self) {
-      out.toReplica(new ReplicaInput.Refused(numbers, refusal.name(), detail));
+    refuse(new RaftInput.Refuse(origin, numbers, refusal, detail));
+  }
+
+  /** Tells a member that some of its proposals will never take effect. */
+  void refuse(RaftInput.Refuse refuse) {
+    String code = refuse.refusal().name();
+    if (refuse.member() == self) {
+      out.toReplica(new ReplicaInput.Refused(refuse.numbers(), code, refuse.detail()));
     } else {
       toPeers.accept(
-          new Message.ProposeRefused(self, origin, node.term(), numbers, refusal.name(), detail));
+          new Message.ProposeRefused(
+              self, refuse.member(), node.term(), refuse.numbers(), code, refuse.detail()));
     }
   }
 }

@@ -138,6 +138,8 @@ public final class RaftLoop {
       tick();
     } else if (input instanceof RaftInput.ReadIndex read) {
       node.readIndex(read.context());
+    } else if (input instanceof RaftInput.Refuse refuse) {
+      intake.refuse(refuse);
     } else if (input instanceof RaftInput.Unreachable unreachable) {
       node.reportUnreachable(unreachable.member());
     } else if (input instanceof RaftInput.Gone gone) {

@@ -1,55 +1,79 @@
 package io.balsa.engine.machine;
 
-import io.balsa.data.Text;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread for the application's code, as the replica sees it: one run at a time, for how long. */
+/**
+ * Hands out one run at a time, and gives up one that takes too long. Java cannot stop its thread,
+ * so the lane goes on with another, up to a limit.
+ */
 public final class Lane {
+  /** With so many threads that have not come back, a lane runs nothing more. */
+  public static final int ABANDONED_MAX = 4;
+
   private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
-  private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  // A longer time between two ticks was a pause of the whole process, and is not the code's fault.
+  private static final long TICK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  private MachineRun taken; // Null before the first.
-  private long takenNanos;
-  private long logAfterNanos; // Since it was taken.
+  private final long timeoutNanos;
+  private final List<MachineRun> abandoned = new ArrayList<>();
+  private MachineRun taken; // Null for none.
+  private long ranNanos; // By that run, without its waits for the disk.
+  private long countedNanos; // Up to when.
 
-  /** Takes a run, which may be null; returns null unless it is ready and the thread is free. */
+  public Lane(long timeoutNanos) {
+    this.timeoutNanos = timeoutNanos;
+  }
+
+  /** Takes a run, which may be null; returns null unless it is ready and the lane is free. */
   public MachineRun take(MachineRun run, long nowNanos) {
     if (run == null || !run.isReady() || isBusy()) {
       return null;
     }
     run.take();
     taken = run;
-    takenNanos = nowNanos;
-    logAfterNanos = OVERDUE_NANOS;
+    ranNanos = 0;
+    countedNanos = nowNanos;
     return run;
   }
 
-  public boolean isBusy() {
-    return taken != null && taken.isRunning();
+  private boolean isBusy() {
+    return taken != null && taken.isTaken();
   }
 
-  /** Empty, or which run has taken far too long, and the way out. */
-  public Optional<String> overdue(long nowNanos) {
-    long nanos = nowNanos - takenNanos;
-    if (!isBusy() || nanos < OVERDUE_NANOS) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        Text.format(
-            "%s has not returned for %d s. If it never will, %s",
-            taken.title(), TimeUnit.NANOSECONDS.toSeconds(nanos), taken.wayOut()));
+  /** Whether this is the run that it has handed out last, and not given up. */
+  public boolean has(MachineRun run) {
+    return taken == run;
   }
 
-  /** Logs an overdue run with its stack, at growing intervals. */
+  /** For how long the present run has been running; 0 if there is none. */
+  public long ranNanos() {
+    return isBusy() ? ranNanos : 0;
+  }
+
+  /** How many runs were given up and have not returned. */
+  public int abandoned() {
+    return abandoned.size();
+  }
+
+  public boolean isExhausted() {
+    return abandoned.size() >= ABANDONED_MAX;
+  }
+
   public void tick(long nowNanos) {
-    if (isBusy() && nowNanos - takenNanos >= logAfterNanos) {
-      logAfterNanos = 2 * (nowNanos - takenNanos);
-      Throwable where = new Throwable(taken + " is here");
-      where.setStackTrace(taken.stackTrace());
-      LOG.error("machine is stuck: {}", overdue(nowNanos).orElseThrow(), where);
+    abandoned.removeIf(run -> !run.isTaken());
+    if (isBusy() && !taken.isLoading()) {
+      ranNanos += Math.min(nowNanos - countedNanos, TICK_NANOS_MAX);
+    }
+    countedNanos = nowNanos;
+    if (ranNanos() >= timeoutNanos) {
+      LOG.error("machine is stuck: {} is given up at its deadline", taken, taken.whereabouts());
+      taken.giveUp(timeoutNanos);
+      abandoned.add(taken);
+      taken = null;
     }
   }
 }

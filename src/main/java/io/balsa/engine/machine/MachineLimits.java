@@ -4,11 +4,10 @@ import java.time.Duration;
 
 /**
  * What one command or query may do. The limits count what the index knows, never a cache or a
- * clock. They are part of the meaning of an entry, and change only with the cluster version.
+ * clock. Entries of cluster version 3 depend on them.
  */
 final class MachineLimits {
   static final int KEY_BYTES = 1_024;
-  // Each lookup of a value that is only on disk makes the code run again.
   static final int LOOKUPS = 1_000;
   static final int READ_KEYS = 10_000;
   static final int READ_BYTES = 4 << 20;

@@ -1,132 +1,123 @@
 package io.balsa.engine.machine;
 
 import io.balsa.data.Bytes;
-import io.balsa.data.Checks;
-import io.balsa.data.InvariantException;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
-import io.balsa.engine.MachineEntry;
-import io.balsa.machine.Machine;
 import io.balsa.machine.MachineType;
 import io.balsa.machine.State;
 import io.balsa.mvcc.PinnedReader;
 import io.balsa.mvcc.StagedWrites;
 import io.balsa.mvcc.Store;
-import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.OpResult;
-import java.nio.charset.StandardCharsets;
-import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /**
- * One command, timer or query on its way through the application's code. It takes several attempts
- * if values are only on disk.
+ * One command, timer or query on its way through the application's code.
  *
- * <p>The caller holds the replica's lock for all methods but {@link #execute}. It {@linkplain #take
- * takes} a run that {@link #isReady} and has it executed. Afterwards the run {@link #isDone}, or it
- * {@link #isLoading}: then {@link #load} makes it ready again once the values are fetched.
+ * <p>The caller holds the replica's lock for all methods but {@link #execute}. It has a {@link
+ * Lane} take the run, and a thread execute it. While the run {@link #isLoading}, it calls {@link
+ * #load} in each turn. In the end it closes the run, with or without an {@link #outcome}.
  */
 public final class MachineRun {
-  private static final int REASON_CHARS_MAX = 1_000;
   private static final int SHOWN_BYTES_MAX = 200;
-
-  private enum Phase {
-    READY,
-    RUNNING,
-    LOADING,
-    DONE
-  }
 
   /**
    * What the code has done.
    *
-   * @param writes of a refused command, only the deletion of its timer
+   * @param writes none if it is refused
    * @param thrown by the code, or null
+   * @param bug the stack trace of an exception that does not look deliberate, or null
    */
-  public record Outcome(OpResult.Answered answer, StagedWrites writes, Throwable thrown) {}
+  public record Outcome(
+      OpResult.Answered answer, StagedWrites writes, Throwable thrown, String bug) {
+    public static Outcome refused(Refusal refusal, String reason) {
+      return new Outcome(
+          OpResult.Answered.refused(refusal, reason), new StagedWrites(), null, null);
+    }
+  }
 
-  private final Machine<?, ?> machine;
-  private final String name;
-  private final MachineKeys keys;
-  private final MachineEntry.Work work; // Null for a query.
-  private final Bytes input; // Null for a timer, whose command is in the store.
+  private final Program<?, ?> program;
+  private final Task task;
+  private final Overlay overlay;
   private final PinnedReader reader;
-  private Phase phase = Phase.READY;
-  private boolean isClosed;
+  private boolean isTaken;
+  private boolean isLoading;
+  private boolean isOverdue;
   private Outcome outcome;
+  private long nanos;
+  private volatile boolean isOver; // The code can change nothing any more.
   private volatile Thread thread; // Of the last attempt.
 
-  private MachineRun(
-      Machine<?, ?> machine, String name, MachineEntry.Work work, Bytes input, Store store) {
-    this.machine = machine;
-    this.name = name;
-    this.keys = new MachineKeys(name);
-    this.work = work;
-    this.input = input;
+  /** Reads the store as it is now, beneath the overlay. */
+  public MachineRun(Program<?, ?> program, Task task, Store store, Overlay overlay) {
+    this.program = program;
+    this.task = task;
+    this.overlay = overlay;
     this.reader = new PinnedReader(store);
   }
 
-  /** For an entry. No other entry may be applied until the run is done or closed. */
-  public static MachineRun of(Machine<?, ?> machine, MachineEntry.Work work, Store store) {
-    Bytes input = work instanceof MachineEntry.Call call ? call.command() : null;
-    return new MachineRun(machine, work.machine(), work, input, store);
+  public Program<?, ?> program() {
+    return program;
   }
 
-  /** For a query of the store as it is now. */
-  public static MachineRun ofQuery(Machine<?, ?> machine, String name, Bytes query, Store store) {
-    return new MachineRun(machine, name, null, query, store);
+  public Task task() {
+    return task;
   }
 
-  /** The outcome of an entry that is refused. A timer has fired all the same. */
-  public static Outcome refusal(MachineEntry.Work work, Refusal refusal, String reason) {
-    return new Outcome(OpResult.Answered.refused(refusal, reason), firstWrites(work), null);
+  boolean isReady() {
+    return !isTaken && !isLoading && !isOver;
   }
 
-  private static StagedWrites firstWrites(MachineEntry.Work work) {
-    StagedWrites writes = new StagedWrites();
-    if (work instanceof MachineEntry.Timer timer) {
-      MachineKeys keys = new MachineKeys(timer.machine());
-      writes.delete(timer.due());
-      writes.delete(keys.timer(keys.timerOf(timer.due())));
-    }
-    return writes;
+  void take() {
+    isTaken = true;
   }
 
-  public boolean isReady() {
-    return phase == Phase.READY && !isClosed;
+  /** Whether a thread has it, and has not returned. Also true if it was closed meanwhile. */
+  public boolean isTaken() {
+    return isTaken;
   }
 
-  /** Whether it was taken and has not returned. Also true if it was closed meanwhile. */
-  public boolean isRunning() {
-    return phase == Phase.RUNNING;
+  /** Whether it has an outcome, or is closed. */
+  public boolean isOver() {
+    return isOver;
   }
 
+  /** Whether it waits for values from the disk. */
   public boolean isLoading() {
-    return phase == Phase.LOADING;
+    return isLoading && !isOver;
   }
 
-  public boolean isDone() {
-    return phase == Phase.DONE;
-  }
-
-  public boolean isClosed() {
-    return isClosed;
-  }
-
-  public void take() {
-    Checks.invariant(isReady(), "machine: the run is not ready");
-    phase = Phase.RUNNING;
+  void beginLoading() {
+    isLoading = true;
   }
 
   /** As {@link PinnedReader#load}. */
   public void load() {
     if (isLoading() && reader.load()) {
-      phase = Phase.READY;
+      isLoading = false;
     }
   }
 
-  /** Null until it is done. */
+  /** Whether it was given up for its time. Its thread should be interrupted. */
+  public boolean isOverdue() {
+    return isOverdue;
+  }
+
+  /** Refuses it, because it has run for so long. */
+  void giveUp(long ranNanos) {
+    isOverdue = true;
+    long millis = TimeUnit.NANOSECONDS.toMillis(ranNanos);
+    finish(exceeded(Text.format("not returned within %d ms", millis)), ranNanos);
+  }
+
+  /** Null until there is one. */
   public Outcome outcome() {
     return outcome;
+  }
+
+  /** How long the code took for its outcome. */
+  public long nanos() {
+    return nanos;
   }
 
   /** The revision that it reads. */
@@ -134,157 +125,143 @@ public final class MachineRun {
     return reader.revision();
   }
 
-  /** Releases the store. Code that is still running is abandoned at its next read. */
+  /** Releases the store. Code that is still running ends at its next use of the state. */
   public void close() {
-    isClosed = true;
+    isOver = true;
     reader.close();
   }
 
   /**
-   * Makes one attempt. The caller has taken the run, and must not hold the lock.
+   * Runs the code. The run must be taken, and the caller must not hold the lock.
    *
-   * @param lock guards the store
-   * @throws InvariantException if this member cannot run the command, and must stop
+   * @throws RuntimeException only what the store has thrown: this member must stop
    */
-  public void execute(Object lock) {
+  public void execute(Host host) {
     thread = Thread.currentThread();
-    Attempt attempt = new Attempt(reader, lock, () -> isClosed, new StagedWrites());
-    Bytes result = null;
-    Throwable thrown = null;
+    long startNanos = host.nanos();
+    Attempt attempt = new Attempt(this, reader, overlay, host);
+    Outcome found;
     try {
-      result = call(machine, attempt);
+      found = new Outcome(perform(attempt), attempt.writes(), null, null);
     } catch (Throwable e) { // Kotlin and sneaky code throw checked exceptions too.
-      thrown = e;
+      found = Thrown.outcome(e, attempt);
     }
     attempt.end();
-    Thread.interrupted(); // The code must not leave this to the next command.
-    Outcome found = attempt.needsValues() ? null : outcome(attempt, result, thrown);
-    synchronized (lock) {
-      if (!isClosed) { // First: until the member has stopped, its replica would commit an outcome.
-        checkFailure(attempt, found == null ? null : found.thrown());
+    long ranNanos = host.nanos() - startNanos;
+    synchronized (host.lock()) {
+      if (attempt.failure() != null) {
+        throw attempt.failure();
       }
+      isTaken = false;
+      if (!attempt.needsValues()) {
+        finish(attempt.excess() == null ? found : exceeded(attempt.excess()), ranNanos);
+      }
+    }
+    Thread.interrupted(); // Neither the code nor its deadline may leave this to the next run.
+  }
+
+  private void finish(Outcome found, long ranNanos) {
+    if (!isOver) {
+      isOver = true;
       outcome = found;
-      phase = found == null ? Phase.LOADING : Phase.DONE;
+      nanos = ranNanos;
     }
   }
 
-  private <C, R> Bytes call(Machine<C, R> code, Attempt attempt) {
-    MachineType<C, R> type = code.type();
-    R result;
-    if (work == null) {
-      result = code.query(decode(type, input), new MachineView(type, keys, attempt));
-    } else {
-      Bytes command = input;
-      long millis = work.stamp().millis();
-      if (work instanceof MachineEntry.Timer timer) {
-        command = attempt.get(timer.due());
-        attempt.delete(timer.due());
-        attempt.delete(keys.timer(keys.timerOf(timer.due())));
-      }
-      State state = new MachineState(type, keys, attempt, millis, work.stamp().seed());
-      result = code.apply(decode(type, command), state);
+  private Outcome exceeded(String limit) {
+    String what = task instanceof Task.Query ? "query" : "command";
+    return Outcome.refused(
+        Refusal.COMMAND_LIMIT, Text.format("machine %s: the %s has %s", name(), what, limit));
+  }
+
+  private OpResult.Answered perform(Attempt attempt) {
+    attempt.checkOpen();
+    if (task instanceof Task.Park park) {
+      return Parking.park(park, program.keys(), attempt);
     }
-    Bytes encoded = Bytes.copyOf(type.codec().encode(result));
+    if (task instanceof Task.Unpark unpark) {
+      return Parking.unpark(unpark, program.keys(), attempt);
+    }
+    Object result = call(program, attempt);
+    Bytes encoded;
+    try {
+      encoded = Bytes.copyOf(program.type().codec().encode(result));
+    } catch (RuntimeException e) {
+      throw attempt.codecFailed("the result cannot be encoded", e);
+    }
     attempt.within(encoded.length(), MachineLimits.RESULT_BYTES, "bytes in its result");
-    return encoded;
+    return new OpResult.Answered(null, encoded);
   }
 
-  private static <C> C decode(MachineType<C, ?> type, Bytes bytes) {
-    C command = type.codec().decode(bytes.toArray(), type.commands());
-    Checks.argument(command != null, "found null, expected a %s", type.commands().getSimpleName());
+  private <C, R> R call(Program<C, R> of, Attempt attempt) {
+    if (task instanceof Task.Query query) {
+      return of.code().query(decode(of.type(), query.input()), new MachineView(of, attempt));
+    }
+    if (task instanceof Task.Command command) {
+      State state = new MachineState(of, attempt, command.millis(), command.seed(), null);
+      return of.code().apply(decode(of.type(), command.input()), state);
+    }
+    Task.Timer timer = (Task.Timer) task;
+    Bytes name = of.keys().timerOf(timer.due());
+    Bytes stored = attempt.get(timer.due());
+    attempt.delete(timer.due());
+    attempt.delete(of.keys().timer(name));
+    C command;
+    try {
+      command = present(of.type().codec().decode(stored.toArray(), of.type().commands()));
+    } catch (RuntimeException e) {
+      throw attempt.codecFailed("the timer's command cannot be decoded", e);
+    }
+    return of.code()
+        .apply(command, new MachineState(of, attempt, timer.millis(), timer.seed(), name));
+  }
+
+  private <C> C decode(MachineType<C, ?> type, Bytes input) {
+    return present(type.codec().decodeCommand(input.toArray(), type.commands()));
+  }
+
+  private <C> C present(C command) {
+    if (command == null) {
+      throw new IllegalArgumentException(
+          "found null, expected a " + program.type().commands().getSimpleName());
+    }
     return command;
   }
 
-  private Outcome outcome(Attempt attempt, Bytes result, Throwable thrown) {
-    if (attempt.excess() != null) {
-      String what = work == null ? "query" : "command";
-      String reason = Text.format("machine %s: the %s has %s", name, what, attempt.excess());
-      return refusal(work, Refusal.COMMAND_LIMIT, reason);
-    }
-    if (thrown == null) {
-      return new Outcome(new OpResult.Answered(null, result), attempt.writes(), null);
-    }
-    String reason = isDeliberate(thrown) ? message(thrown) : describe(thrown);
-    reason = reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX));
-    return new Outcome(
-        OpResult.Answered.refused(Refusal.COMMAND_REFUSED, reason), firstWrites(work), thrown);
+  private String name() {
+    return program.type().name();
   }
 
-  /** Whether an exception looks like a rule of the application, and not like a bug. */
-  public static boolean isDeliberate(Throwable thrown) {
-    Class<?> type = thrown.getClass();
-    return type == IllegalArgumentException.class
-        || type == IllegalStateException.class
-        || type == UnsupportedOperationException.class
-        || (thrown instanceof Exception && !type.getName().startsWith("java."));
+  /** For the log: an exception whose stack trace shows where the code is now. */
+  public Throwable whereabouts() {
+    Throwable where = new Throwable(this + " is here");
+    where.setStackTrace(thread == null ? new StackTraceElement[0] : thread.getStackTrace());
+    return where;
   }
 
-  private static String describe(Throwable thrown) {
-    String name = thrown.getClass().getName();
-    String message = message(thrown);
-    return message.equals(name) ? name : name + ": " + message;
-  }
-
-  /** The exception's own methods are the application's code too, and may throw. */
-  private static String message(Throwable thrown) {
-    try {
-      return Objects.requireNonNullElse(thrown.getMessage(), thrown.getClass().getName());
-    } catch (RuntimeException e) {
-      return thrown.getClass().getName();
-    }
-  }
-
-  /** Other members may have the memory or the class, so a refusal would make this one diverge. */
-  private void checkFailure(Attempt attempt, Throwable thrown) {
-    Throwable failure = attempt.failure();
-    if (work != null && (thrown instanceof OutOfMemoryError || thrown instanceof LinkageError)) {
-      failure = thrown;
-    }
-    if (failure != null) {
-      InvariantException stop =
-          new InvariantException(
-              Text.format(
-                  "%s failed with %s%s",
-                  this, failure, work == null ? "" : ". If it fails on every member, " + wayOut()));
-      stop.initCause(failure);
-      throw stop;
-    }
-  }
-
-  /** What an operator can do if the run never returns. */
-  public String wayOut() {
-    return work == null
-        ? "restart this member"
-        : Text.format(
-            "restart all members with --skip-commands %s, but only if no member has finished it: balsa doctor checks that",
-            MachineCode.idText(work.stamp().seed()));
-  }
-
-  /** Where the code is now; empty if it has not begun. */
-  public StackTraceElement[] stackTrace() {
-    return thread == null ? new StackTraceElement[0] : thread.getStackTrace();
-  }
-
-  /** Names it without its input, which not every user may read. */
-  public String title() {
-    String what = work == null ? "query" : "command " + MachineCode.idText(work.stamp().seed());
-    return what + " of machine " + name;
-  }
-
-  /** For the log. */
+  /** For the log; not every user may read its input. */
   @Override
   public String toString() {
-    String shown =
-        work instanceof MachineEntry.Timer timer
-            ? "timer " + shown(keys.timerOf(timer.due()))
-            : shown(input);
-    return title() + " (" + shown + ")";
+    if (task instanceof Task.Query query) {
+      return Text.format("query of machine %s (%s)", name(), shown(query.input()));
+    }
+    if (task instanceof Task.Command command) {
+      return Text.format("command of machine %s (%s)", name(), shown(command.input()));
+    }
+    Bytes timer;
+    if (task instanceof Task.Unpark unpark) {
+      timer = unpark.timer();
+    } else {
+      Bytes due = task instanceof Task.Park park ? park.due() : ((Task.Timer) task).due();
+      timer = program.keys().timerOf(due);
+    }
+    return Text.format("timer %s of machine %s", shown(timer), name());
   }
 
   private static String shown(Bytes bytes) {
     int length = Math.min(bytes.length(), SHOWN_BYTES_MAX);
-    String text = new String(bytes.slice(0, length).toArray(), StandardCharsets.UTF_8);
-    return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ")
+    return MachineView.string(bytes.slice(0, length))
+            .replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ")
         + (length < bytes.length() ? "..." : "");
   }
 }

@@ -2,30 +2,36 @@ package io.balsa.engine.machine;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Checks;
-import io.balsa.machine.MachineType;
 import io.balsa.machine.State;
-import io.balsa.mvcc.command.MachineKeys;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Random;
 
 /** What a command changes: values, timers and the machine's clock. All of them are keys. */
 final class MachineState extends MachineView implements State {
   private final long proposedMillis;
   private final long seed;
+  private final Bytes firing; // The name of the timer that sent the command; null for a client.
   private Instant now; // Null until it is asked for: most commands need no clock.
   private Random random;
 
-  MachineState(MachineType<?, ?> type, MachineKeys keys, Attempt attempt, long millis, long seed) {
-    super(type, keys, attempt);
+  MachineState(Program<?, ?> program, Attempt attempt, long millis, long seed, Bytes firing) {
+    super(program, attempt);
     this.proposedMillis = millis;
     this.seed = seed;
+    this.firing = firing;
+  }
+
+  @Override
+  public Optional<String> timer() {
+    return Optional.ofNullable(firing).map(MachineView::string);
   }
 
   @Override
   public void put(String key, Object value) {
     Checks.argument(value != null, "value of %s: null, expected a value or a call of delete", key);
-    attempt.put(keys.data(key(key, "key")), Bytes.copyOf(type.codec().encode(value)));
+    attempt.put(keys.data(key(key, "key")), encode("the value of ", key, value));
   }
 
   @Override
@@ -50,7 +56,7 @@ final class MachineState extends MachineView implements State {
   public Random random() {
     attempt.checkOpen();
     if (random == null) {
-      random = new Random(seed); // The one generator whose algorithms the JDK specifies.
+      random = new Random(seed); // The JDK specifies its algorithms.
     }
     return random;
   }
@@ -67,7 +73,7 @@ final class MachineState extends MachineView implements State {
         name,
         command == null ? null : command.getClass().getName(),
         type.commands().getName());
-    Bytes encoded = Bytes.copyOf(type.codec().encode(command));
+    Bytes encoded = encode("the command of timer ", name, command);
     Bytes timer = key(name, "timer name");
     long dueMillis = now().toEpochMilli() + delay.plusNanos(999_999).toMillis();
     cancel(name);
@@ -82,6 +88,17 @@ final class MachineState extends MachineView implements State {
     if (due != null) {
       attempt.delete(keys.timer(timer));
       attempt.delete(keys.due(millis(due), timer));
+    } else if (attempt.contains(keys.parked(timer))) {
+      attempt.delete(keys.parked(timer));
+      attempt.delete(keys.parkedCommand(timer));
+    }
+  }
+
+  private Bytes encode(String what, String name, Object value) {
+    try {
+      return Bytes.copyOf(type.codec().encodeValue(value));
+    } catch (RuntimeException e) {
+      throw attempt.codecFailed(what + name + " cannot be encoded", e);
     }
   }
 
@@ -89,7 +106,7 @@ final class MachineState extends MachineView implements State {
     return text == null ? 0 : Long.parseLong(text.toString());
   }
 
-  private static Bytes text(long millis) {
+  static Bytes text(long millis) {
     return Bytes.utf8(Long.toString(millis));
   }
 }

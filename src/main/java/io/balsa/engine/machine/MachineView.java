@@ -18,16 +18,16 @@ class MachineView implements View {
   final MachineKeys keys;
   final Attempt attempt;
 
-  MachineView(MachineType<?, ?> type, MachineKeys keys, Attempt attempt) {
-    this.type = type;
-    this.keys = keys;
+  MachineView(Program<?, ?> program, Attempt attempt) {
+    this.type = program.type();
+    this.keys = program.keys();
     this.attempt = attempt;
   }
 
   @Override
   public <T> Optional<T> get(String key, Class<T> valueType) {
     Bytes value = attempt.get(keys.data(key(key, "key")));
-    return Optional.ofNullable(value).map(bytes -> type.codec().decode(bytes.toArray(), valueType));
+    return Optional.ofNullable(value).map(bytes -> decode(key, bytes, valueType));
   }
 
   @Override
@@ -40,11 +40,23 @@ class MachineView implements View {
     attempt
         .scan(new KeyRange(first.compareTo(all.end()) < 0 ? first : all.end(), all.end()), limit)
         .forEach(
-            (key, value) ->
-                page.put(
-                    new String(keys.keyOf(key).toArray(), StandardCharsets.UTF_8),
-                    type.codec().decode(value.toArray(), valueType)));
+            (key, value) -> {
+              String name = string(keys.keyOf(key));
+              page.put(name, decode(name, value, valueType));
+            });
     return Collections.unmodifiableMap(page);
+  }
+
+  private <T> T decode(String key, Bytes value, Class<T> valueType) {
+    try {
+      return type.codec().decode(value.toArray(), valueType);
+    } catch (RuntimeException e) {
+      throw attempt.codecFailed("the value of " + key + " cannot be decoded", e);
+    }
+  }
+
+  static String string(Bytes text) {
+    return new String(text.toArray(), StandardCharsets.UTF_8);
   }
 
   static Bytes key(String key, String what) {

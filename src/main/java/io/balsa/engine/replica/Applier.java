@@ -5,9 +5,9 @@ import io.balsa.engine.MachineEntry;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.replica.machine.MachineDesk;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.Proposals;
-import io.balsa.engine.replica.state.Machines;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.replica.status.SampleHistory;
@@ -15,7 +15,6 @@ import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.AnswerQueue;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.LeaderDuties;
-import io.balsa.engine.replica.store.MachineDesk;
 import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.replica.store.StateReader;
@@ -129,10 +128,10 @@ final class Applier implements StateMachine.Listener {
     return state.machine().isWaiting();
   }
 
-  /** Whether the next entry waits for the application's code. */
+  /** Whether the next entry is a command of cluster version 3, and waits for its code. */
   boolean awaitsMachine() {
-    MachineRun run = state.machines().run();
-    return run != null && (run.isClosed() || !(run.isLoading() || run.isDone()));
+    MachineRun run = state.machines().legacy().run();
+    return run != null && run.outcome() == null && !run.isLoading();
   }
 
   /**
@@ -189,20 +188,24 @@ final class Applier implements StateMachine.Listener {
   public void commandApplied(Envelope proposal, Command command, Result result) {
     state.counts().proposalsApplied++;
     follow(command, result);
-    written(proposal, result);
+    written(waitingFor(proposal), result);
   }
 
   @Override
-  public void machineApplied(Envelope proposal, MachineEntry entry, Machines.Applied applied) {
-    if (applied.result() != null) {
+  public void machineApplied(Envelope proposal, MachineEntry entry, Result result) {
+    if (result != null) {
       state.counts().proposalsApplied++;
     }
-    machines.applied(proposal.origin(), entry, applied);
-    written(proposal, applied.result());
+    Proposals.Pending pending = waitingFor(proposal);
+    if (entry instanceof MachineEntry.Outcome outcome) {
+      pending = machines.applied(outcome, result); // Not the leader waits for it, but a client.
+    } else {
+      machines.applied(proposal.origin(), entry, result);
+    }
+    written(pending, result);
   }
 
-  private void written(Envelope proposal, Result result) {
-    Proposals.Pending pending = waitingFor(proposal);
+  private void written(Proposals.Pending pending, Result result) {
     if (pending != null) {
       history.written(state.nowNanos() - pending.sinceNanos());
       slow.applied(pending, batches.element().sinceNanos(), state.nowNanos());

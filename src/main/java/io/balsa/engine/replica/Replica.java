@@ -16,12 +16,15 @@ import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.cluster.LeaderContact;
 import io.balsa.engine.replica.cluster.Promotion;
 import io.balsa.engine.replica.cluster.Publication;
+import io.balsa.engine.replica.machine.MachineDesk;
+import io.balsa.engine.replica.replication.Caller;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.replication.Reads;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.replica.snapshot.StateFiles;
 import io.balsa.engine.replica.state.Counts;
+import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.replica.status.SampleHistory;
@@ -36,7 +39,7 @@ import io.balsa.engine.replica.store.Hashes;
 import io.balsa.engine.replica.store.IndexQuota;
 import io.balsa.engine.replica.store.LeaderDuties;
 import io.balsa.engine.replica.store.LockWaits;
-import io.balsa.engine.replica.store.MachineDesk;
+import io.balsa.engine.replica.store.Proposer;
 import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.replica.store.StateReader;
@@ -49,7 +52,6 @@ import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Command;
 import io.balsa.raft.message.ConfChange;
-import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.Message;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -78,6 +80,7 @@ public final class Replica {
   private final SlowRequests slow;
   private final HashChecks checks;
   private final Proposals proposals;
+  private final Proposer proposer;
   private final RequestHandler requests;
   private final Reads<ClientRequest> reads;
   private final LeaderContact contact;
@@ -97,6 +100,7 @@ public final class Replica {
   private final StoredValues values;
 
   private final AnswerQueue unanswered;
+  private final List<ReplicaPart> parts;
 
   private boolean stopped;
   private boolean diverged;
@@ -137,6 +141,7 @@ public final class Replica {
     long proposedBytes = LogMemory.of(options.budget.logBytes()).proposedBytes();
     long keptBytes = values.options().keptBytesMax();
     this.proposals = new Proposals(self, firstNumber, proposedBytes, keptBytes, random);
+    this.proposer = new Proposer(state, proposals, slow, this::failed);
     this.reads = new Reads<>(random.nextLong());
     this.contact = new LeaderContact(state);
     this.watches = new WatchDesk(state.store(), options, answers, contact);
@@ -145,7 +150,16 @@ public final class Replica {
     this.reader = new StateReader(state, memory, duties::leases);
     Tokens tokens = new Tokens();
     Admission admission = new Admission(state, quota, index, proposals, keptBytes, random);
-    this.machines = new MachineDesk(state, answers, admission, reader, index, random);
+    this.machines =
+        new MachineDesk(
+            state,
+            answers,
+            slow,
+            admission,
+            reader,
+            proposals,
+            random,
+            () -> !stopped && checks.divergedSince() == 0);
     this.applier =
         new Applier(
             state,
@@ -184,6 +198,7 @@ public final class Replica {
             backups,
             reads,
             unanswered);
+    this.parts = List.of(proposer, files, machines);
   }
 
   /** Takes one input. */
@@ -204,6 +219,8 @@ public final class Replica {
       raftChanged(changed.view());
     } else if (input instanceof ReplicaInput.Refused refused) {
       refused(refused);
+    } else if (input instanceof ReplicaInput.Submitted submitted) {
+      machines.submitted(submitted);
     } else if (input instanceof ReplicaInput.DiskWaited waited) {
       slow.diskWaited(waited.nanos(), nowNanos);
     } else if (input instanceof ReplicaInput.WalReport report) {
@@ -280,13 +297,12 @@ public final class Replica {
   private void noticed(long origin, Envelope.Notice notice) {
     cluster.applied(origin, state.applied().term(), notice);
     checks.applied(origin, notice);
-    machines.judged(checks.status());
     if (notice instanceof Envelope.NewHistory) {
       requests.endReaders(
           new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again"));
       watches.moveTo(state.store());
       lockWaits.restart();
-      machines.restart();
+      parts.forEach(part -> part.storeReplaced(ReplicaPart.Replacement.NEW_HISTORY));
       out.leadership(leadership());
     }
     followVerdict();
@@ -331,9 +347,9 @@ public final class Replica {
         || (hashes.hasWork() && (isHere || !hashes.isWaiting()))
         || (watches.hasWork() && (isHere || !watches.isWaiting()))
         || lockWaits.hasWork()
-        || (isHere && machines.isLoading())
+        || machines.hasWork(isHere)
         || unanswered.hasWork()
-        || files.hasWork()
+        || files.hasWork(isHere)
         || canApply();
   }
 
@@ -350,35 +366,20 @@ public final class Replica {
   }
 
   /**
-   * Takes the command that the next entry waits for; null for none. Ask after each flush. The
-   * caller {@linkplain MachineRun#execute executes} it, with this replica as the lock, and flushes
-   * again.
+   * Takes a run of the application's code; null for none. Ask after each flush, until there is
+   * none. The caller has a thread {@linkplain MachineRun#execute execute} each, with this replica
+   * as the lock, and flushes again.
    */
-  public MachineRun takeCommand() {
-    return stopped ? null : machines.takeCommand();
-  }
-
-  /** The same for the next query, which may run beside a command. */
-  public MachineRun takeQuery() {
-    return stopped ? null : machines.takeQuery();
+  public MachineRun takeRun() {
+    return stopped ? null : machines.takeRun();
   }
 
   /**
-   * Commits the command that was executed and takes the next one of its batch, without the cost of
-   * a flush for each. Null if a flush is due first.
+   * Ends a run that was executed and takes the next one of its kind, without the cost of a flush
+   * for each. Null if a flush is due first.
    */
-  public MachineRun nextCommand() {
-    if (stopped || !canApply()) {
-      return null;
-    }
-    applier.step();
-    return applier.isWithinBatch() ? takeCommand() : null;
-  }
-
-  /** The same after a query. */
-  public MachineRun nextQuery() {
-    machines.step();
-    return takeQuery();
+  public MachineRun nextRun(MachineRun done) {
+    return stopped ? null : machines.nextRun(done);
   }
 
   /** The index of the last entry applied. */
@@ -395,15 +396,8 @@ public final class Replica {
   /** Sends the leader what waits for it. */
   private void propose() {
     RaftView view = state.view();
-    if (state.knowsLeader() && !view.transferring()) {
-      boolean takesClients = !state.cluster().awaitsHistory();
-      if (proposals.canSend(takesClients)) {
-        List<Entry> entries = proposals.send(view.term(), takesClients, state.nowNanos());
-        out.toRaft(new RaftInput.Propose(view.term(), entries, proposals.takeTraces()));
-      }
-    } else {
-      proposals.dropOwn();
-    }
+    proposer.send();
+    machines.send();
     if (state.knowsLeader()) {
       if (reads.mustAsk(view.term())) {
         out.toRaft(new RaftInput.ReadIndex(reads.ask(view.term())));
@@ -420,11 +414,7 @@ public final class Replica {
     if (newer.leader() != older.leader() && state.knowsLeader()) {
       counts.leaderChanges++;
     }
-    if (newer.leader() != older.leader()
-        || newer.term() != older.term()
-        || newer.transferring() != older.transferring()) {
-      proposals.leaderChanged();
-    }
+    parts.forEach(part -> part.viewChanged(older));
     if (newer.leader() != older.leader() || newer.term() != older.term()) {
       out.leadership(leadership());
     }
@@ -452,14 +442,13 @@ public final class Replica {
     if (proposals.hasOwnChange(refused.proposals())) {
       promotion.notPromoted(refused.detail());
     }
-    Refusal refusal = refusal(refused.code());
-    if (refusal == Refusal.NO_LEADER) {
-      proposals.refusedForNow(refused.proposals(), state.view().term());
-      return;
-    }
-    for (Proposals.Pending pending : proposals.refused(refused.proposals())) {
-      counts.proposalsFailed++;
-      answers.answer(pending.caller(), new Reply.Refused(refusal, refused.detail()));
+    proposer.refused(refused);
+    machines.refused(refused);
+  }
+
+  private void failed(Caller caller, Reply.Refused refused) {
+    if (!machines.outcomeFailed(caller, refused)) {
+      answers.answer(caller, refused);
     }
   }
 
@@ -473,16 +462,9 @@ public final class Replica {
     state.install(restored);
     watches.moveTo(restored.store());
     lockWaits.restart();
-    machines.restart();
+    parts.forEach(part -> part.storeReplaced(ReplicaPart.Replacement.SNAPSHOT));
     duties.restart(restored.store(), state.nowNanos());
-    for (Proposals.Pending overtaken : proposals.overtaken(restored.lastNumber(self))) {
-      counts.proposalsFailed++;
-      answers.answer(
-          overtaken.caller(),
-          new Reply.Refused(
-              Refusal.TIMEOUT, true, "a snapshot was installed meanwhile, which may hold it"));
-    }
-    proposals.termApplied(restored.applied().term());
+    proposer.overtaken(proposals.overtaken(restored.lastNumber(self)));
     applier.tookMembers();
     followVerdict();
     LOG.info(
@@ -496,29 +478,17 @@ public final class Replica {
 
   private void tick() {
     long now = state.nowNanos();
-    proposals.tick(now);
-    files.tick();
+    parts.forEach(ReplicaPart::tick);
     history.tick(now, this::status);
-    for (Proposals.Pending late : proposals.takeIf(pending -> pending.isLate(now))) {
-      counts.proposalsFailed++;
-      slow.timedOut(late, now);
-      answers.answer(
-          late.caller(),
-          late.isSent()
-              ? new Reply.Refused(
-                  Refusal.TIMEOUT, true, "timed out; the write may still be committed")
-              : new Reply.Refused(Refusal.NO_LEADER, noLeader()));
-    }
-    requests.tick(noLeader());
+    requests.tick(Proposer.noLeader(state));
     slow.tick(now);
     boolean isApplying =
-        canApply() || (applier.awaitsMachine() && machines.stuckCommand().isEmpty());
+        canApply() || (applier.awaitsMachine() && state.machines().legacy().stuck().isEmpty());
     if (contact.tick(isApplying, watches.needsLeader() || lockWaits.needsLeader()) && !stopped) {
       out.toRaft(new RaftInput.ReadIndex(reads.probe()));
     }
     watches.tick(now);
     lockWaits.tick();
-    machines.tick();
     if (!stopped) {
       for (Command command : duties.due(state.store(), now)) {
         proposeOwn(new Envelope.KeyValueCommand(command));
@@ -544,16 +514,10 @@ public final class Replica {
         Envelope.encode(context), ConfChange.of(ConfChange.OperationType.ADD_VOTER, self));
   }
 
-  private String noLeader() {
-    return state.knowsLeader()
-        ? "the leader did not respond in time: is it connected to a majority of the voters?"
-        : "no leader is known: is a majority of the voters running and connected?";
-  }
-
   private void stop() {
     stopped = true;
-    if (state.machines().run() != null) {
-      state.machines().run().close();
+    if (state.machines().legacy().run() != null) {
+      state.machines().legacy().run().close();
     }
     duties.stop();
     files.stop();
@@ -562,21 +526,7 @@ public final class Replica {
   }
 
   private void endRequests(Reply.Refused refused) {
-    for (Proposals.Pending pending : proposals.takeIf(each -> true)) {
-      answers.answer(
-          pending.caller(),
-          new Reply.Refused(refused.refusal(), pending.isSent(), refused.detail()));
-    }
+    parts.forEach(part -> part.endAll(refused));
     requests.endAll(refused);
-  }
-
-  /** The refusal of this name; a leader of a later version may have others. */
-  private static Refusal refusal(String code) {
-    for (Refusal refusal : Refusal.values()) {
-      if (refusal.name().equals(code)) {
-        return refusal;
-      }
-    }
-    return Refusal.CONFLICT;
   }
 }

@@ -6,6 +6,7 @@ import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.replica.cluster.HashChecks;
+import io.balsa.engine.replica.machine.MachineDesk;
 import io.balsa.engine.replica.replication.Caller;
 import io.balsa.engine.replica.replication.Client;
 import io.balsa.engine.replica.replication.Membership;
@@ -20,7 +21,6 @@ import io.balsa.engine.replica.store.Backups;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.Hashes;
 import io.balsa.engine.replica.store.LockWaits;
-import io.balsa.engine.replica.store.MachineDesk;
 import io.balsa.engine.replica.store.RequestPolicy;
 import io.balsa.engine.replica.store.RequestPolicy.Path;
 import io.balsa.engine.replica.store.SlowRequests;
@@ -483,7 +483,6 @@ final class RequestHandler {
     }
     watches.endAll(refused.detail());
     lockWaits.endAll(refused);
-    machines.endAll(refused);
     endReaders(refused);
   }
 

@@ -14,6 +14,7 @@
  *   <li>{@code state}: the state machine
  *   <li>{@code cluster}: what members agree on among themselves
  *   <li>{@code store}: admission, reads, watches and leases of clients
+ *   <li>{@code machine}: the application's commands, timers and queries
  *   <li>{@code snapshot}: the state on the disk
  *   <li>{@code status}: status and warnings
  * </ul>

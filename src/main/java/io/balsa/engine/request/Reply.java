@@ -80,7 +80,7 @@ public sealed interface Reply {
     }
   }
 
-  /** The machines that are installed on this member, in the order of their names. */
+  /** The machines that are active or installed on this member, in the order of their names. */
   record Machines(List<Machine> machines) implements Reply {
     public Machines {
       machines = List.copyOf(machines);
@@ -95,11 +95,32 @@ public sealed interface Reply {
    * @param waitingFor the members that have not reported this member's newest version, while that
    *     is not the active one
    */
-  record Machine(String name, int version, List<Integer> installed, List<String> waitingFor) {
+  record Machine(
+      String name, int version, List<Integer> installed, List<String> waitingFor, MachineUse use) {
     public Machine {
       installed = List.copyOf(installed);
       waitingFor = List.copyOf(waitingFor);
     }
+  }
+
+  /**
+   * What a machine does, as one member sees it. Counts are since that member's start.
+   *
+   * @param commands the commands and timers that it has applied
+   * @param refusals those of them that were refused, or parked
+   * @param runNanos the time in the machine's code on this member, with queries
+   * @param dueTimers whose time has come, counted up to {@link #TIMERS_MAX}
+   * @param parkedTimers counted up to the same limit
+   * @param stuckThreads that were given up at their deadline and have not returned
+   */
+  record MachineUse(
+      long commands,
+      long refusals,
+      long runNanos,
+      int dueTimers,
+      int parkedTimers,
+      int stuckThreads) {
+    public static final int TIMERS_MAX = 10_000;
   }
 
   /** Of users and roles; never {@link AuthAnswer.Refused}. */
@@ -507,6 +528,8 @@ public sealed interface Reply {
     public static final String CLOCKS_APART = "clocks-apart";
     public static final String NO_DISCOVERY = "no-discovery";
     public static final String MACHINE_STUCK = "machine-stuck";
+    public static final String MACHINE_MISSING = "machine-missing";
+    public static final String TIMERS_PARKED = "timers-parked";
 
     /** All that there are. */
     public static final List<String> NAMES =
@@ -522,7 +545,9 @@ public sealed interface Reply {
             CERTIFICATE_ENDS,
             CLOCKS_APART,
             NO_DISCOVERY,
-            MACHINE_STUCK);
+            MACHINE_STUCK,
+            MACHINE_MISSING,
+            TIMERS_PARKED);
   }
 
   /**

@@ -203,6 +203,12 @@ public sealed interface Request {
   /** Deletes a machine's keys; answered by {@link Reply.Done} with an {@link OpResult.Deleted}. */
   record MachineRemove(String machine) implements OfMachines {}
 
+  /**
+   * Makes a parked timer due again, or drops it; answered like a {@link MachineCommand}, with an
+   * empty result.
+   */
+  record MachineUnpark(String machine, Bytes timer, boolean retry) implements OfMachines {}
+
   /** A linearizable list; answered by {@link Reply.Machines}. */
   record MachineList() implements OfMachines {}
 

@@ -12,6 +12,8 @@ import java.util.Optional;
  *   <li>{@code clock}: the latest time that a command has seen
  *   <li>{@code due/TIME/TIMER}: the command of a timer
  *   <li>{@code timers/TIMER}: the time of a timer
+ *   <li>{@code parked/TIMER}: why a timer has failed
+ *   <li>{@code parked-commands/TIMER}: its command
  * </ul>
  *
  * <p>Times are milliseconds since 1970. Numbers have 16 digits, so they sort like their keys. They
@@ -27,11 +29,15 @@ public final class MachineKeys {
   private static final Bytes CLOCK = Bytes.utf8("clock");
   private static final Bytes DUE = Bytes.utf8("due/");
   private static final Bytes TIMERS = Bytes.utf8("timers/");
+  private static final Bytes PARKED = Bytes.utf8("parked/");
+  private static final Bytes PARKED_COMMANDS = Bytes.utf8("parked-commands/");
 
   private final Bytes root;
+  private final Bytes data;
 
   public MachineKeys(String machine) {
     root = PREFIX.append(Bytes.utf8(machine + "/"));
+    data = root.append(KEYS);
   }
 
   /** The text between {@link #PREFIX}, which the key must have, and the next slash; else empty. */
@@ -48,8 +54,13 @@ public final class MachineKeys {
     return KeyRange.prefix(root);
   }
 
+  /** The prefix of {@link #all}. */
+  public Bytes root() {
+    return root;
+  }
+
   public Bytes data(Bytes key) {
-    return root.append(KEYS).append(key);
+    return data.append(key);
   }
 
   /** The inverse of {@link #data}. */
@@ -92,6 +103,14 @@ public final class MachineKeys {
   /** The name in a {@link #due} key. */
   public Bytes timerOf(Bytes due) {
     return after(root.length() + DUE.length() + DIGITS + 1, due);
+  }
+
+  public Bytes parked(Bytes name) {
+    return root.append(PARKED).append(name);
+  }
+
+  public Bytes parkedCommand(Bytes name) {
+    return root.append(PARKED_COMMANDS).append(name);
   }
 
   private static Bytes digits(long number) {

@@ -2,6 +2,7 @@ package io.balsa.verticle.trace;
 
 import io.balsa.data.MalformedException;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.Message;
 import io.balsa.wire.Frame;
@@ -141,8 +142,12 @@ public final class Traces {
     }
   }
 
-  /** Null for an entry that nobody proposed. */
+  /** Null for an entry that nobody proposed. An outcome belongs to the trace of its command. */
   private static Envelope.Id id(Entry entry) {
+    if (Envelope.machineEntry(entry) instanceof MachineEntry.Outcome outcome
+        && outcome.ticket() != null) {
+      return new Envelope.Id(outcome.ticket().member(), outcome.ticket().number());
+    }
     try {
       return entry.data().isEmpty() ? null : Envelope.idOf(entry);
     } catch (MalformedException e) {

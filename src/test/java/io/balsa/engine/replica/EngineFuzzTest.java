@@ -14,8 +14,11 @@ import io.balsa.fuzz.Fuzzer;
 import io.balsa.mvcc.Footprint;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.RandomCommands;
+import io.balsa.mvcc.StagedWrites;
 import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.OpResult;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.Operation;
 import io.balsa.raft.message.ConfChange.OperationType;
@@ -206,13 +209,41 @@ class EngineFuzzTest {
     MachineEntry.Stamp stamp =
         new MachineEntry.Stamp(random.nextInt(1 << 30), random.nextLong(), new Footprint(9, 5));
     Once once = random.nextBoolean() ? new Once(7, 1) : null;
-    return switch (random.nextInt(5)) {
+    return switch (random.nextInt(9)) {
+      case 4 -> outcome(random, once);
+      case 5 -> new MachineEntry.Trial("m", Bytes.utf8("due"), random.nextInt(4));
+      case 6 -> new MachineEntry.Abdication("m");
+      case 7 ->
+          new MachineEntry.Submission(
+              "m",
+              MachineEntry.Submission.Kind.COMMAND,
+              Bytes.utf8("1"),
+              once,
+              Credentials.NOBODY,
+              3,
+              7_000);
       case 0 -> new MachineEntry.Call("m", Bytes.utf8("1"), once, Credentials.NOBODY, stamp);
       case 1 -> new MachineEntry.Timer("m", Bytes.utf8("due"), random.nextInt(9), stamp);
       case 2 -> new MachineEntry.Activation("m", 1 + random.nextInt(9));
       case 3 -> new MachineEntry.Report("m", List.of(1, 2));
       default -> new MachineEntry.Removal("m");
     };
+  }
+
+  private static MachineEntry outcome(Random random, Once once) {
+    StagedWrites writes = new StagedWrites();
+    writes.put(new MachineKeys("m").data(Bytes.utf8("a")), Bytes.utf8("1"));
+    writes.delete(new MachineKeys("m").clock());
+    return new MachineEntry.Outcome(
+        "m",
+        new MachineEntry.Link(random.nextInt(3), 2),
+        MachineEntry.Link.after(random.nextInt(3)),
+        random.nextBoolean() ? new MachineEntry.Ticket(1, 3, 9) : null,
+        once,
+        Credentials.NOBODY,
+        random.nextBoolean() ? new OpResult.Answered(null, Bytes.utf8("2")) : null,
+        writes,
+        true);
   }
 
   private static ConfChange change(Random random) {

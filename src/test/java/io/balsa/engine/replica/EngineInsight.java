@@ -8,11 +8,10 @@ import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.disk.StoredValues;
-import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.machine.Overlay;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.replication.Proposals;
-import io.balsa.engine.replica.state.Machines;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.replica.status.StatusReport;
@@ -44,12 +43,12 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /**
- * Lets the judges of the simulator look into the engine; only {@link State#plantDivergence} changes
- * it.
+ * Lets the judges of the simulator look into the engine; only the methods that plant something
+ * change it.
  */
 public final class EngineInsight {
   private static final Field NODE = field(RaftLoop.class, "node");
@@ -96,13 +95,11 @@ public final class EngineInsight {
             > state.store().compactRevision());
   }
 
-  /** What became of an entry: the command and its result, the same of a machine, or nulls. */
+  /**
+   * What became of an entry: its command or its payload for a machine, and the result; or nulls.
+   */
   public record Applied(
-      boolean isSkipped,
-      Command command,
-      Result result,
-      MachineEntry machineEntry,
-      Machines.Applied ofMachine) {}
+      boolean isSkipped, Command command, Result result, MachineEntry machineEntry) {}
 
   /** The core of a raft loop. */
   public static RawNode node(RaftLoop raft) {
@@ -170,6 +167,33 @@ public final class EngineInsight {
             .toList();
   }
 
+  /**
+   * The writes in flight that the commands of a machine read on this member; null if it does not
+   * lead.
+   */
+  public static Overlay overlay(Replica replica, String machine) {
+    Object served = ((Map<?, ?>) at(replica, "machines", "served")).get(machine);
+    Object pipeline = served == null ? null : at(served, "pipeline");
+    return pipeline == null ? null : (Overlay) at(pipeline, "inFlight", "overlay");
+  }
+
+  /** Makes a run read the store beneath other writes. */
+  public static void plantOverlay(MachineRun run, Overlay overlay) {
+    try {
+      field(MachineRun.class, "overlay").set(run, overlay);
+    } catch (IllegalAccessException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static Object at(Object root, String... fields) {
+    Object found = root;
+    for (String name : fields) {
+      found = get(field(found.getClass(), name), found);
+    }
+    return found;
+  }
+
   /** The newest renewal that a process keeps for the next one. */
   public static long newestRenewal(DiskInput.KeepLeaseTimes times) {
     try {
@@ -191,7 +215,6 @@ public final class EngineInsight {
   /** The replicated state. */
   public static final class State {
     private final StateMachine machine;
-    private Consumer<MachineRun> executor; // Null without machines.
 
     private State(StateMachine machine) {
       this.machine = machine;
@@ -231,38 +254,29 @@ public final class EngineInsight {
       return true;
     }
 
-    /** Lets {@link #apply} run an application's code; the executor makes one attempt. */
-    public void install(MachineCode code, Consumer<MachineRun> executor) {
-      machine.machines().install(code);
-      this.executor = executor;
-    }
-
     /** Applies the next entry. */
     public Applied apply(Entry entry) {
       var listener =
           new StateMachine.Listener() {
-            private Applied applied = new Applied(false, null, null, null, null);
+            private Applied applied = new Applied(false, null, null, null);
 
             @Override
             public void commandApplied(Envelope proposal, Command command, Result result) {
-              applied =
-                  new Applied(false, command, Whole.answer(machine.store(), result), null, null);
+              applied = new Applied(false, command, Whole.answer(machine.store(), result), null);
             }
 
             @Override
-            public void machineApplied(Envelope proposal, MachineEntry of, Machines.Applied done) {
-              applied = new Applied(false, null, null, of, done);
+            public void machineApplied(Envelope proposal, MachineEntry of, Result result) {
+              applied = new Applied(false, null, result, of);
             }
 
             @Override
             public void skipped(Envelope proposal) {
-              applied = new Applied(true, null, null, null, null);
+              applied = new Applied(true, null, null, null);
             }
           };
-      while (!machine.apply(entry, new Effort(Long.MAX_VALUE), listener)) {
-        MachineRun run = machine.machines().run(); // Nothing else waits: values are on the heap.
-        run.take();
-        executor.accept(run);
+      if (!machine.apply(entry, new Effort(Long.MAX_VALUE), listener)) {
+        throw new AssertionError("an entry waits, though all values are on the heap: " + entry);
       }
       return listener.applied;
     }

@@ -3,12 +3,14 @@ package io.balsa.machine.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.examples.Bank;
 import io.balsa.examples.Tally;
 import io.balsa.kit.Await;
 import io.balsa.machine.Machine;
+import io.balsa.machine.MachineType;
 import io.balsa.machine.State;
 import io.balsa.machine.View;
 import java.time.Duration;
@@ -53,9 +55,15 @@ class PlantedFaultsTest {
   void readsTheClock() {
     assertThat(failure(ones(ReadsTheClock.class)).getMessage())
         .containsPattern(
-            "command \\w+ of machine tally \\(1\\) is not deterministic:"
+            "command of machine tally \\(1\\) is not deterministic:"
                 + " key balsa/machine/tally/keys/updated was \\d+ at first, but \\d+ ")
         .contains("suspects: ReadsTheClock calls System.currentTimeMillis\n");
+  }
+
+  @Test
+  void passesAMachineThatReadsTheClockIfThatIsAllowed() {
+    assertThatNoException()
+        .isThrownBy(() -> ones(ReadsTheClock.class).allowNondeterminism().repeat(SEED));
   }
 
   static class IteratesASet extends Tally {
@@ -87,6 +95,13 @@ class PlantedFaultsTest {
     }
   }
 
+  static class UsesTheLocalesDigits extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      return (long) String.format("%019d", delta).charAt(0);
+    }
+  }
+
   static class UsesTheTimeZone extends Tally {
     @Override
     public Long apply(Long delta, State state) {
@@ -96,7 +111,13 @@ class PlantedFaultsTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(classes = {IteratesAMap.class, UsesTheLocale.class, UsesTheTimeZone.class})
+  @ValueSource(
+      classes = {
+        IteratesAMap.class,
+        UsesTheLocale.class,
+        UsesTheLocalesDigits.class,
+        UsesTheTimeZone.class
+      })
   void dependsOnItsJvm(Class<? extends Tally> machine) {
     assertThat(failure(ones(machine)).getMessage())
         .containsPattern("the result was \\d+ at first, but \\d+ in a second JVM")
@@ -120,15 +141,12 @@ class PlantedFaultsTest {
   }
 
   static class ThrowsOnOneMember extends Tally {
-    private static ThrowsOnOneMember newest;
-
-    ThrowsOnOneMember() {
-      newest = this;
-    }
+    private static ThrowsOnOneMember first;
 
     @Override
     public Long apply(Long delta, State state) {
-      if (this == newest) {
+      first = first == null ? this : first;
+      if (this != first) {
         throw new IllegalStateException("no licence file");
       }
       return super.apply(delta, state);
@@ -138,7 +156,7 @@ class PlantedFaultsTest {
   @Test
   void throwsOnOneMember() {
     assertThat(failure(ones(ThrowsOnOneMember.class)))
-        .hasMessageContaining("at first, but a refusal (no licence file) on member")
+        .hasMessageContaining("at first, but a refusal (no licence file) when it ran again")
         .hasRootCauseMessage("no licence file");
   }
 
@@ -198,11 +216,65 @@ class PlantedFaultsTest {
   }
 
   @Test
-  void changesItsBehaviourWithoutANewVersion() {
-    assertThat(failure(ones(Tally.class).upgradeTo(AddsTwice.class)))
-        .hasMessageContainingAll(
-            "key balsa/machine/tally/keys/sum was ",
-            "Tally and AddsTwice both have version 1: a change in behaviour needs a new version");
+  void passesNewCodeOfTheSameVersion() {
+    assertThatNoException()
+        .isThrownBy(() -> ones(Tally.class).upgradeTo(AddsTwice.class).repeat(SEED));
+  }
+
+  static class ReadsTheSumAsText extends Tally {
+    @Override
+    public Long apply(Long delta, State state) {
+      return (long) state.get("sum", String.class).orElse("").length();
+    }
+  }
+
+  @Test
+  void cannotDecodeAValueOfTheOldCode() {
+    assertThat(failure(ones(Tally.class).upgradeTo(ReadsTheSumAsText.class)))
+        .hasMessageContaining("the value of sum cannot be decoded");
+  }
+
+  sealed interface OldCommand {}
+
+  record Claim(long id) implements OldCommand {}
+
+  record Expire() implements OldCommand {}
+
+  static class SetsTimers implements Machine<OldCommand, Long> {
+    @Override
+    public MachineType<OldCommand, Long> type() {
+      return MachineType.of("jobs", OldCommand.class, Long.class);
+    }
+
+    @Override
+    public Long apply(OldCommand command, State state) {
+      if (command instanceof Claim claim) {
+        state.schedule("job " + claim.id(), Duration.ofMinutes(claim.id()), new Expire());
+      }
+      return 0L;
+    }
+  }
+
+  static class KnowsNoExpiry implements Machine<Claim, Long> {
+    @Override
+    public MachineType<Claim, Long> type() {
+      return MachineType.of("jobs", Claim.class, Long.class);
+    }
+
+    @Override
+    public Long apply(Claim command, State state) {
+      return 0L;
+    }
+  }
+
+  @Test
+  void cannotDecodeATimerOfTheOldCode() {
+    Simulation<OldCommand> simulation =
+        Simulation.of(SetsTimers.class)
+            .commands(random -> new Claim(random.nextInt(1_000)))
+            .upgradeTo(KnowsNoExpiry.class);
+
+    assertThat(failure(simulation)).hasMessageContaining("the timer's command cannot be decoded");
   }
 
   static class HasARandomQuery extends Tally {
@@ -241,7 +313,7 @@ class PlantedFaultsTest {
             .invariant("positive", view -> view.get("sum", Long.class).orElseThrow() > 0);
 
     assertThat(failure(simulation).getMessage())
-        .containsPattern("^invariant \"positive\" is broken after command .* \\(timer expiry\\)");
+        .containsPattern("^invariant \"positive\" is broken after timer expiry of machine tally");
   }
 
   @Test
@@ -269,7 +341,8 @@ class PlantedFaultsTest {
   @Test
   void throwsAnUnexpectedException() {
     assertThat(failure(ones(HasABug.class)))
-        .hasMessageContaining("of machine tally (1) threw java.lang.ArithmeticException")
+        .hasMessageContaining(
+            "of machine tally (1) threw an unexpected exception: java.lang.ArithmeticException")
         .hasCauseInstanceOf(ArithmeticException.class);
   }
 

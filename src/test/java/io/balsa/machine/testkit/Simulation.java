@@ -16,10 +16,12 @@ import java.util.function.Predicate;
  * Runs a machine on simulated clusters under crashes, partitions, disk faults, clock jumps and
  * membership changes, and then replays its commands in a second JVM.
  *
- * <p>It throws an {@link AssertionError} with a seed if the machine is not deterministic, breaks an
- * invariant, exceeds a limit, throws an unexpected exception, does not return, or refuses every
- * command. Expected are the application's own exceptions, {@link IllegalArgumentException}, {@link
- * IllegalStateException} and {@link UnsupportedOperationException}, each with a message.
+ * <p>It throws an {@link AssertionError} with a seed if the machine breaks an invariant, exceeds a
+ * limit, throws an unexpected exception, cannot decode a value or timer, does not return, or
+ * refuses every command; and, unless that is {@linkplain #allowNondeterminism allowed}, if it is
+ * not deterministic. Expected are the application's own exceptions, {@link
+ * IllegalArgumentException}, {@link IllegalStateException} and {@link
+ * UnsupportedOperationException}, each with a message.
  *
  * <p>Not thread-safe. The functions that it takes are called on another thread, one at a time.
  *
@@ -35,6 +37,7 @@ public final class Simulation<C> {
   private Function<Random, ? extends C> commands;
   private Function<Random, ? extends C> queries;
   private Duration timeout = Duration.ofSeconds(5);
+  private boolean isDeterministic = true;
 
   private Simulation(Class<? extends Machine<?, ?>> machine) {
     this.machine = Objects.requireNonNull(machine, "machine");
@@ -88,7 +91,8 @@ public final class Simulation<C> {
 
   /**
    * Restarts the members with new code during each run, one by one. A higher version is installed
-   * beside the old one. Code of the same version replaces it, and must behave the same.
+   * beside the old one. Code of the same version replaces it, so old and new code take turns on the
+   * same values and timers.
    */
   public Simulation<C> upgradeTo(Class<? extends Machine<?, ?>> next) {
     upgrade = Objects.requireNonNull(next, "upgrade");
@@ -106,6 +110,17 @@ public final class Simulation<C> {
       throw new IllegalArgumentException("timeout: found " + limit + ", expected more than zero");
     }
     timeout = limit;
+    return this;
+  }
+
+  /**
+   * Lets a command or query do something else each time it runs. Balsa does not need determinism.
+   * But by default the kit checks it, because a difference is usually a mistake: state in a field
+   * is lost with the leader, and keys that depend on the locale differ from one leader to the next.
+   * A seed may also not repeat a failure of such a machine.
+   */
+  public Simulation<C> allowNondeterminism() {
+    isDeterministic = false;
     return this;
   }
 
@@ -144,7 +159,8 @@ public final class Simulation<C> {
     }
     QuietLoader.trial()
         .accept(
-            new Application(machine, upgrade, setUp, commands, queries, invariants, timeout),
+            new Application(
+                machine, upgrade, setUp, commands, queries, invariants, timeout, isDeterministic),
             seeds);
   }
 }

@@ -3,14 +3,14 @@ package io.balsa.engine.replica.cluster;
 import io.balsa.engine.replica.state.ReplicaState;
 
 /** Paces a proposal of the member's own, which may be lost and is then made again. */
-final class Resend {
+public final class Resend {
   private static final long PERIOD_NANOS = 2_000_000_000L;
 
   private long term; // In which it was made last; 0 for never.
   private long sentNanos;
 
   /** Whether to make it now, given that it is wanted: at once in a new term, else after a while. */
-  boolean isDue(ReplicaState state) {
+  public boolean isDue(ReplicaState state) {
     if (term == state.view().term() && state.nowNanos() - sentNanos < PERIOD_NANOS) {
       return false;
     }

@@ -333,14 +333,19 @@ public final class Proposals {
     keepAwayFrom(number);
     passed(number);
     Pending oldest = sent.peek();
-    if (oldest == null || oldest.number != number) {
-      return null;
-    }
-    if (!oldest.sealed.equals(data)) {
+    if (oldest != null && oldest.number == number && !oldest.sealed.equals(data)) {
       passed(number + 1);
-      return null;
     }
-    return finished(sent.removeApplied(nowNanos));
+    return applied(number, nowNanos);
+  }
+
+  /** The same for a number that this run has certainly given. */
+  public Pending applied(long number, long nowNanos) {
+    passed(number);
+    Pending oldest = sent.peek();
+    return oldest != null && oldest.number == number
+        ? finished(sent.removeApplied(nowNanos))
+        : null;
   }
 
   /** The entry of this number was skipped: it came behind a larger one. */

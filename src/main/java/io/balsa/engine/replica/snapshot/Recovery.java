@@ -5,6 +5,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
 import io.balsa.data.Text;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.Replayed;
 import io.balsa.engine.disk.FirstKeeper;
@@ -127,11 +128,12 @@ public record Recovery(
 
   /**
    * False if the entry needs space, or a corrupt value: only a running member can get either. Also
-   * if it runs the application's code: only a running member can report that this does not return.
+   * if it is a command of cluster version 3: only a running member can report that it does not
+   * return.
    */
   private static boolean isApplied(Replayer replayer, Entry entry) throws StorageException {
     try {
-      return !Envelope.isMachineWork(entry) && replayer.apply(entry);
+      return !(Envelope.machineEntry(entry) instanceof MachineEntry.Work) && replayer.apply(entry);
     } catch (DamagedException e) {
       return false;
     }

@@ -1,9 +1,11 @@
 package io.balsa.engine.replica.snapshot;
 
+import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
 import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.mvcc.PlaceSearch;
@@ -18,7 +20,7 @@ import java.util.function.LongSupplier;
  * Keeps the state on the disk: takes snapshots, installs those of the leader, repairs corrupt
  * values, and frees the space of dead ones.
  */
-public final class StateFiles {
+public final class StateFiles implements ReplicaPart {
   private final ReplicaState state;
   private final StoredValues values;
   private final Snapshots snapshots;
@@ -103,9 +105,18 @@ public final class StateFiles {
   /** Begins a snapshot if one is due. Only between two batches of entries. */
   public void maybeTakeSnapshot() {
     if (!stopped && !isInstalling()) {
-      boolean hasOldMachine = state.view().lastSnapshot() < state.machine().machinesChangedIndex();
-      snapshots.maybeTake(sweep.wantsSnapshot(state.applied().index()) || hasOldMachine);
+      snapshots.maybeTake(sweep.wantsSnapshot(state.applied().index()) || hasLegacyLog());
     }
+  }
+
+  /** A start runs the commands of cluster version 3 again, and holds their log in memory. */
+  private boolean hasLegacyLog() {
+    RaftView view = state.view();
+    return view.lastSnapshot() < state.machine().machinesChangedIndex()
+        || (!state.cluster().hasOutcomes()
+            && !state.machines().active().isEmpty()
+            && (state.applied().index() - view.lastSnapshot() >= state.options().snapshotEntries
+                || view.logBytesSinceSnapshot() >= state.options().snapshotLogBytes));
   }
 
   /**
@@ -124,8 +135,8 @@ public final class StateFiles {
     }
   }
 
-  /** Whether {@link #reclaim} can do something without new input. */
-  public boolean hasWork() {
+  @Override
+  public boolean hasWork(boolean hasValues) {
     return (mayMoveValues() && sweep.hasWork()) || repair.hasWork();
   }
 
@@ -140,6 +151,7 @@ public final class StateFiles {
     return installation != null;
   }
 
+  @Override
   public void tick() {
     snapshots.tick();
     repair.tick();

@@ -5,6 +5,7 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
 import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.MachineEntry;
 import io.balsa.mvcc.WorkLimits;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +35,9 @@ public final class ClusterState {
   // By member.
   private final SortedMap<Long, Long> indexBytesMax = new TreeMap<>();
   private final SortedMap<Long, Long> divergedSince = new TreeMap<>();
+  // By machine, from cluster version 4 on.
+  private final SortedMap<String, MachineEntry.Link> lastOutcomes = new TreeMap<>();
+  private final SortedMap<String, MachineEntry.Trial> trials = new TreeMap<>();
 
   /**
    * Where a restored history begins at this time of day: the microseconds since 2025. That is above
@@ -56,6 +60,11 @@ public final class ClusterState {
   /** Whether every member runs release 0.3.0 or a later one. */
   public boolean isVersioned() {
     return version > ClusterVersion.FIRST;
+  }
+
+  /** Whether only the leader runs the application's code. */
+  public boolean hasOutcomes() {
+    return version >= ClusterVersion.OUTCOMES;
   }
 
   WorkLimits workLimits() {
@@ -105,6 +114,29 @@ public final class ClusterState {
     return divergedSince;
   }
 
+  /** The predecessor that a machine's next outcome must name. */
+  public MachineEntry.Link lastOutcome(String machine) {
+    return lastOutcomes.getOrDefault(machine, MachineEntry.Link.after(0));
+  }
+
+  void setLastOutcome(String machine, MachineEntry.Link link) {
+    lastOutcomes.put(machine, link);
+  }
+
+  /** A machine's last trial; null for none. */
+  public MachineEntry.Trial trial(String machine) {
+    return trials.get(machine);
+  }
+
+  void setTrial(MachineEntry.Trial trial) {
+    trials.put(trial.machine(), trial);
+  }
+
+  void forgetMachine(String machine) {
+    lastOutcomes.remove(machine);
+    trials.remove(machine);
+  }
+
   /** Forgets what concerns others than these members. */
   void keep(Set<Long> members) {
     indexBytesMax.keySet().retainAll(members);
@@ -115,6 +147,14 @@ public final class ClusterState {
     writer.varint(version).bool(awaitsHistory).fixed64(historyId);
     encode(indexBytesMax, writer);
     encode(divergedSince, writer);
+    if (hasOutcomes()) {
+      writer.varint(lastOutcomes.size());
+      lastOutcomes.forEach(
+          (machine, link) -> writer.text(machine).varint(link.term()).varint(link.sequence()));
+      writer.varint(trials.size());
+      trials.forEach(
+          (machine, trial) -> writer.text(machine).bytes(trial.due()).varint(trial.attempts()));
+    }
   }
 
   private static void encode(Map<Long, Long> byMember, ByteWriter writer) {
@@ -129,6 +169,15 @@ public final class ClusterState {
     state.historyId = reader.fixed64();
     decode(state.indexBytesMax, reader);
     decode(state.divergedSince, reader);
+    if (state.hasOutcomes()) {
+      for (int left = reader.count(3); left > 0; left--) {
+        state.setLastOutcome(
+            reader.text(), new MachineEntry.Link(reader.varint(), reader.varint()));
+      }
+      for (int left = reader.count(3); left > 0; left--) {
+        state.setTrial(new MachineEntry.Trial(reader.text(), reader.bytes(), reader.varint()));
+      }
+    }
     return state;
   }
 

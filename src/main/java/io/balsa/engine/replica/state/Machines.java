@@ -5,9 +5,9 @@ import io.balsa.data.Names;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.MachineEntry;
+import io.balsa.engine.legacy.LoggedCommands;
+import io.balsa.engine.legacy.MissingMachineException;
 import io.balsa.engine.machine.MachineCode;
-import io.balsa.engine.machine.MachineRun;
-import io.balsa.engine.machine.MissingMachineException;
 import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.PinnedReader;
 import io.balsa.mvcc.StagedWrites;
@@ -15,6 +15,7 @@ import io.balsa.mvcc.Store;
 import io.balsa.mvcc.WorkLimits;
 import io.balsa.mvcc.auth.Access;
 import io.balsa.mvcc.auth.Auth;
+import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.MachineKeys;
@@ -22,6 +23,7 @@ import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
+import io.balsa.raft.message.EntryId;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,7 +31,7 @@ import java.util.TreeMap;
 
 /**
  * Applies the entries of the application's machines, and keeps other writes away from their keys.
- * All their state is in the store, including which version of each one is active.
+ * Their values, timers and active versions are keys in the store.
  */
 public final class Machines {
   private static final KeyRange ALL = KeyRange.prefix(MachineKeys.PREFIX);
@@ -37,39 +39,41 @@ public final class Machines {
   /**
    * What became of an entry.
    *
-   * @param result null for an entry that no client waits for and that ran no code
-   * @param run null if it ran no code
+   * @param result null for a void outcome, and for an entry that has no answer
    */
-  public record Applied(Result result, MachineRun run) {
-    private static final Applied NOTHING = new Applied(null, null);
-
-    private static Applied refused(Refusal refusal, String detail) {
-      return new Applied(new Result.Refused(refusal, detail), null);
-    }
+  record Applied(Result result) {
+    private static final Applied NOTHING = new Applied(null);
   }
 
   private final SortedMap<String, Integer> active = new TreeMap<>(); // As the store's keys say.
-  private MachineCode code = MachineCode.NONE;
-  private MachineRun run; // Of the entry under way.
+  private final ClusterState cluster;
+  private final Auth auth;
+  private LoggedCommands legacy = new LoggedCommands(MachineCode.NONE);
 
-  /** Sets the code that this member runs. */
-  public void install(MachineCode installed) {
-    code = installed;
+  Machines(ClusterState cluster, Auth auth) {
+    this.cluster = cluster;
+    this.auth = auth;
+  }
+
+  /** Sets the code for the entries of cluster version 3. No other entries need code. */
+  public void install(MachineCode code) {
+    legacy = new LoggedCommands(code);
+  }
+
+  public LoggedCommands legacy() {
+    return legacy;
+  }
+
+  /** Throws {@link MissingMachineException} if this member must run code that it lacks. */
+  public void requireCode() {
+    if (!cluster.hasOutcomes()) {
+      active.forEach(legacy::require);
+    }
   }
 
   /** The active version of each machine. */
   public SortedMap<String, Integer> active() {
     return Collections.unmodifiableSortedMap(active);
-  }
-
-  /** Throws {@link MissingMachineException} unless every active version is installed. */
-  public void requireCode() {
-    active.forEach(code::require);
-  }
-
-  /** The run that the next entry waits for; null for none. */
-  public MachineRun run() {
-    return run;
   }
 
   /** Finds the active versions. It visits two keys of each machine. */
@@ -135,88 +139,83 @@ public final class Machines {
     return null;
   }
 
+  /** The answer to a command that must not run: its user is denied, or its session has one. */
+  public Result known(String machine, Once once, Credentials by, Store store) {
+    Refusal denied = auth.isEnabled() ? new Access(auth, store).checkCommand(by, machine) : null;
+    if (denied != null) {
+      return new Result.Refused(denied, denied.etcdText());
+    }
+    return once == null ? null : store.knownAnswer(once);
+  }
+
   /**
    * Applies an entry, or does the next step of it.
    *
-   * @return null if it is not finished: if there is a {@link #run}, that must be executed first
+   * @return null if it is not finished
    */
-  Applied apply(MachineEntry entry, Store store, Auth auth, Effort effort) {
+  Applied apply(MachineEntry entry, EntryId id, Store store, Effort effort) {
+    if (entry instanceof MachineEntry.Outcome outcome) {
+      return new Applied(apply(outcome, id.term(), store, effort));
+    }
     if (entry instanceof MachineEntry.Work work) {
-      return run == null ? begin(work, store, auth, effort) : proceed(work, store, effort);
+      return applyLegacy(work, store, effort);
+    }
+    if (entry instanceof MachineEntry.Removal) {
+      return remove(entry.machine(), store, effort);
     }
     if (entry instanceof MachineEntry.Activation activation) {
-      activate(activation, store);
+      activate(activation, id.index(), store);
+    } else if (entry instanceof MachineEntry.Trial trial && active.containsKey(entry.machine())) {
+      cluster.setTrial(trial);
     }
-    return entry instanceof MachineEntry.Removal
-        ? remove(entry.machine(), store, effort)
-        : Applied.NOTHING;
+    return Applied.NOTHING;
   }
 
-  private Applied begin(MachineEntry.Work work, Store store, Auth auth, Effort effort) {
+  /**
+   * Returns null if the outcome is void. A session remembers refusals too: a repetition must not
+   * succeed after its caller saw one.
+   */
+  private Result apply(MachineEntry.Outcome outcome, long term, Store store, Effort effort) {
+    String machine = outcome.machine();
+    // Its member takes a command for lost once it has applied an entry of a later term.
+    if (outcome.id().term() != term
+        || !active.containsKey(machine)
+        || !outcome.previous().equals(cluster.lastOutcome(machine))) {
+      return null;
+    }
+    Result known =
+        outcome.ticket() == null ? null : known(machine, outcome.once(), outcome.by(), store);
+    if ((known == null) == (outcome.answer() == null)) {
+      return null; // The user or the session has changed since the leader looked.
+    }
+    cluster.setLastOutcome(machine, outcome.id());
+    return known != null
+        ? known
+        : outcome.writes().commit(store, outcome.answer(), outcome.once(), effort);
+  }
+
+  private Applied applyLegacy(MachineEntry.Work work, Store store, Effort effort) {
+    if (cluster.hasOutcomes()) {
+      String detail = "the cluster version was raised meanwhile: try again";
+      return new Applied(new Result.Refused(Refusal.NO_LEADER, detail));
+    }
     if (work instanceof MachineEntry.Call call) {
-      Refusal denied =
-          auth.isEnabled() ? new Access(auth, store).checkCommand(call.by(), call.machine()) : null;
-      if (denied != null) {
-        return Applied.refused(denied, denied.etcdText());
-      }
-      Result known = call.once() == null ? null : store.knownAnswer(call.once());
+      Result known = known(call.machine(), call.once(), call.by(), store);
       if (known != null) {
-        return new Applied(known, null);
+        return new Applied(known);
       }
-    } else if (!isPending((MachineEntry.Timer) work, store)) {
+    } else if (!LoggedCommands.isPending((MachineEntry.Timer) work, store)) {
       return Applied.NOTHING;
     }
     Integer version = active.get(work.machine());
     if (version == null) {
       return wasRemoved(work.machine());
     }
-    if (skips(work)) {
-      String reason = "an operator has skipped this command";
-      MachineRun.Outcome skipped = MachineRun.refusal(work, Refusal.COMMAND_REFUSED, reason);
-      return new Applied(commit(work, skipped, store, effort), null);
-    }
-    run = MachineRun.of(code.require(work.machine(), version), work, store);
-    return null;
+    Result result = legacy.apply(work, version, store, effort);
+    return result == null ? null : new Applied(result);
   }
 
-  /** Whether the operator has told this member not to run the entry's code. */
-  boolean skips(MachineEntry entry) {
-    return entry instanceof MachineEntry.Work work && code.skips(work.stamp().seed());
-  }
-
-  private static boolean isPending(MachineEntry.Timer timer, Store store) {
-    return PinnedReader.first(store, KeyRange.of(timer.due()), 1).stream()
-        .anyMatch(found -> found.modRevision() == timer.modRevision());
-  }
-
-  private Applied proceed(MachineEntry.Work work, Store store, Effort effort) {
-    if (!run.isDone()) {
-      run.load();
-      return null;
-    }
-    MachineRun done = run;
-    run = null;
-    done.close();
-    MachineRun.Outcome outcome = done.outcome();
-    if (!store.footprint().hasRoom(outcome.writes().growth(store), work.stamp().ceiling())) {
-      String reason =
-          "the command would exceed the store's quota, or the memory for its keys: delete keys first";
-      if (work instanceof MachineEntry.Timer) { // It stays due, and the leader fires it again.
-        return new Applied(new Result.Refused(Refusal.SPACE_EXCEEDED, reason), done);
-      }
-      outcome = MachineRun.refusal(work, Refusal.SPACE_EXCEEDED, reason);
-    }
-    return new Applied(commit(work, outcome, store, effort), done);
-  }
-
-  /** A session remembers refusals too: a repetition must not succeed after its caller saw one. */
-  private static Result commit(
-      MachineEntry.Work work, MachineRun.Outcome outcome, Store store, Effort effort) {
-    Once once = work instanceof MachineEntry.Call call ? call.once() : null;
-    return outcome.writes().commit(store, outcome.answer(), once, effort);
-  }
-
-  private void activate(MachineEntry.Activation activation, Store store) {
+  private void activate(MachineEntry.Activation activation, long index, Store store) {
     int before = active.getOrDefault(activation.machine(), 0);
     if (activation.version() > before) {
       MachineKeys keys = new MachineKeys(activation.machine());
@@ -227,6 +226,9 @@ public final class Machines {
       writes.put(keys.version(activation.version()), Bytes.EMPTY);
       writes.commit(store, new OpResult.Answered(null, Bytes.EMPTY), null, Effort.step());
       active.put(activation.machine(), activation.version());
+      if (cluster.hasOutcomes()) { // Voids what the old version has computed.
+        cluster.setLastOutcome(activation.machine(), MachineEntry.Link.after(index));
+      }
     }
   }
 
@@ -240,10 +242,12 @@ public final class Machines {
       return null;
     }
     active.remove(machine);
-    return new Applied(result, null);
+    cluster.forgetMachine(machine);
+    return new Applied(result);
   }
 
   private static Applied wasRemoved(String machine) {
-    return Applied.refused(Refusal.MACHINE_NOT_FOUND, "machine " + machine + " is not active");
+    String detail = "machine " + machine + " is not active";
+    return new Applied(new Result.Refused(Refusal.MACHINE_NOT_FOUND, detail));
   }
 }

@@ -3,7 +3,7 @@ package io.balsa.engine.replica.state;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaOptions;
-import io.balsa.engine.machine.MissingMachineException;
+import io.balsa.engine.legacy.MissingMachineException;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
@@ -72,8 +72,8 @@ public final class ReplicaState {
   public void install(StateMachine restored) {
     restored.machines().install(options.machines);
     restored.machines().requireCode();
-    if (machine != null && machine.machines().run() != null) {
-      machine.machines().run().close();
+    if (machine != null && machine.machines().legacy().run() != null) {
+      machine.machines().legacy().run().close();
     }
     machine = restored;
   }

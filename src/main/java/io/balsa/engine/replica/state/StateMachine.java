@@ -13,6 +13,7 @@ import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.disk.ContentFiller;
 import io.balsa.engine.disk.ContentFrames;
+import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.ProposalNumbers;
 import io.balsa.engine.request.Reply;
@@ -48,7 +49,7 @@ public final class StateMachine {
   private final ClusterState cluster;
   private final Membership membership;
   private final ProposalNumbers numbers;
-  private final Machines machines = new Machines();
+  private final Machines machines;
   private long machinesChangedIndex; // 0 unless this process has applied such an entry.
   private Store store; // Replaced when the history of a restored cluster begins.
   private EntryId applied;
@@ -67,6 +68,7 @@ public final class StateMachine {
     this.membership = membership;
     this.numbers = numbers;
     this.applied = applied;
+    this.machines = new Machines(cluster, auth);
     machines.readActive(store);
   }
 
@@ -100,7 +102,8 @@ public final class StateMachine {
 
     default void commandApplied(Envelope proposal, Command command, Result result) {}
 
-    default void machineApplied(Envelope proposal, MachineEntry entry, Machines.Applied applied) {}
+    /** The result is null for a void outcome, and for an entry that has no answer. */
+    default void machineApplied(Envelope proposal, MachineEntry entry, Result result) {}
 
     default void authChanged(Envelope proposal, AuthAnswer answer) {}
 
@@ -142,8 +145,9 @@ public final class StateMachine {
   }
 
   /**
-   * The last entry that activated or removed a machine, or was skipped, of those that this process
-   * has applied. A start from an older snapshot needs the code and the settings of that time.
+   * The last entry that changed which code the entries of cluster version 3 need, of those that
+   * this process has applied. A start from an older snapshot needs the code and the settings of
+   * that time.
    */
   public long machinesChangedIndex() {
     return machinesChangedIndex;
@@ -151,7 +155,8 @@ public final class StateMachine {
 
   /** Whether the entry under way needs a value that was missing. */
   public boolean isWaiting() {
-    return store.isWaiting() || (machines.run() != null && machines.run().isLoading());
+    MachineRun run = machines.legacy().run();
+    return store.isWaiting() || (run != null && run.isLoading());
   }
 
   public ClusterState cluster() {
@@ -256,21 +261,25 @@ public final class StateMachine {
 
   private void applyMachine(
       Entry entry, Envelope envelope, MachineEntry payload, Effort effort, Listener listener) {
-    Machines.Applied done = machines.apply(payload, store, auth, effort);
+    Machines.Applied done = machines.apply(payload, entry.id(), store, effort);
     underWay = done == null ? envelope : null;
     if (done != null) {
       took(entry, envelope);
-      if (payload instanceof MachineEntry.Activation
-          || payload instanceof MachineEntry.Removal
-          || machines.skips(payload)) {
+      if (!cluster.hasOutcomes()
+          && (payload instanceof MachineEntry.Activation
+              || payload instanceof MachineEntry.Removal
+              || (payload instanceof MachineEntry.Work work && machines.legacy().skips(work)))) {
         machinesChangedIndex = entry.index();
       }
-      listener.machineApplied(envelope, payload, done);
+      listener.machineApplied(envelope, payload, done.result());
     }
   }
 
   private void take(long origin, Envelope.Notice notice) throws MalformedException {
     if (notice instanceof Envelope.Upgrade upgrade) {
+      if (!cluster.hasOutcomes() && !machines.active().isEmpty()) {
+        machinesChangedIndex = applied.index();
+      }
       cluster.raise(upgrade.version());
       machines.readActive(store); // Until now clients could write any key.
     } else if (notice instanceof Envelope.NewHistory history && cluster.awaitsHistory()) {

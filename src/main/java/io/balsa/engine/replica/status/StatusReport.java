@@ -6,6 +6,7 @@ import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.replica.cluster.HashChecks;
+import io.balsa.engine.replica.machine.MachineDesk;
 import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -13,7 +14,6 @@ import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.AnswerMemory;
 import io.balsa.engine.replica.store.IndexQuota;
 import io.balsa.engine.replica.store.LockWaits;
-import io.balsa.engine.replica.store.MachineDesk;
 import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.store.WatchDesk;
 import io.balsa.engine.request.Reply;
@@ -107,11 +107,7 @@ public final class StatusReport {
                 history.recentSyncMicros(),
                 state.surroundings(),
                 id -> name(membership, id)));
-    machines.suspects().ifPresent(cause -> warnings.replaceAll(each -> withCause(each, cause)));
-    machines
-        .stuckCommand()
-        .or(machines::stuckQuery)
-        .ifPresent(detail -> warnings.add(new Reply.Warning(Reply.Warning.MACHINE_STUCK, detail)));
+    warnings.addAll(machines.warnings());
     return new Reply.MemberStatus(
         state.clusterId(),
         state.options().clusterId,
@@ -132,7 +128,7 @@ public final class StatusReport {
         memory,
         new Reply.Counters(
             state.counts().leaderChanges,
-            proposals.size(),
+            proposals.size() + machines.pending(),
             state.counts().proposalsApplied,
             state.counts().proposalsFailed,
             state.counts().readsServed,
@@ -147,12 +143,6 @@ public final class StatusReport {
         warnings,
         view.trouble(),
         ready(agreement, isInstalling, isStopping));
-  }
-
-  private static Reply.Warning withCause(Reply.Warning warning, String cause) {
-    return warning.name().equals(Reply.Warning.DIVERGED)
-        ? new Reply.Warning(warning.name(), warning.detail() + "; " + cause)
-        : warning;
   }
 
   private Reply.Memory memory(Store store) {
@@ -206,7 +196,11 @@ public final class StatusReport {
     if (state.knowsLeader() && listed != null && !listed.clientUrls().equals(own.clientUrls())) {
       reasons.add("the member's client URLs are not published yet");
     }
-    if (machines.stuckCommand().isPresent()) { // Without the command: probes need no credentials.
+    if (state
+        .machines()
+        .legacy()
+        .stuck()
+        .isPresent()) { // Without the command: probes need no credentials.
       reasons.add("a machine's command does not return");
     }
     if (isInstalling) {

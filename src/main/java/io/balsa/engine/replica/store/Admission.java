@@ -14,12 +14,12 @@ import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WriteKind;
+import io.balsa.mvcc.Footprint;
 import io.balsa.mvcc.Growth;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
-import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Ops;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.message.ConfChange;
@@ -190,42 +190,47 @@ public final class Admission {
   }
 
   /**
-   * As {@link #propose}, for an active machine. What a command writes is not known yet: the stamp's
-   * ceiling enforces the quotas, and an estimate of its cost holds it back while memory is short.
+   * As {@link #propose}, for an entry of a machine.
+   *
+   * @param into this member's proposals, or its submissions for that machine
+   * @param bytesMax of the requests that wait there
    */
-  Reply command(ClientRequest asked, Request.MachineCommand command, Stamps stamps) {
-    Once once = command.once();
-    String fault = once == null ? null : fault(once);
+  public Reply propose(
+      ClientRequest asked, MachineEntry entry, WriteKind kind, Proposals into, long bytesMax) {
+    String fault = kind.once() == null ? null : fault(kind.once());
     if (fault != null) {
       return new Reply.Refused(Refusal.INVALID, fault);
     }
-    if (state.view().diskFull()) {
-      return diskFull();
-    }
-    Cost cost = stamps.cost();
-    Reply refusal = overload(asked.caller().client());
-    if (refusal == null && !index.hasRoom(cost.indexBytes() + proposals.indexBytes())) {
-      refusal = index.check(0, cost.indexBytes(), proposals.indexBytes());
-    }
+    Reply refusal = overload(asked.caller().client(), into, bytesMax);
     if (refusal == null) {
-      MachineEntry call =
-          new MachineEntry.Call(
-              command.machine(), command.command(), once, inLog(asked.by()), stamps.next());
-      WriteKind kind = new WriteKind(OpResult.Answered.class, false, once, null);
-      proposals.add(pending(asked, Envelope.encode(call), cost, null, kind));
+      into.add(pending(asked, Envelope.encode(entry), Cost.NONE, null, kind));
     }
     return refusal;
   }
 
-  /** As {@link #propose}, for an active machine. */
-  Reply removal(ClientRequest asked, String machine) {
-    Reply refusal = overload(asked.caller().client());
-    if (refusal == null) {
-      Bytes payload = Envelope.encode(new MachineEntry.Removal(machine));
-      WriteKind kind = new WriteKind(OpResult.Deleted.class, false, null, null);
-      proposals.add(pending(asked, payload, Cost.NONE, null, kind));
+  /**
+   * Judges the writes of a machine's outcome like those of a transaction.
+   *
+   * @param growth of the live keys
+   * @param indexBytes by which they can enlarge the index with its history
+   * @return null if there is room
+   */
+  public Reply.Refused checkRoom(Footprint growth, long indexBytes) {
+    if (growth.bytes() > 0 && !quota.hasRoom(growth.bytes(), proposals.bytes())) {
+      return quota.refuse(growth.bytes());
     }
-    return refusal;
+    return indexBytes == 0 || index.hasRoom(indexBytes + proposals.indexBytes())
+        ? null
+        : index.check(Math.max(0, growth.indexBytes()), indexBytes, proposals.indexBytes());
+  }
+
+  /** The size up to which the quotas let the live keys grow. */
+  public Footprint ceiling() {
+    Footprint now = state.store().footprint();
+    long freeBytes = state.options().quotaBytes - state.store().liveBytes();
+    return new Footprint(
+        Math.max(0, now.bytes() + Math.min(freeBytes, Long.MAX_VALUE / 2)),
+        Math.max(0, now.indexBytes() + index.freeKeyBytes()));
   }
 
   private static Reply diskFull() {
@@ -328,7 +333,7 @@ public final class Admission {
   }
 
   /** The user for the log; most clusters have none. */
-  private Credentials inLog(Credentials by) {
+  public Credentials inLog(Credentials by) {
     return by.isUser() || state.auth().isEnabled() ? by : Credentials.NOBODY;
   }
 
@@ -358,17 +363,21 @@ public final class Admission {
    * refused, and always leaves places for others.
    */
   private Reply overload(Client client) {
-    if (proposals.sizeOf(client) >= state.options().pendingMax - proposals.size()) {
+    return overload(client, proposals, state.options().pendingBytesMax);
+  }
+
+  private Reply overload(Client client, Proposals among, long bytesMax) {
+    if (among.sizeOf(client) >= state.options().pendingMax - among.size()) {
       return new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS,
           Text.format(
               "%d requests are waiting, %d of this client, which may send no more for now",
-              proposals.size(), proposals.sizeOf(client)));
+              among.size(), among.sizeOf(client)));
     }
-    if (proposals.bytes() >= state.options().pendingBytesMax) {
+    if (among.bytes() >= bytesMax) {
       return new Reply.Refused(
           Refusal.TOO_MANY_REQUESTS,
-          Text.format("requests of %d bytes are waiting, which is the limit", proposals.bytes()));
+          Text.format("requests of %d bytes are waiting, which is the limit", among.bytes()));
     }
     return null;
   }

@@ -84,7 +84,7 @@ public final class IndexQuota {
    * @param pendingBytes the same of this member's pending writes
    * @return null if it is taken all the same
    */
-  Reply check(long newBytes, long bytes, long pendingBytes) {
+  Reply.Refused check(long newBytes, long bytes, long pendingBytes) {
     // The deletions of the newest revision can be compacted only when there is another.
     boolean freesMore =
         store().compactRevision() == store().revision()

@@ -30,7 +30,7 @@ public final class Quota {
   }
 
   /** The refusal of a write that finds no room. */
-  Reply refuse(long bytes) {
+  Reply.Refused refuse(long bytes) {
     seen(bytes);
     return new Reply.Refused(
         Refusal.SPACE_EXCEEDED,

@@ -66,6 +66,7 @@ public record RequestPolicy(Path path, Sender sender, boolean isDiagnostic) {
           Map.entry(Request.MachineQuery.class, USER_READ),
           Map.entry(Request.MachineList.class, USER_READ),
           Map.entry(Request.MachineRemove.class, ROOT_WRITE),
+          Map.entry(Request.MachineUnpark.class, ROOT_WRITE),
           Map.entry(Request.Read.class, USER_READ),
           Map.entry(Request.LockWait.class, USER_READ),
           Map.entry(Request.LeaseGet.class, USER_READ),

@@ -1,34 +1,40 @@
-package io.balsa.engine.replica.store;
+package io.balsa.engine.replica.machine;
 
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
+import io.balsa.engine.machine.Lane;
 import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.machine.Overlay;
+import io.balsa.engine.machine.Program;
+import io.balsa.engine.machine.Task;
 import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.AnswerBatches;
+import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.machine.Machine;
 import io.balsa.mvcc.CorruptValueException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Runs the queries whose read index is applied, one at a time. Each reads the store as it is when
- * its turn comes, while entries go on being applied.
+ * Runs one machine's queries whose read index is applied, one at a time. Each reads the store as it
+ * is when its turn comes, while entries go on being applied.
  */
 final class MachineQueries {
   private final ReplicaState state;
   private final AnswerBatches answers;
-  private final Consumer<MachineRun> finished;
+  private final Lane lane;
+  private final Usage usage;
   private final Deque<ClientRequest> waiting = new ArrayDeque<>();
   private ClientRequest asked; // Null while none has its turn.
   private MachineRun run; // Of that one.
 
-  MachineQueries(ReplicaState state, AnswerBatches answers, Consumer<MachineRun> finished) {
+  MachineQueries(ReplicaState state, AnswerBatches answers, Lane lane, Usage usage) {
     this.state = state;
     this.answers = answers;
-    this.finished = finished;
+    this.lane = lane;
+    this.usage = usage;
   }
 
   void add(ClientRequest query) {
@@ -45,17 +51,13 @@ final class MachineQueries {
     return run;
   }
 
-  boolean isLoading() {
-    return run != null && run.isLoading();
-  }
-
   /** Answers the query that is done, and begins the next. */
   void step() {
-    if (run != null && run.isDone()) {
+    if (run != null && run.outcome() != null) {
       state.counts().readsServed++;
-      finished.accept(run);
+      usage.ran(run);
       finish(Reply.of(run.revision(), run.outcome().answer()));
-    } else if (isLoading()) {
+    } else if (run != null) {
       try {
         run.load();
       } catch (CorruptValueException e) {
@@ -70,13 +72,22 @@ final class MachineQueries {
   private void begin(ClientRequest next) {
     Request.MachineQuery query = (Request.MachineQuery) next.request();
     Integer version = state.machines().active().get(query.machine());
+    Program<?, ?> program =
+        version == null ? null : state.options().machines.nearest(query.machine(), version);
     if (version == null) {
       answers.answer(next.caller(), MachineDesk.notFound(query.machine()));
-      return;
+    } else if (program == null) {
+      refuse(next, "machine " + query.machine() + " is not installed on this member");
+    } else if (lane.isExhausted()) {
+      refuse(next, lane.abandoned() + " queries have never returned on this member: restart it");
+    } else {
+      asked = next;
+      run = new MachineRun(program, new Task.Query(query.query()), state.store(), new Overlay());
     }
-    asked = next;
-    Machine<?, ?> code = state.options().machines.require(query.machine(), version);
-    run = MachineRun.ofQuery(code, query.machine(), query.query(), state.store());
+  }
+
+  private void refuse(ClientRequest query, String detail) {
+    answers.answer(query.caller(), new Reply.Refused(Refusal.MACHINE_INACTIVE, detail));
   }
 
   private void finish(Reply reply) {

@@ -3,8 +3,6 @@ package io.balsa.verticle;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.Consistency;
-import io.balsa.client.GetOptions;
 import io.balsa.client.MachineClient;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
@@ -23,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The application's code in a real member: where it runs, and what goes on beside it. */
-class MachineThreadTest {
+class MachineThreadsTest {
   private static final MachineType<String, String> TYPE =
       MachineType.of("gate", String.class, String.class);
 
@@ -71,19 +69,16 @@ class MachineThreadTest {
   }
 
   @Test
-  void aSlowCommandHoldsUpWritesButNotTheMembersOtherWork() {
+  void aSlowCommandHoldsUpNoWriteOrRead() {
     Future<String> slow = machine.submit("wait");
     Await.until(entered::tryAcquire);
-    Future<?> behind = member.client().put("k", "v");
 
-    GetOptions local = new GetOptions().setConsistency(Consistency.SERIALIZABLE);
-    assertThat(await(member.client().get(TYPE.keyPrefix() + "last", local)).text())
-        .isEqualTo("\"first\"");
-    assertThat(behind.isComplete()).isFalse();
+    await(member.client().put("k", "v"));
+    assertThat(await(member.client().get(TYPE.keyPrefix() + "last")).text()).isEqualTo("\"first\"");
+    assertThat(await(machine.query("last"))).isEqualTo("first true");
 
     gate.release();
     assertThat(await(slow)).isEqualTo("wait true");
-    await(behind);
   }
 
   @Test
@@ -103,9 +98,9 @@ class MachineThreadTest {
     Await.until(entered::tryAcquire);
 
     member.stop();
-    gate.release(2); // Also for the next process, which runs the command again.
+    gate.release();
 
     TestMember again = TestMember.start(vertx, member.options());
-    assertThat(await(again.client().machine(TYPE).query("last"))).isEqualTo("wait true");
+    assertThat(await(again.client().machine(TYPE).query("last"))).isEqualTo("first true");
   }
 }

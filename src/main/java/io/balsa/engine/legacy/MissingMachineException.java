@@ -1,17 +1,17 @@
-package io.balsa.engine.machine;
+package io.balsa.engine.legacy;
 
 import io.balsa.data.InvariantException;
 import io.balsa.data.Text;
 import java.util.List;
 
-/** The cluster runs a version of a machine that is not installed here. Nothing was applied. */
+/** An entry needs a version of a machine that is not installed here. Nothing was applied. */
 public final class MissingMachineException extends InvariantException {
   private static final long serialVersionUID = 1L;
 
   MissingMachineException(String machine, int version, List<Integer> installed) {
     super(
         Text.format(
-            "the cluster runs version %d of machine %s, but %s: install version %d with addMachine or --machines",
+            "the cluster runs version %d of machine %s, but %s: install version %d with addMachine or --machines. It is needed until all members run Balsa 0.4.0 or later",
             version,
             machine,
             installed.isEmpty() ? "it is not installed" : "the installed versions are " + installed,

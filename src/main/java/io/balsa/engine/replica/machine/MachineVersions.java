@@ -1,12 +1,13 @@
-package io.balsa.engine.replica.cluster;
+package io.balsa.engine.replica.machine;
 
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.legacy.MissingMachineException;
 import io.balsa.engine.machine.MachineCode;
-import io.balsa.engine.machine.MissingMachineException;
+import io.balsa.engine.replica.cluster.Resend;
+import io.balsa.engine.replica.state.Machines;
 import io.balsa.engine.replica.state.ReplicaState;
-import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.Result;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * newer than the active one, and the leader activates the newest that all members have reported.
  * Reports expire, because a member may restart with older code.
  */
-public final class MachineVersions {
+final class MachineVersions {
   private static final Logger LOG = LoggerFactory.getLogger(MachineVersions.class);
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -41,23 +42,23 @@ public final class MachineVersions {
   // Without the machines that were removed since this process started.
   private final Map<String, Offer> offers = new TreeMap<>();
 
-  public MachineVersions(ReplicaState state) {
+  MachineVersions(ReplicaState state) {
     this.state = state;
     this.code = state.options().machines;
     code.names().forEach(name -> offers.put(name, new Offer()));
   }
 
   /** Whether this member wants the cluster to run the machine. */
-  public boolean isOffered(String machine) {
+  boolean isOffered(String machine) {
     return offers.containsKey(machine);
   }
 
   /**
    * An entry was applied just now.
    *
-   * @throws MissingMachineException if it has activated a version that is not installed
+   * @throws MissingMachineException as {@link Machines#requireCode}
    */
-  public void applied(long origin, MachineEntry entry, Result result) {
+  void applied(long origin, MachineEntry entry, Result result) {
     String machine = entry.machine();
     if (entry instanceof MachineEntry.Report report && isOffered(machine)) {
       Reported reported = new Reported(report.versions(), state.applied().term(), state.nowNanos());
@@ -73,7 +74,7 @@ public final class MachineVersions {
     }
   }
 
-  public void propose(Consumer<Envelope.Payload> proposals) {
+  void propose(Consumer<Envelope.Payload> proposals) {
     if (state.isCatchingUp()) {
       return;
     }
@@ -94,7 +95,7 @@ public final class MachineVersions {
         });
   }
 
-  private int active(String machine) {
+  int active(String machine) {
     return state.machines().active().getOrDefault(machine, 0);
   }
 
@@ -116,7 +117,7 @@ public final class MachineVersions {
   }
 
   /** The names of the other members that hold back this member's newest version. */
-  public List<String> waitingFor(String machine) {
+  List<String> waitingFor(String machine) {
     List<Integer> newer = newer(machine);
     if (newer.isEmpty() || !isOffered(machine)) {
       return List.of();
@@ -126,14 +127,5 @@ public final class MachineVersions {
         .map(member -> member.name().isEmpty() ? Long.toHexString(member.id()) : member.name())
         .sorted()
         .toList();
-  }
-
-  public Reply list() {
-    return new Reply.Machines(
-        code.names().stream()
-            .map(
-                name ->
-                    new Reply.Machine(name, active(name), code.versions(name), waitingFor(name)))
-            .toList());
   }
 }

@@ -1,0 +1,23 @@
+package io.balsa.engine.machine;
+
+import io.balsa.machine.Codec;
+import io.balsa.machine.Machine;
+import io.balsa.machine.MachineType;
+import io.balsa.mvcc.command.MachineKeys;
+
+/** One version of a machine, with what it said about itself when it was installed. */
+public record Program<C, R>(
+    Machine<C, R> code, MachineType<C, R> type, int version, MachineKeys keys) {
+  static <C, R> Program<C, R> of(Machine<C, R> code) {
+    MachineType<C, R> type = code.type();
+    return new Program<>(code, type, code.version(), new MachineKeys(type.name()));
+  }
+
+  public Program<C, R> withCodec(Codec codec) {
+    return new Program<>(
+        code,
+        new MachineType<>(type.name(), type.commands(), type.results(), codec),
+        version,
+        keys);
+  }
+}

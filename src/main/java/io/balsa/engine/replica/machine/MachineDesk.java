@@ -1,0 +1,472 @@
+package io.balsa.engine.replica.machine;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.InvariantException;
+import io.balsa.data.MalformedException;
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.LogMemory;
+import io.balsa.engine.MachineEntry;
+import io.balsa.engine.MachineEntry.Submission.Kind;
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.RaftView;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.legacy.Stamping;
+import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.replica.cluster.Resend;
+import io.balsa.engine.replica.replication.Caller;
+import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.ClusterState;
+import io.balsa.engine.replica.state.ReplicaPart;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.Admission;
+import io.balsa.engine.replica.store.AnswerBatches;
+import io.balsa.engine.replica.store.ClientRequest;
+import io.balsa.engine.replica.store.Proposer;
+import io.balsa.engine.replica.store.SlowRequests;
+import io.balsa.engine.replica.store.StateReader;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.engine.request.WriteKind;
+import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.OpResult;
+import io.balsa.mvcc.command.Result;
+import io.balsa.raft.message.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Serves the requests about machines, and hands out the runs of their code. A request for a machine
+ * that is installed but not active waits, as just after the first start of a cluster.
+ */
+public final class MachineDesk implements ReplicaPart {
+  // Each sequence of submissions has numbers of its own, far below those of the member's proposals.
+  private static final int SEQUENCE_BITS = 48;
+  private static final WriteKind REMOVAL = new WriteKind(OpResult.Deleted.class, false, null, null);
+
+  private final ReplicaState state;
+  private final AnswerBatches answers;
+  private final SlowRequests slow;
+  private final Admission admission;
+  private final StateReader reader;
+  private final Proposals proposals;
+  private final RandomGenerator random;
+  private final BooleanSupplier mayRun;
+  private final MachineVersions versions;
+  private final Stamping stamping;
+  private final Resend abdication = new Resend();
+  private final SortedMap<String, ServedMachine> served = new TreeMap<>();
+  private final List<ClientRequest> early = new ArrayList<>();
+
+  /**
+   * Begins without requests.
+   *
+   * @param proposals this member's
+   * @param mayRun false while this member's state may be wrong, and once it stops
+   */
+  public MachineDesk(
+      ReplicaState state,
+      AnswerBatches answers,
+      SlowRequests slow,
+      Admission admission,
+      StateReader reader,
+      Proposals proposals,
+      RandomGenerator random,
+      BooleanSupplier mayRun) {
+    this.state = state;
+    this.answers = answers;
+    this.slow = slow;
+    this.admission = admission;
+    this.reader = reader;
+    this.proposals = proposals;
+    this.random = random;
+    this.mayRun = mayRun;
+    this.versions = new MachineVersions(state);
+    this.stamping = new Stamping(random, state::clockMillis, admission::ceiling);
+  }
+
+  private ServedMachine served(String machine) {
+    ServedMachine found = served.get(machine);
+    if (found == null) {
+      long first = Proposals.somewhereFrom((served.size() + 1L) << SEQUENCE_BITS, random);
+      long sentBytesMax = LogMemory.of(state.options().budget.logBytes()).proposedBytes();
+      Proposals sequence = new Proposals(state.self(), first, sentBytesMax, Long.MAX_VALUE, random);
+      Proposer submissions = new Proposer(state, sequence, slow, answers::answer);
+      found =
+          new ServedMachine(
+              state,
+              machine,
+              answers,
+              submissions,
+              random.nextLong(),
+              (lane, usage) ->
+                  new Pipeline(state, machine, admission, proposals, random, lane, usage, mayRun));
+      served.put(machine, found);
+    }
+    return found;
+  }
+
+  private Set<String> active() {
+    return state.machines().active().keySet();
+  }
+
+  /** Of the requests that wait for one machine, at a client's member and at the leader. */
+  private long waitingBytesMax() {
+    return state.options().pendingBytesMax / Math.max(1, active().size());
+  }
+
+  // ---- Requests
+
+  /** Takes a {@link Request.OfMachines}. The read index of a query or a list must be applied. */
+  public void take(ClientRequest asked) {
+    Request request = asked.request();
+    Refusal denied = reader.check(request, asked.by());
+    Reply reply;
+    if (denied != null) {
+      reply = new Reply.Refused(denied);
+    } else if (request instanceof Request.MachineRemove remove) {
+      reply =
+          state.cluster().isVersioned()
+              ? propose(asked, new MachineEntry.Removal(remove.machine()), REMOVAL)
+              : notFound(remove.machine());
+    } else {
+      reply = request instanceof Request.MachineList ? list() : call(asked);
+    }
+    if (reply != null) {
+      answers.answer(asked.caller(), reply);
+    }
+  }
+
+  /** Returns null if the request is answered later. */
+  private Reply call(ClientRequest asked) {
+    String machine = machineOf(asked);
+    boolean isActive = active().contains(machine);
+    if (!isActive && !versions.isOffered(machine)) {
+      return notFound(machine);
+    }
+    if (!isActive || state.clockMillis() == 0) {
+      if (early.size() >= state.options().readsMax) {
+        return inactive(machine);
+      }
+      early.add(asked);
+      return null;
+    }
+    if (asked.request() instanceof Request.MachineCommand command) {
+      return command(asked, command);
+    }
+    if (asked.request() instanceof Request.MachineUnpark unpark) {
+      return state.cluster().hasOutcomes()
+          ? submit(asked, unpark.retry() ? Kind.RETRY_TIMER : Kind.DROP_TIMER, unpark.timer(), null)
+          : new Reply.Refused(Refusal.KEY_NOT_FOUND, "no timer is parked");
+    }
+    served(machine).queries().add(asked);
+    return null;
+  }
+
+  private Reply command(ClientRequest asked, Request.MachineCommand command) {
+    Once once = command.once();
+    if (state.cluster().hasOutcomes()) {
+      return submit(asked, Kind.COMMAND, command.command(), once);
+    }
+    Credentials by = admission.inLog(asked.by());
+    return propose(
+        asked, stamping.call(command.machine(), command.command(), once, by), kind(once));
+  }
+
+  private Reply submit(ClientRequest asked, Kind kind, Bytes input, Once once) {
+    String machine = machineOf(asked);
+    long millis =
+        TimeUnit.NANOSECONDS.toMillis(Math.max(0, asked.deadlineNanos() - state.nowNanos()));
+    MachineEntry submission =
+        new MachineEntry.Submission(
+            machine, kind, input, once, admission.inLog(asked.by()), served(machine).run(), millis);
+    Proposals sequence = served(machine).submissions().proposals();
+    return admission.propose(asked, submission, kind(once), sequence, waitingBytesMax());
+  }
+
+  private Reply propose(ClientRequest asked, MachineEntry entry, WriteKind kind) {
+    return admission.propose(asked, entry, kind, proposals, state.options().pendingBytesMax);
+  }
+
+  private static WriteKind kind(Once once) {
+    return new WriteKind(OpResult.Answered.class, false, once, null);
+  }
+
+  private static String machineOf(ClientRequest asked) {
+    if (asked.request() instanceof Request.MachineCommand command) {
+      return command.machine();
+    }
+    return asked.request() instanceof Request.MachineQuery query
+        ? query.machine()
+        : ((Request.MachineUnpark) asked.request()).machine();
+  }
+
+  static Reply notFound(String machine) {
+    return new Reply.Refused(Refusal.MACHINE_NOT_FOUND, "the cluster has no machine " + machine);
+  }
+
+  private Reply inactive(String machine) {
+    List<String> members = versions.waitingFor(machine);
+    return new Reply.Refused(
+        Refusal.MACHINE_INACTIVE,
+        Text.format(
+            "machine %s becomes active when every member runs and has it installed%s",
+            machine, members.isEmpty() ? "" : "; no report from " + String.join(", ", members)));
+  }
+
+  // ---- Submissions and outcomes
+
+  /** Sends the leader the requests that wait for it. */
+  public void send() {
+    for (ServedMachine machine : served.values()) {
+      machine.submissions().proposals().termApplied(state.applied().term());
+      machine.submissions().send();
+    }
+  }
+
+  /** As {@link Proposer#refused}. */
+  public void refused(ReplicaInput.Refused refused) {
+    served.values().forEach(machine -> machine.submissions().refused(refused));
+  }
+
+  /** Drops requests for an earlier term: their member learns from the log that they are lost. */
+  public void submitted(ReplicaInput.Submitted submitted) {
+    List<CommandQueue.Job> jobs = submitted.entries().stream().map(this::job).toList();
+    Pipeline pipeline = served(jobs.get(0).submission().machine()).pipeline();
+    if (pipeline != null && submitted.term() == state.view().term()) {
+      pipeline.queue().add(jobs, waitingBytesMax());
+    }
+  }
+
+  private CommandQueue.Job job(Entry entry) {
+    try {
+      Envelope envelope = Envelope.decode(entry.data());
+      MachineEntry.Submission submission = (MachineEntry.Submission) envelope.payload();
+      return new CommandQueue.Job(
+          new MachineEntry.Ticket(envelope.origin(), submission.run(), envelope.number()),
+          submission,
+          state.nowNanos());
+    } catch (MalformedException e) {
+      throw new InvariantException("a member's command cannot be read: " + e.getMessage());
+    }
+  }
+
+  /**
+   * A proposal of this member has failed.
+   *
+   * @return false unless it was an outcome
+   */
+  public boolean outcomeFailed(Caller caller, Reply.Refused refused) {
+    boolean isOutcome = caller.address().startsWith(InFlight.ADDRESS);
+    if (isOutcome) { // Its pipeline would have withdrawn it with its end.
+      String machine = caller.address().substring(InFlight.ADDRESS.length());
+      served(machine).pipeline().failed(caller.number(), refused);
+    }
+    return isOutcome;
+  }
+
+  /**
+   * An outcome was applied just now.
+   *
+   * @param result null if it is void
+   * @return the request that it answers, if a client of this member waits for it; else null
+   */
+  public Proposals.Pending applied(MachineEntry.Outcome outcome, Result result) {
+    ServedMachine machine = served(outcome.machine());
+    if (machine.pipeline() != null && outcome.id().term() == state.view().term()) {
+      machine.pipeline().applied(outcome.id().sequence(), result == null);
+    }
+    if (result == null) {
+      return null;
+    }
+    machine.usage().applied(outcome);
+    MachineEntry.Ticket ticket = outcome.ticket();
+    return ticket != null && ticket.member() == state.self() && ticket.run() == machine.run()
+        ? machine.submissions().proposals().applied(ticket.number(), state.nowNanos())
+        : null;
+  }
+
+  /** Another entry was applied just now, which {@code origin} proposed. */
+  public void applied(long origin, MachineEntry entry, Result result) {
+    versions.applied(origin, entry, result);
+    if (entry instanceof MachineEntry.Abdication && canSucceed(origin)) {
+      state.out().toRaft(new RaftInput.TransferLeader(state.self()));
+    }
+  }
+
+  private boolean canSucceed(long leader) {
+    RaftView view = state.view();
+    return leader == view.leader()
+        && !view.isLeader()
+        && view.isVoter()
+        && state.options().mayLead
+        && state.isCaughtUp()
+        && active().stream().allMatch(machine -> served(machine).canLead());
+  }
+
+  // ---- Runs
+
+  /** Ends the runs that have returned, and begins the next. */
+  public void step() {
+    served.values().forEach(ServedMachine::step);
+  }
+
+  /** A run for a thread; null for none. */
+  public MachineRun takeRun() {
+    for (ServedMachine machine : served.values()) {
+      MachineRun taken = machine.takeRun();
+      if (taken != null) {
+        return taken;
+      }
+    }
+    return state.machines().legacy().take(state.nowNanos());
+  }
+
+  /** The next run for the thread that has executed this one; null for none. */
+  public MachineRun nextRun(MachineRun done) {
+    return served(done.program().type().name()).nextRun(done);
+  }
+
+  // ---- Status
+
+  /** All machines that are installed or active. */
+  public Reply.Machines list() {
+    SortedSet<String> names = new TreeSet<>(state.options().machines.names());
+    names.addAll(active());
+    return new Reply.Machines(names.stream().map(this::describe).toList());
+  }
+
+  private Reply.Machine describe(String name) {
+    ServedMachine machine = served(name);
+    return new Reply.Machine(
+        name,
+        versions.active(name),
+        state.options().machines.versions(name),
+        versions.waitingFor(name),
+        machine.usage().report(machine.stuckThreads()));
+  }
+
+  /** How many requests of this member's clients wait for an outcome. */
+  public int pending() {
+    return served.values().stream().mapToInt(each -> each.submissions().proposals().size()).sum();
+  }
+
+  public List<Reply.Warning> warnings() {
+    return Stream.of(
+            state
+                .machines()
+                .legacy()
+                .stuck()
+                .map(text -> new Reply.Warning(Reply.Warning.MACHINE_STUCK, text))
+                .or(
+                    () ->
+                        warning(
+                            Reply.Warning.MACHINE_STUCK,
+                            "code of machine %s has passed its deadline and still runs. If it never returns, restart this member",
+                            name -> served(name).stuckThreads() > 0)),
+            warning(
+                Reply.Warning.MACHINE_MISSING,
+                "machine %s is active, but not installed on this member: install it with addMachine or --machines, or remove it",
+                name -> !state.options().machines.names().contains(name)),
+            warning(
+                Reply.Warning.TIMERS_PARKED,
+                "machine %s has timers that failed: see balsa machine parked",
+                name -> served(name).usage().hasParkedTimers()))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<Reply.Warning> warning(String name, String detail, Predicate<String> applies) {
+    String machines = active().stream().filter(applies).collect(Collectors.joining(", "));
+    return machines.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Reply.Warning(name, Text.format(detail, machines)));
+  }
+
+  // ---- Life cycle
+
+  /** Proposes the reports and activations that are due. A leader must be known. */
+  public void propose(Consumer<Envelope.Payload> own) {
+    ClusterState cluster = state.cluster();
+    if (!cluster.isVersioned()
+        || cluster.awaitsHistory()
+        || state.machines().legacy().stuck().isPresent()) {
+      return;
+    }
+    versions.propose(own);
+    for (String machine : state.view().isLeader() ? active() : Set.<String>of()) {
+      if (!cluster.hasOutcomes()) {
+        stamping.timers(machine, state.store(), state.nowNanos()).forEach(own);
+      } else if (!served(machine).canLead() && abdication.isDue(state)) {
+        own.accept(new MachineEntry.Abdication(machine));
+      }
+    }
+  }
+
+  @Override
+  public void tick() {
+    active().forEach(this::served); // A leader fires timers without any request.
+    served.values().forEach(ServedMachine::tick);
+    state.machines().legacy().tick(state.nowNanos());
+    List<ClientRequest> waiting = List.copyOf(early);
+    early.clear();
+    for (ClientRequest asked : waiting) {
+      if (asked.isLate(state.nowNanos())) {
+        answers.answer(asked.caller(), inactive(machineOf(asked)));
+      } else {
+        take(asked);
+      }
+    }
+  }
+
+  @Override
+  public boolean hasWork(boolean hasValues) {
+    for (ServedMachine machine : served.values()) {
+      if (machine.hasWork(hasValues)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public long oldestRevision() {
+    long oldest = ServedMachine.revision(state.machines().legacy().run());
+    for (ServedMachine machine : served.values()) {
+      oldest = Math.min(oldest, machine.oldestRevision());
+    }
+    return oldest;
+  }
+
+  @Override
+  public void viewChanged(RaftView older) {
+    served.values().forEach(machine -> machine.viewChanged(older));
+  }
+
+  @Override
+  public void storeReplaced(Replacement why) {
+    served.values().forEach(machine -> machine.storeReplaced(why));
+  }
+
+  @Override
+  public void endAll(Reply.Refused refused) {
+    early.forEach(asked -> answers.answer(asked.caller(), refused));
+    early.clear();
+    served.values().forEach(machine -> machine.endAll(refused));
+  }
+}

@@ -1,0 +1,183 @@
+package io.balsa.engine.replica.machine;
+
+import io.balsa.data.Refusal;
+import io.balsa.engine.RaftView;
+import io.balsa.engine.machine.Lane;
+import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.ReplicaPart;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.AnswerBatches;
+import io.balsa.engine.replica.store.Proposer;
+import io.balsa.engine.request.Reply;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+
+/**
+ * All that a member does for one machine: its clients' requests and, as the leader, its commands.
+ */
+final class ServedMachine implements ReplicaPart {
+  private final ReplicaState state;
+  private final String name;
+  private final Proposer submissions;
+  private final Usage usage;
+  private final Lane commandLane;
+  private final Lane queryLane;
+  private final MachineQueries queries;
+  private final BiFunction<Lane, Usage, Pipeline> pipelines;
+  private final long run; // Tells this process's tickets from those of earlier ones.
+  private Pipeline pipeline; // Null unless this member leads.
+
+  /**
+   * Begins without requests.
+   *
+   * @param submissions sends the commands of this member's clients to the leader
+   * @param pipelines creates one for each term in which this member leads
+   */
+  ServedMachine(
+      ReplicaState state,
+      String name,
+      AnswerBatches answers,
+      Proposer submissions,
+      long run,
+      BiFunction<Lane, Usage, Pipeline> pipelines) {
+    this.state = state;
+    this.name = name;
+    this.submissions = submissions;
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(state.options().machineTimeoutMillis);
+    this.usage = new Usage(state, name);
+    this.commandLane = new Lane(timeoutNanos);
+    this.queryLane = new Lane(timeoutNanos);
+    this.queries = new MachineQueries(state, answers, queryLane, usage);
+    this.run = run;
+    this.pipelines = pipelines;
+    this.pipeline = newPipeline();
+  }
+
+  private Pipeline newPipeline() {
+    return state.view().isLeader() ? pipelines.apply(commandLane, usage) : null;
+  }
+
+  long run() {
+    return run;
+  }
+
+  Proposer submissions() {
+    return submissions;
+  }
+
+  MachineQueries queries() {
+    return queries;
+  }
+
+  /** Null unless this member leads. */
+  Pipeline pipeline() {
+    return pipeline;
+  }
+
+  Usage usage() {
+    return usage;
+  }
+
+  /** Whether this member could run its commands. */
+  boolean canLead() {
+    return state.options().machines.names().contains(name) && !commandLane.isExhausted();
+  }
+
+  int stuckThreads() {
+    return commandLane.abandoned() + queryLane.abandoned();
+  }
+
+  // ---- Runs
+
+  void step() {
+    queries.step();
+    if (pipeline != null) {
+      pipeline.step();
+    }
+  }
+
+  /** A run for a thread; null for none. */
+  MachineRun takeRun() {
+    MachineRun command = takeCommand();
+    return command != null ? command : queryLane.take(queries.run(), state.nowNanos());
+  }
+
+  /** The next run for the thread that has executed this one; null for none. */
+  MachineRun nextRun(MachineRun done) {
+    step();
+    if (commandLane.has(done)) {
+      return takeCommand();
+    }
+    return queryLane.has(done) ? queryLane.take(queries.run(), state.nowNanos()) : null;
+  }
+
+  private MachineRun takeCommand() {
+    return commandLane.take(command(), state.nowNanos());
+  }
+
+  private MachineRun command() {
+    return pipeline == null ? null : pipeline.run();
+  }
+
+  // ---- Life cycle
+
+  @Override
+  public void tick() {
+    long now = state.nowNanos();
+    commandLane.tick(now);
+    queryLane.tick(now);
+    submissions.tick();
+    queries.refuseIf(
+        query -> query.isLate(now),
+        new Reply.Refused(Refusal.TIMEOUT, "the machine did not answer the query in time"));
+    if (pipeline != null) {
+      pipeline.tick();
+    }
+  }
+
+  @Override
+  public boolean hasWork(boolean hasValues) {
+    return hasValues && (isLoading(command()) || isLoading(queries.run()));
+  }
+
+  private static boolean isLoading(MachineRun run) {
+    return run != null && run.isLoading();
+  }
+
+  @Override
+  public long oldestRevision() {
+    return Math.min(revision(command()), revision(queries.run()));
+  }
+
+  static long revision(MachineRun run) {
+    return run == null ? Long.MAX_VALUE : run.revision();
+  }
+
+  @Override
+  public void viewChanged(RaftView older) {
+    submissions.viewChanged(older);
+    RaftView newer = state.view();
+    if (newer.term() != older.term() || newer.isLeader() != older.isLeader()) {
+      if (pipeline != null) {
+        pipeline.close();
+      }
+      pipeline = newPipeline();
+    }
+  }
+
+  @Override
+  public void storeReplaced(Replacement why) {
+    queries.restart();
+    submissions.overtaken(submissions.proposals().takeIf(Proposals.Pending::isSent));
+  }
+
+  @Override
+  public void endAll(Reply.Refused refused) {
+    submissions.endAll(refused);
+    queries.refuseIf(any -> true, refused);
+    if (pipeline != null) {
+      pipeline.breakChain();
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.balsa.engine.replica.store;
+
+import io.balsa.data.Refusal;
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.RaftView;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.replica.replication.Caller;
+import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.ReplicaPart;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.request.Reply;
+import io.balsa.raft.message.Entry;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Sends one sequence of {@link Proposals} to the leader, and refuses those that fail. */
+public final class Proposer implements ReplicaPart {
+  private final ReplicaState state;
+  private final Proposals proposals;
+  private final SlowRequests slow;
+  private final BiConsumer<Caller, Reply.Refused> failed;
+
+  public Proposer(
+      ReplicaState state,
+      Proposals proposals,
+      SlowRequests slow,
+      BiConsumer<Caller, Reply.Refused> failed) {
+    this.state = state;
+    this.proposals = proposals;
+    this.slow = slow;
+    this.failed = failed;
+  }
+
+  /** Why a request has waited in vain for the leader. */
+  public static String noLeader(ReplicaState state) {
+    return state.knowsLeader()
+        ? "the leader did not respond in time: is it connected to a majority of the voters?"
+        : "no leader is known: is a majority of the voters running and connected?";
+  }
+
+  public Proposals proposals() {
+    return proposals;
+  }
+
+  /** Sends the leader what waits for it. */
+  public void send() {
+    RaftView view = state.view();
+    boolean takesClients = !state.cluster().awaitsHistory();
+    if (!state.knowsLeader() || view.transferring()) {
+      proposals.dropOwn();
+    } else if (proposals.canSend(takesClients)) {
+      List<Entry> entries = proposals.send(view.term(), takesClients, state.nowNanos());
+      state.out().toRaft(new RaftInput.Propose(view.term(), entries, proposals.takeTraces()));
+    }
+  }
+
+  /** Ignores numbers that are not of this sequence. */
+  public void refused(ReplicaInput.Refused refused) {
+    Refusal refusal = refusal(refused.code());
+    if (refusal == Refusal.NO_LEADER) {
+      proposals.refusedForNow(refused.proposals(), state.view().term());
+      return;
+    }
+    for (Proposals.Pending pending : proposals.refused(refused.proposals())) {
+      fail(pending, new Reply.Refused(refusal, refused.detail()));
+    }
+  }
+
+  /** The refusal of this name; a leader of a later version may have others. */
+  private static Refusal refusal(String code) {
+    for (Refusal refusal : Refusal.values()) {
+      if (refusal.name().equals(code)) {
+        return refusal;
+      }
+    }
+    return Refusal.CONFLICT;
+  }
+
+  /** A snapshot was installed, which may hold these proposals. */
+  public void overtaken(List<Proposals.Pending> overtaken) {
+    String detail = "a snapshot was installed meanwhile, which may hold it";
+    overtaken.forEach(pending -> fail(pending, new Reply.Refused(Refusal.TIMEOUT, true, detail)));
+    proposals.termApplied(state.applied().term());
+  }
+
+  @Override
+  public void viewChanged(RaftView older) {
+    RaftView newer = state.view();
+    if (newer.leader() != older.leader()
+        || newer.term() != older.term()
+        || newer.transferring() != older.transferring()) {
+      proposals.leaderChanged();
+    }
+  }
+
+  @Override
+  public void tick() {
+    long now = state.nowNanos();
+    proposals.tick(now);
+    for (Proposals.Pending late : proposals.takeIf(pending -> pending.isLate(now))) {
+      slow.timedOut(late, now);
+      fail(
+          late,
+          late.isSent()
+              ? new Reply.Refused(
+                  Refusal.TIMEOUT, true, "timed out; the write may still be committed")
+              : new Reply.Refused(Refusal.NO_LEADER, noLeader(state)));
+    }
+  }
+
+  @Override
+  public void endAll(Reply.Refused refused) {
+    for (Proposals.Pending pending : proposals.takeIf(each -> true)) {
+      failed.accept(
+          pending.caller(),
+          new Reply.Refused(refused.refusal(), pending.isSent(), refused.detail()));
+    }
+  }
+
+  private void fail(Proposals.Pending pending, Reply.Refused refused) {
+    state.counts().proposalsFailed++;
+    failed.accept(pending.caller(), refused);
+  }
+}

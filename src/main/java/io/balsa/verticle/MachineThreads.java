@@ -1,0 +1,134 @@
+package io.balsa.verticle;
+
+import io.balsa.engine.machine.Host;
+import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.replica.Replica;
+import io.vertx.core.Handler;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads for the application's code. They are daemons of this member's own and no workers of
+ * Vert.x: code that never returns cannot be stopped, and must not keep Vert.x or the JVM from
+ * closing. The replica's lanes bound their number.
+ *
+ * <p>The replica's lock guards this object.
+ */
+final class MachineThreads implements Host {
+  // Then the replica's event loop gets a turn, and proposes the outcomes.
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  private final Replica replica;
+  private final Runnable flushLater;
+  private final Handler<Throwable> failed;
+  private final ExecutorService threads;
+  private final Map<Thread, MachineRun> running = new HashMap<>(); // Until they are interrupted.
+  private int waiting; // Threads, for the disk.
+
+  /**
+   * Starts no thread before the first run.
+   *
+   * @param flushLater called on any thread
+   */
+  MachineThreads(String name, Replica replica, Runnable flushLater, Handler<Throwable> failed) {
+    this.replica = replica;
+    this.flushLater = flushLater;
+    this.failed = failed;
+    this.threads =
+        Executors.newCachedThreadPool(
+            task -> {
+              Thread created = new Thread(task, "balsa-machine-" + name);
+              created.setDaemon(true);
+              return created;
+            });
+  }
+
+  /** Call after each flush: starts the new runs, and wakes or interrupts the others. */
+  void flushed() {
+    if (threads.isShutdown()) {
+      return;
+    }
+    for (MachineRun run = replica.takeRun(); run != null; run = replica.takeRun()) {
+      MachineRun first = run;
+      threads.execute(() -> executeFrom(first));
+    }
+    if (waiting > 0) {
+      replica.notifyAll();
+    }
+    for (Iterator<Map.Entry<Thread, MachineRun>> all = running.entrySet().iterator();
+        all.hasNext(); ) {
+      Map.Entry<Thread, MachineRun> each = all.next();
+      if (each.getValue().isOverdue() && each.getValue().isTaken()) {
+        each.getKey().interrupt();
+        all.remove();
+      }
+    }
+  }
+
+  private void executeFrom(MachineRun first) {
+    long startNanos = System.nanoTime();
+    try {
+      MachineRun run;
+      synchronized (replica) {
+        run = begin(first);
+      }
+      while (run != null) {
+        run.execute(this);
+        synchronized (replica) {
+          boolean goesOn = !threads.isShutdown() && System.nanoTime() - startNanos < SLICE_NANOS;
+          run = begin(goesOn ? replica.nextRun(run) : null);
+        }
+      }
+      flushLater.run();
+    } catch (RuntimeException | Error e) {
+      if (!threads.isShutdown()) {
+        failed.handle(e);
+      }
+    }
+  }
+
+  private MachineRun begin(MachineRun run) {
+    if (run == null || threads.isShutdown()) {
+      running.remove(Thread.currentThread());
+      return null;
+    }
+    running.put(Thread.currentThread(), run);
+    return run;
+  }
+
+  @Override
+  public Object lock() {
+    return replica;
+  }
+
+  @Override
+  public long nanos() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public void awaitValues(MachineRun run) {
+    flushLater.run();
+    synchronized (replica) {
+      waiting++;
+      while (run.isLoading()) { // The replica closes the run at its deadline.
+        try {
+          replica.wait();
+        } catch (InterruptedException e) {
+          // The code has interrupted itself, or the run is closed.
+        }
+      }
+      waiting--;
+    }
+  }
+
+  /** Interrupts the code. What it does then has no outcome. */
+  void close() {
+    running.values().forEach(MachineRun::close);
+    threads.shutdownNow();
+  }
+}
