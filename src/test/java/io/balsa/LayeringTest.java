@@ -111,14 +111,25 @@ class LayeringTest {
           entry("engine.replica.state", replica("replication")),
           entry("engine.replica.cluster", replica("replication", "state")),
           entry("engine.replica.store", replica("replication", "state", "cluster")),
+          entry("engine.replica.watch", replica("replication", "state", "cluster", "store")),
+          entry("engine.replica.lock", replica("replication", "state", "cluster", "store")),
           entry("engine.replica.machine", replica("replication", "state", "cluster", "store")),
           entry("engine.replica.snapshot", replica("replication", "state", "store")),
           entry(
               "engine.replica.status",
-              replica("replication", "state", "cluster", "store", "machine")),
+              replica("replication", "state", "cluster", "store", "watch", "lock", "machine")),
           entry(
               "engine.replica",
-              replica("replication", "state", "cluster", "store", "machine", "snapshot", "status")),
+              replica(
+                  "replication",
+                  "state",
+                  "cluster",
+                  "store",
+                  "watch",
+                  "lock",
+                  "machine",
+                  "snapshot",
+                  "status")),
           entry("protocol", List.of("data", "engine.request", "mvcc.command")),
           entry("wire..", List.of("data", "raft.message", "wire..")),
           entry(

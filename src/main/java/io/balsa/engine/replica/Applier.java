@@ -78,33 +78,21 @@ final class Applier implements StateMachine.Listener {
   private boolean membersChanged = true;
   private boolean removed;
 
-  Applier(
-      ReplicaState state,
-      AnswerBatches answers,
-      SlowRequests slow,
-      SampleHistory history,
-      Quota quota,
-      Proposals proposals,
-      LeaderDuties duties,
-      Tokens tokens,
-      StateReader reader,
-      AnswerQueue unanswered,
-      MachineDesk machines,
-      Notices notices) {
-    this.machines = machines;
-    this.unanswered = unanswered;
-    this.notices = notices;
+  Applier(ReplicaParts parts, Notices notices) {
+    this.state = parts.state;
     this.self = state.self();
     this.stepEntriesMax = state.options().applyEntriesMax;
-    this.state = state;
-    this.answers = answers;
-    this.slow = slow;
-    this.history = history;
-    this.quota = quota;
-    this.proposals = proposals;
-    this.duties = duties;
-    this.tokens = tokens;
-    this.reader = reader;
+    this.answers = parts.answers;
+    this.slow = parts.slow;
+    this.history = parts.history;
+    this.quota = parts.quota;
+    this.proposals = parts.proposals;
+    this.duties = parts.duties;
+    this.tokens = parts.tokens;
+    this.reader = parts.reader;
+    this.unanswered = parts.unanswered;
+    this.machines = parts.machines;
+    this.notices = notices;
   }
 
   void add(Message.StorageApply batch) {
@@ -217,7 +205,7 @@ final class Applier implements StateMachine.Listener {
   public void authChanged(Envelope proposal, AuthAnswer answer) {
     state.counts().proposalsApplied++;
     if (answer instanceof AuthAnswer.Token token) {
-      tokens.add(token, state.nowNanos());
+      tokens.add(token);
     }
     reply(proposal, StateReader.auth(answer));
   }

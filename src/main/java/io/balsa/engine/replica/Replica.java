@@ -2,7 +2,6 @@ package io.balsa.engine.replica;
 
 import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
-import io.balsa.engine.LogMemory;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
@@ -12,39 +11,13 @@ import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.cluster.ClusterDuties;
-import io.balsa.engine.replica.cluster.HashChecks;
-import io.balsa.engine.replica.cluster.LeaderContact;
 import io.balsa.engine.replica.cluster.Promotion;
 import io.balsa.engine.replica.cluster.Publication;
-import io.balsa.engine.replica.machine.MachineDesk;
-import io.balsa.engine.replica.replication.Caller;
 import io.balsa.engine.replica.replication.Membership;
-import io.balsa.engine.replica.replication.Proposals;
-import io.balsa.engine.replica.replication.Reads;
 import io.balsa.engine.replica.snapshot.Recovery;
-import io.balsa.engine.replica.snapshot.StateFiles;
-import io.balsa.engine.replica.state.Counts;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
-import io.balsa.engine.replica.status.SampleHistory;
-import io.balsa.engine.replica.status.StatusReport;
-import io.balsa.engine.replica.store.Admission;
-import io.balsa.engine.replica.store.AnswerBatches;
-import io.balsa.engine.replica.store.AnswerMemory;
-import io.balsa.engine.replica.store.AnswerQueue;
-import io.balsa.engine.replica.store.Backups;
-import io.balsa.engine.replica.store.ClientRequest;
-import io.balsa.engine.replica.store.Hashes;
-import io.balsa.engine.replica.store.IndexQuota;
-import io.balsa.engine.replica.store.LeaderDuties;
-import io.balsa.engine.replica.store.LockWaits;
-import io.balsa.engine.replica.store.Proposer;
-import io.balsa.engine.replica.store.Quota;
-import io.balsa.engine.replica.store.SlowRequests;
-import io.balsa.engine.replica.store.StateReader;
-import io.balsa.engine.replica.store.Tokens;
-import io.balsa.engine.replica.store.WatchDesk;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Leadership;
@@ -70,39 +43,17 @@ public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
   private static final int SWEEP_VERSIONS = 2_000;
 
-  private final ReplicaOptions options;
   private final long self;
   private final Outbox out;
   private final ReplicaState state;
-  private final Counts counts;
-  private final AnswerBatches answers = new AnswerBatches();
-  private final SampleHistory history = new SampleHistory();
-  private final SlowRequests slow;
-  private final HashChecks checks;
-  private final Proposals proposals;
-  private final Proposer proposer;
+  private final StoredValues values;
+  private final ReplicaParts parts;
   private final RequestHandler requests;
-  private final Reads<ClientRequest> reads;
-  private final LeaderContact contact;
-  private final WatchDesk watches;
-  private final LockWaits lockWaits;
-  private final MachineDesk machines;
-  private final LeaderDuties duties;
-  private final StateReader reader;
   private final Applier applier;
-  private final StateFiles files;
-  private final StatusReport status;
-  private final Hashes hashes;
-  private final Backups backups;
   private final ClusterDuties cluster;
   private final Publication publication;
   private final Promotion promotion;
-  private final StoredValues values;
 
-  private final AnswerQueue unanswered;
-  private final List<ReplicaPart> parts;
-
-  private boolean stopped;
   private boolean diverged;
   private boolean sweeping;
   private long authJudged; // The hash of the auth state by which the open watches were judged.
@@ -121,84 +72,18 @@ public final class Replica {
       RandomGenerator random,
       Outbox out,
       long nowNanos) {
-    this.options = options;
     this.self = options.self.id();
     this.out = out;
     this.state = new ReplicaState(options, recovery.state(), out, nowNanos);
-    this.counts = state.counts();
-    this.hashes = new Hashes(answers);
     this.values = recovery.values();
     values.handOver(out::toValues);
-    this.slow = new SlowRequests(self, options.slowRequestNanos, nowNanos);
-    Quota quota = new Quota(state);
-    IndexQuota index = new IndexQuota(state);
-    AnswerMemory memory = new AnswerMemory(options.budget);
-    this.unanswered = new AnswerQueue(state, answers, slow, index, memory, values);
-    this.checks = new HashChecks(state);
     this.cluster = new ClusterDuties(state, random);
     this.publication = new Publication(state);
     this.promotion = new Promotion(state, cluster);
-    long proposedBytes = LogMemory.of(options.budget.logBytes()).proposedBytes();
-    long keptBytes = values.options().keptBytesMax();
-    this.proposals = new Proposals(self, firstNumber, proposedBytes, keptBytes, random);
-    this.proposer = new Proposer(state, proposals, slow, this::failed);
-    this.reads = new Reads<>(random.nextLong());
-    this.contact = new LeaderContact(state);
-    this.watches = new WatchDesk(state.store(), options, answers, contact);
-    this.lockWaits = new LockWaits(state, answers, contact);
-    this.duties = new LeaderDuties(state, index, recovery.leases());
-    this.reader = new StateReader(state, memory, duties::leases);
-    Tokens tokens = new Tokens();
-    Admission admission = new Admission(state, quota, index, proposals, keptBytes, random);
-    this.machines =
-        new MachineDesk(
-            state,
-            answers,
-            slow,
-            admission,
-            reader,
-            proposals,
-            random,
-            () -> !stopped && checks.divergedSince() == 0);
-    this.applier =
-        new Applier(
-            state,
-            answers,
-            slow,
-            history,
-            quota,
-            proposals,
-            duties,
-            tokens,
-            reader,
-            unanswered,
-            machines,
-            this::noticed);
-    this.files = new StateFiles(state, values, this::installed);
-    this.status =
-        new StatusReport(
-            state, proposals, answers, memory, watches, lockWaits, machines, quota, index, checks,
-            history, values);
-    this.backups = new Backups(state, index);
-    this.requests =
-        new RequestHandler(
-            state,
-            answers,
-            slow,
-            checks,
-            history,
-            reader,
-            admission,
-            tokens,
-            watches,
-            lockWaits,
-            machines,
-            this::status,
-            hashes,
-            backups,
-            reads,
-            unanswered);
-    this.parts = List.of(proposer, files, machines);
+    this.parts =
+        new ReplicaParts(state, recovery, firstNumber, random, this::installed, this::isApplying);
+    this.requests = new RequestHandler(parts);
+    this.applier = new Applier(parts, this::noticed);
   }
 
   /** Takes one input. */
@@ -206,13 +91,13 @@ public final class Replica {
     state.setTime(nowNanos);
     if (input instanceof ReplicaInput.Calls calls) {
       for (Call call : calls.calls()) {
-        requests.take(calls, call, stopped);
+        requests.take(calls, call);
       }
     } else if (input instanceof ReplicaInput.Committed committed) {
       applier.add(committed.batch());
     } else if (input instanceof ReplicaInput.ReadReady ready) {
-      reads.confirmed(ready.context(), ready.index());
-      contact.confirmed(ready.index());
+      parts.rounds.confirmed(ready);
+      parts.contact.confirmed(ready.index());
     } else if (input instanceof ReplicaInput.Tick) {
       tick();
     } else if (input instanceof ReplicaInput.RaftChanged changed) {
@@ -220,57 +105,52 @@ public final class Replica {
     } else if (input instanceof ReplicaInput.Refused refused) {
       refused(refused);
     } else if (input instanceof ReplicaInput.Submitted submitted) {
-      machines.submitted(submitted);
+      parts.machines.submitted(submitted);
     } else if (input instanceof ReplicaInput.DiskWaited waited) {
-      slow.diskWaited(waited.nanos(), nowNanos);
+      parts.slow.diskWaited(waited.nanos(), nowNanos);
     } else if (input instanceof ReplicaInput.WalReport report) {
-      status.setWal(report.wal());
+      parts.status.setWal(report.wal());
     } else if (input instanceof ReplicaInput.Looked looked) {
       state.setSurroundings(looked.surroundings());
     } else if (input instanceof ReplicaInput.ClientGone gone) {
-      watches.closeAll(gone.answerTo());
-      lockWaits.forget(gone.answerTo());
-      backups.closeAll(gone.answerTo());
-      unanswered.forget(gone.answerTo());
-      answers.forget(gone.answerTo());
+      parts.clientGone(gone.answerTo());
     } else if (input instanceof ReplicaInput.Stop) {
       stop();
     } else {
-      files.handle(input);
+      parts.files.handle(input);
     }
   }
 
   /** Does what the inputs of a turn asked for, and sends what came of them. */
   public void flush() {
-
     if (canApply()) {
       applier.step();
     }
-    unanswered.step();
+    parts.unanswered.step();
     requests.serveReads();
-    machines.step();
-    if (!stopped) {
+    parts.machines.step();
+    if (!state.isStopped()) {
       if (!publication.isDone()) { // Readiness waits for it, so it does not wait for a tick.
         publication.propose(this::proposeOwn);
       }
       propose();
     }
     if (!applier.isWithinBatch() && !state.cluster().awaitsHistory()) {
-      files.maybeTakeSnapshot();
+      parts.files.maybeTakeSnapshot();
     }
     sweeping = state.store().compactStep(SWEEP_VERSIONS);
-    judgeWatches();
-    lockWaits.step();
-    hashes.step();
+    followAuth();
+    parts.lockWaits.step();
+    parts.hashes.step();
 
-    watches.poll(state.store().revision());
-    if (proposals.defer(watches.isBehind(), state.nowNanos())) {
+    parts.watches.poll(state.store().revision());
+    if (parts.proposals.defer(parts.watches.isBehind(), state.nowNanos())) {
       propose();
     }
     applier.tellPeers();
-    answers.send(header(), proposals.writeShare(), out);
-    unanswered.sent();
-    files.reclaim(this::oldestRevisionRead);
+    parts.answers.send(header(), parts.proposals.writeShare(), out);
+    parts.unanswered.sent();
+    parts.files.reclaim(this::oldestRevisionRead);
     fetchValues();
     applier.tellRemoved(); // Last: who asked for it has been answered.
   }
@@ -288,21 +168,15 @@ public final class Replica {
   /** Whoever may still read values has begun at this revision or later. */
   private long oldestRevisionRead() {
     Store store = state.store();
-    long oldest = Math.min(watches.nextRevision(), unanswered.oldestRevision());
-    oldest = Math.min(oldest, Math.min(hashes.oldestRevision(), backups.oldestRevision()));
-    oldest = Math.min(oldest, machines.oldestRevision());
+    long oldest = parts.oldestRevision();
     return store.isApplying() ? Math.min(oldest, store.revision()) : oldest;
   }
 
   private void noticed(long origin, Envelope.Notice notice) {
     cluster.applied(origin, state.applied().term(), notice);
-    checks.applied(origin, notice);
+    parts.checks.applied(origin, notice);
     if (notice instanceof Envelope.NewHistory) {
-      requests.endReaders(
-          new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again"));
-      watches.moveTo(state.store());
-      lockWaits.restart();
-      parts.forEach(part -> part.storeReplaced(ReplicaPart.Replacement.NEW_HISTORY));
+      parts.storeReplaced(ReplicaPart.Replacement.NEW_HISTORY);
       out.leadership(leadership());
     }
     followVerdict();
@@ -313,21 +187,20 @@ public final class Replica {
    * agrees.
    */
   private void followVerdict() {
-    if (checks.divergedSince() != 0) {
-      endRequests(requests.diverged());
+    if (parts.checks.divergedSince() != 0) {
+      parts.endAll(requests.diverged());
     }
-    if (checks.hasDiverged() && !diverged) {
+    if (parts.checks.hasDiverged() && !diverged) {
       diverged = true;
       out.toRaft(new RaftInput.Diverged());
     }
   }
 
   /** Judges open watches after a change of users, before they deliver later changes. */
-  private void judgeWatches() {
+  private void followAuth() {
     if (authJudged != state.auth().stateHash()) {
       authJudged = state.auth().stateHash();
-      watches.judge(state.machine().access());
-      lockWaits.judge();
+      parts.authChanged();
     }
   }
 
@@ -342,15 +215,7 @@ public final class Replica {
 
   /** Whether {@link #flush} should be called again without a new input. */
   public boolean hasMoreWork() {
-    boolean isHere = !values.isFetching(); // What was missing.
-    return sweeping
-        || (hashes.hasWork() && (isHere || !hashes.isWaiting()))
-        || (watches.hasWork() && (isHere || !watches.isWaiting()))
-        || lockWaits.hasWork()
-        || machines.hasWork(isHere)
-        || unanswered.hasWork()
-        || files.hasWork(isHere)
-        || canApply();
+    return sweeping || parts.hasWork(!values.isFetching()) || canApply();
   }
 
   /**
@@ -360,9 +225,13 @@ public final class Replica {
   private boolean canApply() {
     return applier.hasWork()
         && !applier.awaitsMachine()
-        && !files.isInstalling()
+        && !parts.files.isInstalling()
         && !values.isBehind()
         && !(applier.isWaiting() && values.isFetching());
+  }
+
+  private boolean isApplying() {
+    return canApply() || (applier.awaitsMachine() && state.machines().legacy().stuck().isEmpty());
   }
 
   /**
@@ -371,7 +240,7 @@ public final class Replica {
    * as the lock, and flushes again.
    */
   public MachineRun takeRun() {
-    return stopped ? null : machines.takeRun();
+    return state.isStopped() ? null : parts.machines.takeRun();
   }
 
   /**
@@ -379,7 +248,7 @@ public final class Replica {
    * for each. Null if a flush is due first.
    */
   public MachineRun nextRun(MachineRun done) {
-    return stopped ? null : machines.nextRun(done);
+    return state.isStopped() ? null : parts.machines.nextRun(done);
   }
 
   /** The index of the last entry applied. */
@@ -387,24 +256,15 @@ public final class Replica {
     return state.applied().index();
   }
 
-  private Reply.MemberStatus status() {
-    return status.of(files.isInstalling(), stopped);
-  }
-
   // ---- Consensus
 
   /** Sends the leader what waits for it. */
   private void propose() {
-    RaftView view = state.view();
-    proposer.send();
-    machines.send();
+    parts.proposer.send();
+    parts.machines.send();
     if (state.knowsLeader()) {
-      if (reads.mustAsk(view.term())) {
-        out.toRaft(new RaftInput.ReadIndex(reads.ask(view.term())));
-      }
-      for (long target : requests.transfersToAsk(view.term())) {
-        out.toRaft(new RaftInput.TransferLeader(target));
-      }
+      parts.rounds.send();
+      parts.transfers.send();
     }
   }
 
@@ -412,14 +272,12 @@ public final class Replica {
     RaftView older = state.view();
     state.setView(newer);
     if (newer.leader() != older.leader() && state.knowsLeader()) {
-      counts.leaderChanges++;
+      state.counts().leaderChanges++;
     }
-    parts.forEach(part -> part.viewChanged(older));
+    parts.viewChanged(older);
     if (newer.leader() != older.leader() || newer.term() != older.term()) {
       out.leadership(leadership());
     }
-    duties.leading(newer.isLeader() ? newer.term() : 0, state.nowNanos());
-    requests.leaderChanged(newer.leader());
   }
 
   private Leadership leadership() {
@@ -434,37 +292,27 @@ public final class Replica {
   /** Has no name if this member has not applied it yet. */
   private Reply.Member member(long id) {
     Membership membership = state.membership();
-    MemberInfo unknown = id == self ? options.self : new MemberInfo(id, "", List.of(), List.of());
+    MemberInfo unknown =
+        id == self ? state.options().self : new MemberInfo(id, "", List.of(), List.of());
     return membership.toReply(membership.members().getOrDefault(id, unknown));
   }
 
   private void refused(ReplicaInput.Refused refused) {
-    if (proposals.hasOwnChange(refused.proposals())) {
+    if (parts.proposals.hasOwnChange(refused.proposals())) {
       promotion.notPromoted(refused.detail());
     }
-    proposer.refused(refused);
-    machines.refused(refused);
-  }
-
-  private void failed(Caller caller, Reply.Refused refused) {
-    if (!machines.outcomeFailed(caller, refused)) {
-      answers.answer(caller, refused);
-    }
+    parts.proposer.refused(refused);
+    parts.machines.refused(refused);
   }
 
   // ---- Snapshots
 
   /** Continues with the state of an installed snapshot. */
   private void installed(StateMachine restored) {
-
-    counts.snapshotsInstalled++;
-    checks.restart();
+    state.counts().snapshotsInstalled++;
     state.install(restored);
-    watches.moveTo(restored.store());
-    lockWaits.restart();
-    parts.forEach(part -> part.storeReplaced(ReplicaPart.Replacement.SNAPSHOT));
-    duties.restart(restored.store(), state.nowNanos());
-    proposer.overtaken(proposals.overtaken(restored.lastNumber(self)));
+    parts.storeReplaced(ReplicaPart.Replacement.SNAPSHOT);
+    parts.proposer.overtaken(parts.proposals.overtaken(restored.lastNumber(self)));
     applier.tookMembers();
     followVerdict();
     LOG.info(
@@ -477,56 +325,38 @@ public final class Replica {
   // ---- Time
 
   private void tick() {
-    long now = state.nowNanos();
-    parts.forEach(ReplicaPart::tick);
-    history.tick(now, this::status);
-    requests.tick(Proposer.noLeader(state));
-    slow.tick(now);
-    boolean isApplying =
-        canApply() || (applier.awaitsMachine() && state.machines().legacy().stuck().isEmpty());
-    if (contact.tick(isApplying, watches.needsLeader() || lockWaits.needsLeader()) && !stopped) {
-      out.toRaft(new RaftInput.ReadIndex(reads.probe()));
-    }
-    watches.tick(now);
-    lockWaits.tick();
-    if (!stopped) {
-      for (Command command : duties.due(state.store(), now)) {
+    parts.tick();
+    if (!state.isStopped()) {
+      for (Command command : parts.duties.due(state.store(), state.nowNanos())) {
         proposeOwn(new Envelope.KeyValueCommand(command));
       }
       publication.propose(this::proposeOwn);
       if (state.knowsLeader()) {
         cluster.propose(this::proposeOwn);
-        checks.propose(this::proposeOwn);
-        if (checks.divergedSince() == 0) {
+        parts.checks.propose(this::proposeOwn);
+        if (parts.checks.divergedSince() == 0) {
           promotion.propose(this::proposePromotion);
-          machines.propose(this::proposeOwn);
+          parts.machines.propose(this::proposeOwn);
         }
       }
     }
   }
 
   private void proposeOwn(Envelope.Payload payload) {
-    proposals.addOwn(Envelope.encode(payload), null);
+    parts.proposals.addOwn(Envelope.encode(payload), null);
   }
 
   private void proposePromotion(Envelope.Change context) {
-    proposals.addOwn(
+    parts.proposals.addOwn(
         Envelope.encode(context), ConfChange.of(ConfChange.OperationType.ADD_VOTER, self));
   }
 
   private void stop() {
-    stopped = true;
+    state.setStopped();
     if (state.machines().legacy().run() != null) {
       state.machines().legacy().run().close();
     }
-    duties.stop();
-    files.stop();
-    proposals.dropOwn();
-    endRequests(new Reply.Refused(Refusal.STOPPING, RequestHandler.STOPPING));
-  }
-
-  private void endRequests(Reply.Refused refused) {
-    parts.forEach(part -> part.endAll(refused));
-    requests.endAll(refused);
+    parts.stop();
+    parts.endAll(new Reply.Refused(Refusal.STOPPING, RequestHandler.STOPPING));
   }
 }

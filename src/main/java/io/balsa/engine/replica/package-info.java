@@ -13,13 +13,17 @@
  *   <li>{@code replication}: proposals, read rounds, membership; knows nothing of keys
  *   <li>{@code state}: the state machine
  *   <li>{@code cluster}: what members agree on among themselves
- *   <li>{@code store}: admission, reads, watches and leases of clients
+ *   <li>{@code store}: admission, reads, leases and backups of clients
+ *   <li>{@code watch}: their watches
+ *   <li>{@code lock}: their waits for locks
  *   <li>{@code machine}: the application's commands, timers and queries
  *   <li>{@code snapshot}: the state on the disk
  *   <li>{@code status}: status and warnings
  * </ul>
  *
- * <p>Start with {@link io.balsa.engine.replica.Replica}, which connects them. {@code
- * RequestHandler} routes a request in, and {@code Applier} answers it once its entry is committed.
+ * <p>Start with {@link io.balsa.engine.replica.Replica}, which orders the steps of a turn. {@code
+ * ReplicaParts} connects the parts and tells them of events: a new part is added to its list.
+ * {@code RequestHandler} takes a request in, {@code Routes} names the part that serves it, and
+ * {@code Applier} answers it once its entry is committed.
  */
 package io.balsa.engine.replica;

@@ -10,19 +10,13 @@ import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.machine.Overlay;
-import io.balsa.engine.replica.cluster.HashChecks;
-import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
-import io.balsa.engine.replica.status.StatusReport;
 import io.balsa.engine.replica.store.AnswerMemory;
 import io.balsa.engine.replica.store.AnswerQueue;
 import io.balsa.engine.replica.store.ClientRequest;
-import io.balsa.engine.replica.store.Hashes;
 import io.balsa.engine.replica.store.IndexQuota;
-import io.balsa.engine.replica.store.LeaderDuties;
 import io.balsa.engine.replica.store.LeaseNote;
-import io.balsa.engine.replica.store.WatchDesk;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.Effort;
@@ -53,21 +47,13 @@ import java.util.Objects;
 public final class EngineInsight {
   private static final Field NODE = field(RaftLoop.class, "node");
   private static final Field STATE = field(Replica.class, "state");
-
-  private static final Field DUTIES = field(Replica.class, "duties");
+  private static final Field PARTS = field(Replica.class, "parts");
   private static final Field APPLIER = field(Replica.class, "applier");
-  private static final Field WATCHES = field(Replica.class, "watches");
-  private static final Field HASHES = field(Replica.class, "hashes");
-  private static final Field UNANSWERED = field(Replica.class, "unanswered");
   private static final Field WAITING = field(AnswerQueue.class, "waiting");
-
-  private static final Field STATUS = field(Replica.class, "status");
   private static final Field PARKED = field(AnswerQueue.class, "parked");
   private static final Field MEMORY = field(AnswerQueue.class, "memory");
   private static final Field INDEX = field(AnswerQueue.class, "index");
-  private static final Field CHECKS = field(Replica.class, "checks");
   private static final Field VALUES = field(Replica.class, "values");
-  private static final Field PROPOSALS = field(Replica.class, "proposals");
 
   private EngineInsight() {}
 
@@ -87,11 +73,11 @@ public final class EngineInsight {
     return new Memory(
         state.store().indexBytes(),
         ((StoredValues) get(VALUES, replica)).memoryBytes(),
-        ((AnswerMemory) get(MEMORY, get(UNANSWERED, replica))).usedBytes(),
-        ((WatchDesk) get(WATCHES, replica)).usedBytes(),
-        ((Proposals) get(PROPOSALS, replica)).bytes(),
-        !((Deque<?>) get(PARKED, get(UNANSWERED, replica))).isEmpty(),
-        ((IndexQuota) get(INDEX, get(UNANSWERED, replica))).compactTo()
+        ((AnswerMemory) get(MEMORY, parts(replica).unanswered)).usedBytes(),
+        parts(replica).watches.usedBytes(),
+        parts(replica).proposals.bytes(),
+        !((Deque<?>) get(PARKED, parts(replica).unanswered)).isEmpty(),
+        ((IndexQuota) get(INDEX, parts(replica).unanswered)).compactTo()
             > state.store().compactRevision());
   }
 
@@ -119,22 +105,22 @@ public final class EngineInsight {
   /** How long a lease still has by the clock of this replica, in whole seconds. */
   public static long remainingSeconds(Replica replica, long lease) {
     long nowNanos = ((ReplicaState) get(STATE, replica)).nowNanos();
-    return ((LeaderDuties) get(DUTIES, replica)).leases().remainingSeconds(lease, nowNanos);
+    return parts(replica).duties.leases().remainingSeconds(lease, nowNanos);
   }
 
   /** The status that a replica would answer with. */
   public static Reply.MemberStatus status(Replica replica) {
-    return ((StatusReport) get(STATUS, replica)).of(false, false);
+    return parts(replica).status.of(false, false);
   }
 
   /** Since which index a replica takes itself for diverged, by itself or by its log; 0 if not. */
   public static long divergedSince(Replica replica) {
-    return ((HashChecks) get(CHECKS, replica)).divergedSince();
+    return parts(replica).checks.divergedSince();
   }
 
   /** Whether this process has found by itself that it has diverged. */
   public static boolean hasFoundDivergence(Replica replica) {
-    return ((HashChecks) get(CHECKS, replica)).hasDiverged();
+    return parts(replica).checks.hasDiverged();
   }
 
   /** Whether the next entry needs a value that is not at hand. */
@@ -144,23 +130,23 @@ public final class EngineInsight {
 
   /** Whether a watch has to tell a value that is not at hand. */
   public static boolean isWatchWaiting(Replica replica) {
-    return ((WatchDesk) get(WATCHES, replica)).isWaiting();
+    return parts(replica).watches.isWaiting();
   }
 
   /** The open watches of a replica. */
   public static Watches watches(Replica replica) {
-    Object desk = get(WATCHES, replica);
+    Object desk = parts(replica).watches;
     return (Watches) get(field(desk.getClass(), "watches"), desk);
   }
 
   /** Whether a hash covers a value that is not at hand. */
   public static boolean isHashWaiting(Replica replica) {
-    return ((Hashes) get(HASHES, replica)).isWaiting();
+    return parts(replica).hashes.isWaiting();
   }
 
   /** The reads and parts of backups that need values that are not at hand. */
   public static List<Request> waitingRequests(Replica replica) {
-    return ((Deque<?>) get(WAITING, get(UNANSWERED, replica)))
+    return ((Deque<?>) get(WAITING, parts(replica).unanswered))
         .stream()
             .map(job -> ((ClientRequest) get(field(job.getClass(), "asked"), job)).request())
             .filter(Objects::nonNull)
@@ -172,7 +158,7 @@ public final class EngineInsight {
    * lead.
    */
   public static Overlay overlay(Replica replica, String machine) {
-    Object served = ((Map<?, ?>) at(replica, "machines", "served")).get(machine);
+    Object served = ((Map<?, ?>) at(parts(replica).machines, "served")).get(machine);
     Object pipeline = served == null ? null : at(served, "pipeline");
     return pipeline == null ? null : (Overlay) at(pipeline, "inFlight", "overlay");
   }
@@ -184,6 +170,10 @@ public final class EngineInsight {
     } catch (IllegalAccessException e) {
       throw new AssertionError(e);
     }
+  }
+
+  private static ReplicaParts parts(Replica replica) {
+    return (ReplicaParts) get(PARTS, replica);
   }
 
   private static Object at(Object root, String... fields) {

@@ -1,6 +1,7 @@
 package io.balsa.engine.replica.cluster;
 
 import io.balsa.engine.Envelope;
+import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import java.util.ArrayDeque;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * the voters reports has diverged. It serves no more, and says so in the log, so that all members
  * show it and it remembers it after a restart.
  */
-public final class HashChecks {
+public final class HashChecks implements ReplicaPart {
   private static final Logger LOG = LoggerFactory.getLogger(HashChecks.class);
   private static final int ROUNDS_MAX = 16;
   private static final long UNCHECKED_NANOS_MAX = 5_000_000_000L;
@@ -52,11 +53,13 @@ public final class HashChecks {
     this.self = state.self();
   }
 
-  /** Another state was installed. */
-  public void restart() {
-    rounds.clear();
-    hasAsked = false;
-    isReported = true;
+  @Override
+  public void storeReplaced(Replacement why) {
+    if (why == Replacement.SNAPSHOT) {
+      rounds.clear();
+      hasAsked = false;
+      isReported = true;
+    }
   }
 
   /** A notice was applied just now. */

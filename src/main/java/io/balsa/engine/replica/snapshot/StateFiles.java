@@ -158,6 +158,7 @@ public final class StateFiles implements ReplicaPart {
     sweep.tick(state.view().diskFull(), state.view().diskUse().freeBytes());
   }
 
+  @Override
   public void stop() {
     stopped = true;
     snapshots.abandon();

@@ -1,13 +1,19 @@
 package io.balsa.engine.replica.state;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.request.Reply;
 
 /**
  * A part of the replica that keeps requests or readers from one turn to the next. The replica tells
- * each of its parts of these events. It orders their steps within a turn itself.
+ * each of its parts of these events, in the order of the list in {@code ReplicaParts}. It orders
+ * their steps within a turn itself.
  */
 public interface ReplicaPart {
+  /** For the readers of a store that {@link Replacement#NEW_HISTORY} ends. */
+  Reply.Refused HISTORY_REPLACED =
+      new Reply.Refused(Refusal.NO_LEADER, "the restored cluster was not ready: try again");
+
   /** Time has passed. */
   default void tick() {}
 
@@ -36,6 +42,9 @@ public interface ReplicaPart {
 
   /** Another store has replaced this member's. */
   default void storeReplaced(Replacement why) {}
+
+  /** The member stops; {@link #endAll} follows. */
+  default void stop() {}
 
   /** Ends all that waits or is open, because the member serves no more. */
   default void endAll(Reply.Refused refused) {}

@@ -28,6 +28,7 @@ public final class ReplicaState {
   private Reply.Surroundings surroundings = Reply.Surroundings.UNKNOWN;
   private long lookedNanos;
   private long nowNanos;
+  private boolean isStopped;
 
   /** The state before the raft loop has reported anything. */
   public ReplicaState(ReplicaOptions options, StateMachine machine, Outbox out, long nowNanos) {
@@ -57,6 +58,10 @@ public final class ReplicaState {
 
   public void setTime(long nanos) {
     nowNanos = nanos;
+  }
+
+  public void setStopped() {
+    isStopped = true;
   }
 
   public void setView(RaftView newer) {
@@ -140,6 +145,11 @@ public final class ReplicaState {
 
   public Machines machines() {
     return machine.machines();
+  }
+
+  /** Whether the member takes no more requests, and proposes nothing. */
+  public boolean isStopped() {
+    return isStopped;
   }
 
   public boolean knowsLeader() {

@@ -33,7 +33,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * Turns requests into proposals, or refuses them. Rules that depend on the order of the log are
- * checked when the entry is applied, not here.
+ * checked when the entry is applied, not here, and so are the user's permissions on keys.
+ *
+ * <p>A method that takes a request returns null if it is among the proposals now, else why not.
  */
 public final class Admission {
   private static final long LEASE_BYTES = 320; // As the store counts it.
@@ -63,57 +65,21 @@ public final class Admission {
     this.random = random;
   }
 
-  /**
-   * Takes a request that changes something. The user's permissions are judged when it is applied.
-   *
-   * @return null if it is among the proposals now, else why not
-   */
-  public Reply propose(ClientRequest asked) {
-    Request request = asked.request();
-    if (request instanceof Request.Write write) {
-      return write(asked, write);
+  /** Takes the command of a {@link Request.Change}. */
+  public Reply command(ClientRequest asked, Command command) {
+    if (command instanceof Command.LeaseCheckpoint checkpoint) {
+      return add(asked, withRenewals(checkpoint), Cost.NONE, null);
     }
-    if (request instanceof Request.Change change) {
-      if (change.command() instanceof Command.LeaseCheckpoint checkpoint) {
-        return add(asked, withRenewals(checkpoint), Cost.NONE, null);
-      }
-      return change.command() instanceof Command.LeaseGrant grant
-          ? grant(asked, grant)
-          : add(asked, change.command(), Cost.NONE, null);
-    }
-    if (request instanceof Request.Auth auth) {
-      return add(asked, Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())), null);
-    }
-    if (request instanceof Request.MemberAdd member) {
-      return addMember(asked, member);
-    }
-    String named =
-        request instanceof Request.MemberPromote promote
-            ? promote.member()
-            : request instanceof Request.MemberUpdate update
-                ? update.member()
-                : ((Request.MemberRemove) request).member();
-    MemberInfo member = state.membership().find(named);
-    if (member == null) {
-      return noMember(named);
-    }
-    if (request instanceof Request.MemberPromote) {
-      return state.membership().isVoter(member.id())
-          ? new Reply.Refused(Refusal.CONFLICT, named + " is a voter already")
-          : change(asked, OperationType.ADD_VOTER, member, false);
-    }
-    if (request instanceof Request.MemberUpdate update) {
-      MemberInfo about =
-          new MemberInfo(member.id(), member.name(), update.peerUrls(), member.clientUrls());
-      return areUrls(update.peerUrls())
-          ? change(asked, OperationType.UPDATE, about, false)
-          : new Reply.Refused(Refusal.INVALID, "a member needs a peer URL");
-    }
-    boolean force = ((Request.MemberRemove) request).force();
-    return change(asked, OperationType.REMOVE, member, force);
+    return command instanceof Command.LeaseGrant grant
+        ? grant(asked, grant)
+        : add(asked, command, Cost.NONE, null);
   }
 
-  private Reply write(ClientRequest asked, Request.Write write) {
+  public Reply auth(ClientRequest asked, Request.Auth auth) {
+    return add(asked, Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())), null);
+  }
+
+  public Reply write(ClientRequest asked, Request.Write write) {
     Once once = write.once();
     if (write.onlyIf().isImpossible()) {
       return new Reply.Refused(Refusal.PRECONDITION_FAILED, "no key can have this mod revision");
@@ -190,7 +156,7 @@ public final class Admission {
   }
 
   /**
-   * As {@link #propose}, for an entry of a machine.
+   * Takes a request whose entry is for a machine.
    *
    * @param into this member's proposals, or its submissions for that machine
    * @param bytesMax of the requests that wait there
@@ -284,7 +250,7 @@ public final class Admission {
     return new Command.LeaseCheckpoint(leases);
   }
 
-  private Reply addMember(ClientRequest asked, Request.MemberAdd add) {
+  public Reply addMember(ClientRequest asked, Request.MemberAdd add) {
     boolean blank = add.name().isBlank() && !add.name().isEmpty();
     if (blank || !areUrls(add.peerUrls())) {
       return new Reply.Refused(Refusal.INVALID, "a member needs a name, or none, and a peer URL");
@@ -303,6 +269,35 @@ public final class Admission {
     OperationType type = add.learner() ? OperationType.ADD_LEARNER : OperationType.ADD_VOTER;
     MemberInfo about = new MemberInfo(id, add.name(), add.peerUrls(), List.of());
     return change(asked, type, about, false);
+  }
+
+  public Reply promoteMember(ClientRequest asked, Request.MemberPromote promote) {
+    MemberInfo member = state.membership().find(promote.member());
+    if (member == null) {
+      return noMember(promote.member());
+    }
+    return state.membership().isVoter(member.id())
+        ? new Reply.Refused(Refusal.CONFLICT, promote.member() + " is a voter already")
+        : change(asked, OperationType.ADD_VOTER, member, false);
+  }
+
+  public Reply updateMember(ClientRequest asked, Request.MemberUpdate update) {
+    MemberInfo member = state.membership().find(update.member());
+    if (member == null) {
+      return noMember(update.member());
+    }
+    MemberInfo about =
+        new MemberInfo(member.id(), member.name(), update.peerUrls(), member.clientUrls());
+    return areUrls(update.peerUrls())
+        ? change(asked, OperationType.UPDATE, about, false)
+        : new Reply.Refused(Refusal.INVALID, "a member needs a peer URL");
+  }
+
+  public Reply removeMember(ClientRequest asked, Request.MemberRemove remove) {
+    MemberInfo member = state.membership().find(remove.member());
+    return member == null
+        ? noMember(remove.member())
+        : change(asked, OperationType.REMOVE, member, remove.force());
   }
 
   private static boolean areUrls(List<String> urls) {

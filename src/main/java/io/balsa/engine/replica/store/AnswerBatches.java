@@ -3,6 +3,7 @@ package io.balsa.engine.replica.store;
 import io.balsa.data.Refusal;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.replica.replication.Caller;
+import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Collects the answers and events of one turn: one message for each address. */
-public final class AnswerBatches {
+public final class AnswerBatches implements ReplicaPart {
   private record Batch(List<Answers.Answer> answers, List<WatchEvent> events) {}
 
   // The refusals that are the cluster's fault, not the client's.
@@ -76,7 +77,8 @@ public final class AnswerBatches {
     return failures;
   }
 
-  public void forget(String address) {
+  @Override
+  public void clientGone(String address) {
     batches.remove(address);
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.engine.replica.store;
 
 import io.balsa.data.Refusal;
 import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
  * Works on the replies that read keys and values. Each gets a short first step at once, which is
  * enough for most; the others take turns between the entries of the log.
  */
-public final class AnswerQueue {
+public final class AnswerQueue implements ReplicaPart {
   private static final int FIRST_STEP_UNITS = 1024;
   private static final int LONG_STEPS = 2; // In one turn.
 
@@ -156,14 +157,15 @@ public final class AnswerQueue {
     answers.answer(job.asked.caller(), reply);
   }
 
-  /** Whether {@link #step} can do something without new input. */
-  public boolean hasWork() {
+  @Override
+  public boolean hasWork(boolean hasValues) {
     boolean mayGoOn = !fresh.isEmpty() || !ready.isEmpty();
-    return (values.isFetching() ? mayGoOn && !values.isCrowded() : mayGoOn || !waiting.isEmpty())
+    return (hasValues ? mayGoOn || !waiting.isEmpty() : mayGoOn && !values.isCrowded())
         || (!parked.isEmpty() && memory.isLargeFree());
   }
 
   /** The store's revision when the oldest began to read; {@code Long.MAX_VALUE} for none. */
+  @Override
   public long oldestRevision() {
     long oldest = open.oldestRevision();
     for (Deque<Job> jobs : all) {
@@ -175,6 +177,7 @@ public final class AnswerQueue {
   }
 
   /** Ends what is late, and what keeps more compacted history than there is room for. */
+  @Override
   public void tick() {
     long now = state.nowNanos();
     Predicate<Job> isLate = job -> job.asked.isLate(now);
@@ -196,14 +199,21 @@ public final class AnswerQueue {
     }
   }
 
-  /** Ends all. */
+  @Override
+  public void storeReplaced(Replacement why) {
+    if (why == Replacement.NEW_HISTORY) {
+      endAll(HISTORY_REPLACED);
+    }
+  }
+
+  @Override
   public void endAll(Reply.Refused refused) {
     take(all, job -> true).forEach(job -> giveUp(job, refused));
     open.closeAll(address -> true);
   }
 
-  /** The client behind this address is gone. */
-  public void forget(String address) {
+  @Override
+  public void clientGone(String address) {
     Reply.Refused gone = new Reply.Refused(Refusal.STOPPING, "the client is gone");
     take(all, job -> job.asked.caller().address().equals(address))
         .forEach(job -> giveUp(job, gone));

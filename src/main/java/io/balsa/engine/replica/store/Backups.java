@@ -5,6 +5,7 @@ import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.backup.EtcdBackupWriter;
 import io.balsa.engine.backup.EtcdBackupWriter.Origin;
+import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.request.Reply;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
  * it; the first ones are empty, so that no request takes long. A backup that is not read for a
  * while is closed, because it keeps compacted data and keys in memory.
  */
-public final class Backups {
+public final class Backups implements ReplicaPart {
   private static final int OPEN_MAX = 4;
   private static final long IDLE_NANOS_MAX = 60_000_000_000L;
 
@@ -69,6 +70,7 @@ public final class Backups {
   }
 
   /** The revision of the oldest open backup; {@code Long.MAX_VALUE} for none. */
+  @Override
   public long oldestRevision() {
     return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().revision;
   }
@@ -125,18 +127,28 @@ public final class Backups {
     return new Reply.BackupClosed();
   }
 
-  public void tick(long nowNanos) {
+  @Override
+  public void tick() {
     closeIf(
         each ->
-            nowNanos - each.usedNanos > IDLE_NANOS_MAX
+            replica.nowNanos() - each.usedNanos > IDLE_NANOS_MAX
                 || (each.writer.isCompacted() && index.isHistoryFull()));
   }
 
-  public void closeAll(String address) {
+  @Override
+  public void clientGone(String address) {
     closeIf(each -> each.address.equals(address));
   }
 
-  public void closeAll() {
+  @Override
+  public void storeReplaced(Replacement why) {
+    if (why == Replacement.NEW_HISTORY) {
+      endAll(HISTORY_REPLACED);
+    }
+  }
+
+  @Override
+  public void endAll(Reply.Refused refused) {
     closeIf(each -> true);
   }
 

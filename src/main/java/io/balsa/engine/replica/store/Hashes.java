@@ -3,6 +3,7 @@ package io.balsa.engine.replica.store;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.replica.replication.Caller;
+import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.mvcc.Store;
@@ -11,7 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Computes hashes of the store for clients, one after the other, in short steps. */
-public final class Hashes {
+public final class Hashes implements ReplicaPart {
   private static final int WAITING_MAX = 16;
   private static final int STEP_VERSIONS = 2_000;
 
@@ -50,11 +51,13 @@ public final class Hashes {
     }
   }
 
-  public boolean hasWork() {
-    return !waiting.isEmpty();
+  @Override
+  public boolean hasWork(boolean hasValues) {
+    return !waiting.isEmpty() && (hasValues || !isWaiting());
   }
 
   /** The store's revision when the oldest one was begun; {@code Long.MAX_VALUE} for none. */
+  @Override
   public long oldestRevision() {
     return waiting.isEmpty() ? Long.MAX_VALUE : waiting.element().begun();
   }
@@ -82,10 +85,18 @@ public final class Hashes {
     }
   }
 
-  public void endAll(Reply refusal) {
+  @Override
+  public void storeReplaced(Replacement why) {
+    if (why == Replacement.NEW_HISTORY) {
+      endAll(HISTORY_REPLACED);
+    }
+  }
+
+  @Override
+  public void endAll(Reply.Refused refused) {
     for (Waiting each : waiting) {
       each.hash().close();
-      answers.answer(each.caller(), refusal);
+      answers.answer(each.caller(), refused);
     }
     waiting.clear();
   }

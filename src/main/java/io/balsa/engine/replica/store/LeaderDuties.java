@@ -1,6 +1,8 @@
 package io.balsa.engine.replica.store;
 
+import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Command;
@@ -17,7 +19,7 @@ import java.util.List;
  * leases have left, and compactions. Every member keeps the clocks, so that a new leader can
  * continue.
  */
-public final class LeaderDuties {
+public final class LeaderDuties implements ReplicaPart {
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long RETRY_NANOS = 1_000 * NANOS_PER_MILLI;
   private static final int LEASES_PER_TICK_MAX = 1_000;
@@ -45,11 +47,18 @@ public final class LeaderDuties {
     this.index = index;
     this.note = note;
     this.lastLookNanos = state.nowNanos();
-    restart(state.store(), state.nowNanos());
+    restart();
   }
 
-  /** Starts again with the leases of another state. */
-  public void restart(Store store, long nowNanos) {
+  @Override
+  public void storeReplaced(Replacement why) {
+    if (why == Replacement.SNAPSHOT) {
+      restart();
+    }
+  }
+
+  /** Starts with the leases of the present state. */
+  private void restart() {
     leases =
         new LeaseClock(
             new LeaseClock.Periods(
@@ -59,7 +68,7 @@ public final class LeaderDuties {
                     * GRACE_IN_SHORTEST_LEASES
                     * 1_000
                     * NANOS_PER_MILLI));
-    store.leases().forEach(lease -> renewed(lease, nowNanos));
+    state.store().leases().forEach(lease -> renewed(lease, state.nowNanos()));
     samples.clear();
   }
 
@@ -72,18 +81,16 @@ public final class LeaderDuties {
     return leases;
   }
 
-  /**
-   * Consensus may have changed.
-   *
-   * @param term that this member leads in, 0 for none
-   */
-  public void leading(long term, long nowNanos) {
+  @Override
+  public void viewChanged(RaftView older) {
+    long term = state.view().isLeader() ? state.view().term() : 0;
     if (term != 0 && term != leadingTerm) {
-      leases.promoted(nowNanos);
+      leases.promoted(state.nowNanos());
     }
     leadingTerm = term;
   }
 
+  @Override
   public void stop() {
     note.close(state.applied(), state.nowNanos(), state.out());
   }

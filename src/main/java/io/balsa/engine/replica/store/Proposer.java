@@ -109,6 +109,11 @@ public final class Proposer implements ReplicaPart {
   }
 
   @Override
+  public void stop() {
+    proposals.dropOwn();
+  }
+
+  @Override
   public void endAll(Reply.Refused refused) {
     for (Proposals.Pending pending : proposals.takeIf(each -> true)) {
       failed.accept(

@@ -5,7 +5,6 @@ import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Command;
-import java.util.Map;
 
 /**
  * How each kind of request is served, and who may send it when auth is enabled, by the rules of
@@ -23,7 +22,9 @@ public record RequestPolicy(Path path, Sender sender, boolean isDiagnostic) {
   public enum Path {
     /** Nothing: it is about this member. */
     LOCAL,
-    /** A read index, unless it is a serializable read of keys. */
+    /** Nothing: it reads this member's keys, which may be behind. */
+    OWN_READ,
+    /** A read index; a watch only if this member may be behind. */
     READ,
     /** Its entry in the log. */
     WRITE,
@@ -53,56 +54,24 @@ public record RequestPolicy(Path path, Sender sender, boolean isDiagnostic) {
       new RequestPolicy(Path.LOCAL, Sender.USER, true);
   private static final RequestPolicy ROOT_DIAGNOSIS =
       new RequestPolicy(Path.LOCAL, Sender.ROOT, true);
-  private static final RequestPolicy OTHER = of(Path.WRITE, Sender.ROOT);
+  private static final RequestPolicy USER_READ_DIAGNOSIS =
+      new RequestPolicy(Path.READ, Sender.USER, true);
+  private static final RequestPolicy USER_OWN_READ = of(Path.OWN_READ, Sender.USER);
+  private static final RequestPolicy ANYONE_LOCAL = of(Path.LOCAL, Sender.ANYONE);
+  private static final RequestPolicy ANYONE_READ = of(Path.READ, Sender.ANYONE);
+  private static final RequestPolicy ANYONE_WRITE = of(Path.WRITE, Sender.ANYONE);
+  // A change may carry any command, also one that is meant for the leader: only root may send it.
+  private static final RequestPolicy OTHER_COMMAND = of(Path.WRITE, Sender.ROOT);
 
-  // By the class of the request, or of its command.
-  private static final Map<Class<?>, RequestPolicy> TABLE =
-      Map.ofEntries(
-          Map.entry(Request.Write.class, USER_WRITE),
-          Map.entry(Command.LeaseGrant.class, USER_WRITE),
-          Map.entry(Command.LeaseRevoke.class, USER_WRITE),
-          Map.entry(Command.LeaseKeepAlive.class, USER_WRITE),
-          Map.entry(Request.MachineCommand.class, USER_WRITE),
-          Map.entry(Request.MachineQuery.class, USER_READ),
-          Map.entry(Request.MachineList.class, USER_READ),
-          Map.entry(Request.MachineRemove.class, ROOT_WRITE),
-          Map.entry(Request.MachineUnpark.class, ROOT_WRITE),
-          Map.entry(Request.Read.class, USER_READ),
-          Map.entry(Request.LockWait.class, USER_READ),
-          Map.entry(Request.LeaseGet.class, USER_READ),
-          Map.entry(Request.LeaseList.class, USER_READ),
-          Map.entry(Request.WhoAmI.class, USER_READ),
-          Map.entry(Request.WatchOpen.class, of(Path.READ, Sender.ANYONE)),
-          Map.entry(Request.AuthLook.class, of(Path.READ, Sender.ANYONE)),
-          Map.entry(Request.Auth.class, of(Path.WRITE, Sender.ANYONE)),
-          Map.entry(Command.Compact.class, ROOT_WRITE),
-          Map.entry(Request.MemberAdd.class, ROOT_WRITE),
-          Map.entry(Request.MemberPromote.class, MEMBER_WRITE),
-          Map.entry(Request.MemberRemove.class, MEMBER_WRITE),
-          Map.entry(Request.MemberUpdate.class, MEMBER_WRITE),
-          Map.entry(Request.TransferLeader.class, MEMBER_WRITE),
-          Map.entry(Request.MemberList.class, new RequestPolicy(Path.READ, Sender.USER, true)),
-          Map.entry(Request.Status.class, USER_DIAGNOSIS),
-          Map.entry(Request.History.class, USER_DIAGNOSIS),
-          Map.entry(Request.Hash.class, ROOT_DIAGNOSIS),
-          Map.entry(Request.RootCheck.class, ROOT_DIAGNOSIS),
-          Map.entry(Request.BackupOpen.class, LOCAL),
-          Map.entry(Request.BackupNext.class, LOCAL),
-          Map.entry(Request.BackupClose.class, LOCAL),
-          Map.entry(Request.AnswerNext.class, LOCAL),
-          Map.entry(Request.AnswerClose.class, LOCAL));
+  private static final Table TABLE = new Table();
 
   private static RequestPolicy of(Path path, Sender sender) {
     return new RequestPolicy(path, sender, false);
   }
 
-  /** The policy of a request. What the table does not name is a write for root. */
+  /** The policy of a request. */
   public static RequestPolicy of(Request request) {
-    if (request instanceof Request.MemberList list && !list.linearizable()) {
-      return USER_DIAGNOSIS;
-    }
-    Object kind = request instanceof Request.Change change ? change.command() : request;
-    return TABLE.getOrDefault(kind.getClass(), OTHER);
+    return request.deliverTo(TABLE, null);
   }
 
   /** Why the caller may not send such a request, or null. */
@@ -111,5 +80,178 @@ public record RequestPolicy(Path path, Sender sender, boolean isDiagnostic) {
       return null;
     }
     return sender == Sender.USER ? auth.checkUser(by) : auth.checkAdmin(by);
+  }
+
+  private static final class Table implements Request.Handler<Void, RequestPolicy> {
+    @Override
+    public RequestPolicy onWrite(Request.Write request, Void none) {
+      return USER_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onRead(Request.Read request, Void none) {
+      return request.serializable() ? USER_OWN_READ : USER_READ;
+    }
+
+    @Override
+    public RequestPolicy onAnswerNext(Request.AnswerNext request, Void none) {
+      return LOCAL;
+    }
+
+    @Override
+    public RequestPolicy onAnswerClose(Request.AnswerClose request, Void none) {
+      return LOCAL;
+    }
+
+    @Override
+    public RequestPolicy onChange(Request.Change request, Void none) {
+      Command command = request.command();
+      if (command instanceof Command.LeaseGrant
+          || command instanceof Command.LeaseRevoke
+          || command instanceof Command.LeaseKeepAlive) {
+        return USER_WRITE;
+      }
+      return command instanceof Command.Compact ? ROOT_WRITE : OTHER_COMMAND;
+    }
+
+    @Override
+    public RequestPolicy onLockWait(Request.LockWait request, Void none) {
+      return USER_OWN_READ;
+    }
+
+    @Override
+    public RequestPolicy onLeaseGet(Request.LeaseGet request, Void none) {
+      return USER_READ;
+    }
+
+    @Override
+    public RequestPolicy onLeaseList(Request.LeaseList request, Void none) {
+      return USER_READ;
+    }
+
+    @Override
+    public RequestPolicy onMemberList(Request.MemberList request, Void none) {
+      return request.linearizable() ? USER_READ_DIAGNOSIS : USER_DIAGNOSIS;
+    }
+
+    @Override
+    public RequestPolicy onMemberAdd(Request.MemberAdd request, Void none) {
+      return ROOT_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onMemberPromote(Request.MemberPromote request, Void none) {
+      return MEMBER_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onMemberRemove(Request.MemberRemove request, Void none) {
+      return MEMBER_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onMemberUpdate(Request.MemberUpdate request, Void none) {
+      return MEMBER_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onTransferLeader(Request.TransferLeader request, Void none) {
+      return MEMBER_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onMachineCommand(Request.MachineCommand request, Void none) {
+      return USER_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onMachineQuery(Request.MachineQuery request, Void none) {
+      return USER_READ;
+    }
+
+    @Override
+    public RequestPolicy onMachineRemove(Request.MachineRemove request, Void none) {
+      return ROOT_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onMachineUnpark(Request.MachineUnpark request, Void none) {
+      return ROOT_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onMachineList(Request.MachineList request, Void none) {
+      return USER_READ;
+    }
+
+    @Override
+    public RequestPolicy onAuth(Request.Auth request, Void none) {
+      return ANYONE_WRITE;
+    }
+
+    @Override
+    public RequestPolicy onAuthLook(Request.AuthLook request, Void none) {
+      return ANYONE_READ;
+    }
+
+    @Override
+    public RequestPolicy onWhoAmI(Request.WhoAmI request, Void none) {
+      return USER_READ;
+    }
+
+    @Override
+    public RequestPolicy onRootCheck(Request.RootCheck request, Void none) {
+      return ROOT_DIAGNOSIS;
+    }
+
+    @Override
+    public RequestPolicy onStatus(Request.Status request, Void none) {
+      return USER_DIAGNOSIS;
+    }
+
+    @Override
+    public RequestPolicy onHistory(Request.History request, Void none) {
+      return USER_DIAGNOSIS;
+    }
+
+    @Override
+    public RequestPolicy onHash(Request.Hash request, Void none) {
+      return ROOT_DIAGNOSIS;
+    }
+
+    @Override
+    public RequestPolicy onBackupOpen(Request.BackupOpen request, Void none) {
+      return LOCAL;
+    }
+
+    @Override
+    public RequestPolicy onBackupNext(Request.BackupNext request, Void none) {
+      return LOCAL;
+    }
+
+    @Override
+    public RequestPolicy onBackupClose(Request.BackupClose request, Void none) {
+      return LOCAL;
+    }
+
+    @Override
+    public RequestPolicy onWatchOpen(Request.WatchOpen request, Void none) {
+      return ANYONE_READ;
+    }
+
+    @Override
+    public RequestPolicy onWatchCredit(Request.WatchCredit request, Void none) {
+      return ANYONE_LOCAL;
+    }
+
+    @Override
+    public RequestPolicy onWatchProgress(Request.WatchProgress request, Void none) {
+      return ANYONE_LOCAL;
+    }
+
+    @Override
+    public RequestPolicy onWatchClose(Request.WatchClose request, Void none) {
+      return ANYONE_LOCAL;
+    }
   }
 }

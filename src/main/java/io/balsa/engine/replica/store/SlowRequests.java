@@ -1,6 +1,8 @@
 package io.balsa.engine.replica.store;
 
 import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.ReplicaPart;
+import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.mvcc.command.OpResult;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * disk, until a majority had the entry, and until it was applied here. The parts add up to the
  * whole. At most a few lines a second; the next line after that counts the others.
  */
-public final class SlowRequests {
+public final class SlowRequests implements ReplicaPart {
   private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
   private static final int LINES_MAX = 5; // In a second.
   private static final long SECOND_NANOS = 1_000_000_000;
@@ -20,6 +22,7 @@ public final class SlowRequests {
 
   private record DiskWait(long fromNanos, long toNanos) {}
 
+  private final ReplicaState state;
   private final String member;
   private final long limitNanos;
   private final Deque<DiskWait> diskWaits = new ArrayDeque<>(); // The newest ones, oldest first.
@@ -27,15 +30,11 @@ public final class SlowRequests {
   private int lines; // In it.
   private long leftOut;
 
-  /**
-   * None so far.
-   *
-   * @param limitNanos requests that take no longer are not logged
-   */
-  public SlowRequests(long member, long limitNanos, long nowNanos) {
-    this.member = Long.toHexString(member);
-    this.limitNanos = limitNanos;
-    this.secondNanos = nowNanos;
+  public SlowRequests(ReplicaState state) {
+    this.state = state;
+    this.member = Long.toHexString(state.self());
+    this.limitNanos = state.options().slowRequestNanos;
+    this.secondNanos = state.nowNanos();
   }
 
   /** The disk has just made a part of the log durable, and took that long. */
@@ -106,7 +105,9 @@ public final class SlowRequests {
   }
 
   /** Begins the next second when it is time. */
-  public void tick(long nowNanos) {
+  @Override
+  public void tick() {
+    long nowNanos = state.nowNanos();
     if (nowNanos - secondNanos < SECOND_NANOS) {
       return;
     }

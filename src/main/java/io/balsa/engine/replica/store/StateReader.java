@@ -21,7 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Answers clients from the present state. */
+/** Answers clients from the present state, once {@link #check} has allowed their read. */
 public final class StateReader {
   private static final int KEY_BYTES = 64; // In an answer, beside its own.
 
@@ -58,28 +58,11 @@ public final class StateReader {
         : new Answer.Limits(Math.min(max, inParts.wholeBytes()), max, inParts.itemBytes());
   }
 
-  /** Answers a read that is not of keys. */
-  public Reply read(Request request, Credentials by) {
-    if (request instanceof Request.AuthLook look) {
-      return auth(state.auth().answer(look.query(), by));
-    }
-    Refusal denied = check(request, by);
-    if (denied != null) {
-      return new Reply.Refused(denied);
-    }
-    if (request instanceof Request.MemberList) {
-      return members(0);
-    }
-    if (request instanceof Request.WhoAmI) {
-      return identity(by);
-    }
-    if (request instanceof Request.LeaseGet get) {
-      return lease(get);
-    }
-    return leases(((Request.LeaseList) request).byEnd());
+  public Reply auth(Request.AuthLook look, Credentials by) {
+    return auth(state.auth().answer(look.query(), by));
   }
 
-  private Reply lease(Request.LeaseGet get) {
+  public Reply lease(Request.LeaseGet get) {
     Lease lease = store().lease(get.id()).orElse(null);
     if (lease == null) {
       return new Reply.Refused(Refusal.LEASE_NOT_FOUND, "no lease " + Long.toHexString(get.id()));
@@ -98,7 +81,7 @@ public final class StateReader {
                 + " bytes of memory: omit the keys, or read them as a range");
   }
 
-  private Reply identity(Credentials by) {
+  public Reply identity(Credentials by) {
     Auth auth = state.auth();
     String user = by.isUser() ? by.name() : "";
     // A certificate may name somebody who is no user here.
@@ -109,7 +92,7 @@ public final class StateReader {
     return new Reply.Identity(user, roles, auth.checkAdmin(by) == null);
   }
 
-  private Reply leases(boolean byEnd) {
+  public Reply leases(boolean byEnd) {
     List<Lease> all = new ArrayList<>(store().leaseCount());
     store().leases().forEach(all::add);
     if (byEnd) {

@@ -1,6 +1,6 @@
 /**
  * Serves the key-value store to clients: admits writes within the quotas, reads responses in
- * bounded steps, delivers watch events, expires leases, and streams backups.
+ * bounded steps, expires leases, and streams backups.
  *
  * <p>Responses and events of one turn are collected in {@code AnswerBatches}, which the caller
  * sends at its end. All memory comes from the member's budget.

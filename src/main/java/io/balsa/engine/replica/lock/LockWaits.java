@@ -1,10 +1,13 @@
-package io.balsa.engine.replica.store;
+package io.balsa.engine.replica.lock;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.replica.cluster.LeaderContact;
+import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.AnswerBatches;
+import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.ChangeReader;
@@ -28,7 +31,7 @@ import java.util.function.Function;
  * it. The waiters of a queue share one view of its {@link OldestKeys}, and only a change of the
  * first key or of a waiter's own key causes work.
  */
-public final class LockWaits {
+public final class LockWaits implements ReplicaPart {
   private static final long WAIT_BYTES = 512; // Beside its key and prefix.
   private static final long OLDEST_BYTES_PER_WAIT = 768; // Others wait at other members.
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -95,7 +98,12 @@ public final class LockWaits {
     return leaderNeededNanos - state.nowNanos() > 0;
   }
 
-  public boolean hasWork() {
+  @Override
+  public boolean hasWork(boolean hasValues) {
+    return canStep();
+  }
+
+  private boolean canStep() {
     return !waits.isEmpty() && canLook() && (hasArrival() || hasChange() || !due.isEmpty());
   }
 
@@ -113,7 +121,7 @@ public final class LockWaits {
 
   /** Does a bounded part of what the applied entries and the new waits ask for. */
   public void step() {
-    if (!hasWork()) {
+    if (!canStep()) {
       return;
     }
     Effort effort = Effort.step();
@@ -158,6 +166,7 @@ public final class LockWaits {
   }
 
   /** Answers the waits whose time is over, and those that must go to another member. */
+  @Override
   public void tick() {
     end(
         wait -> {
@@ -168,8 +177,9 @@ public final class LockWaits {
         });
   }
 
-  /** Users or roles have changed: refuses the waits whose users may no longer read their queue. */
-  public void judge() {
+  /** Refuses the waits whose users may no longer read their queue. */
+  @Override
+  public void authChanged() {
     end(
         wait -> {
           KeyRange keys = KeyRange.prefix(wait.request.prefix());
@@ -178,17 +188,19 @@ public final class LockWaits {
         });
   }
 
-  /** The store was replaced: all callers ask again. */
-  public void restart() {
+  /** All callers ask again. */
+  @Override
+  public void storeReplaced(Replacement why) {
     end(wait -> place(Reply.LockPlace.State.WAITING));
   }
 
+  @Override
   public void endAll(Reply.Refused refused) {
     end(wait -> refused);
   }
 
-  /** Drops the waits of a client that is gone. */
-  public void forget(String address) {
+  @Override
+  public void clientGone(String address) {
     for (Wait wait : List.copyOf(waits)) {
       if (wait.asked.caller().address().equals(address)) {
         wait.remove();

@@ -1,11 +1,15 @@
-package io.balsa.engine.replica.store;
+package io.balsa.engine.replica.watch;
 
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.replica.cluster.LeaderContact;
+import io.balsa.engine.replica.state.ReplicaPart;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.AnswerBatches;
+import io.balsa.engine.replica.store.ClientRequest;
+import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import io.balsa.mvcc.Store;
 import io.balsa.mvcc.auth.Access;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.KeyRange;
@@ -24,13 +28,15 @@ import java.util.Set;
  * cuts off those whose clients accept nothing, and ends those that need a leader when the member is
  * cut off.
  */
-public final class WatchDesk {
+public final class WatchDesk implements ReplicaPart {
   private static final long POLL_BYTES = 1 << 20;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   // A client that acknowledges nothing is cut off sooner while others wait for the memory it holds.
   private static final long URGENT_NANOS = 1_000 * NANOS_PER_MILLI;
   private static final int REPORTS_MAX = 4_096; // In one poll.
+  // The histories of two restores that are a second apart begin so far from each other.
+  private static final long OTHER_HISTORY_REVISIONS = 1_000_000;
 
   private record Name(String address, long number) {}
 
@@ -49,6 +55,7 @@ public final class WatchDesk {
     }
   }
 
+  private final ReplicaState state;
   private final WatchLimits limits;
   private final Watches watches;
   private final AnswerBatches answers;
@@ -64,10 +71,11 @@ public final class WatchDesk {
   private long tickNanos;
   private boolean isReportDue;
 
-  public WatchDesk(
-      Store store, ReplicaOptions options, AnswerBatches answers, LeaderContact contact) {
+  public WatchDesk(ReplicaState state, AnswerBatches answers, LeaderContact contact) {
+    ReplicaOptions options = state.options();
+    this.state = state;
     this.limits = new WatchLimits(options.budget.watchBytes() / 2); // The client port has the rest.
-    this.watches = new Watches(store, limits);
+    this.watches = new Watches(state.store(), limits);
     this.answers = answers;
     this.contact = contact;
     this.watchesMax = options.watchesMax;
@@ -86,7 +94,8 @@ public final class WatchDesk {
   }
 
   /** The first revision that some of them may have yet to read though it is compacted. */
-  public long nextRevision() {
+  @Override
+  public long oldestRevision() {
     return watches.nextRevision();
   }
 
@@ -99,7 +108,42 @@ public final class WatchDesk {
     return !needLeader.isEmpty();
   }
 
-  public void open(
+  /** Whether this member must apply all that is committed before it opens the watch. */
+  public boolean needsReadIndex(Request.WatchOpen watch) {
+    // At a member that is behind, "from now on" would deliver old changes as new ones.
+    boolean isTooEarly = watch.needsLeader() && watch.startRevision() == 0 && state.isCatchingUp();
+    return state.cluster().awaitsHistory() || isOfOtherHistory(watch) || isTooEarly;
+  }
+
+  /**
+   * The revisions of an earlier restore count as compacted; those of a later one would never come.
+   */
+  private boolean isOfOtherHistory(Request.WatchOpen watch) {
+    return state.cluster().isRestored()
+        && watch.startRevision() - state.store().revision() > OTHER_HISTORY_REVISIONS;
+  }
+
+  /** Opens a watch, or tells its client why it has ended. */
+  public void open(ClientRequest request, Request.WatchOpen watch) {
+    String address = request.caller().address();
+    Refusal refusal = state.machine().access().checkWatch(request.by(), watch.keys());
+    long revision = state.store().revision();
+    if (refusal != null) {
+      refuse(address, watch.watch(), refusal);
+    } else if (isOfOtherHistory(watch)) {
+      String reason =
+          "revision "
+              + watch.startRevision()
+              + " belongs to another restore of this cluster, which is at "
+              + revision
+              + ": read the keys again";
+      answers.event(address, new WatchEvent.Ended(watch.watch(), reason, Refusal.FUTURE_REVISION));
+    } else {
+      open(address, watch, request.by(), state.nowNanos(), revision);
+    }
+  }
+
+  private void open(
       String address, Request.WatchOpen wanted, Credentials by, long nowNanos, long revision) {
     long number = wanted.watch();
     String refusal = null;
@@ -153,15 +197,17 @@ public final class WatchDesk {
     forget(new Name(address, watch));
   }
 
-  public void closeAll(String address) {
+  @Override
+  public void clientGone(String address) {
     watches.closeAll(address);
     open.keySet().removeIf(watch -> watch.address().equals(address));
     asked.removeIf(watch -> watch.address().equals(address));
     needLeader.removeIf(watch -> watch.address().equals(address));
   }
 
-  public void endAll(String reason) {
-    end(open.keySet(), reason);
+  @Override
+  public void endAll(Reply.Refused refused) {
+    end(open.keySet(), refused.detail());
   }
 
   private void end(Set<Name> some, String reason) {
@@ -171,8 +217,10 @@ public final class WatchDesk {
     }
   }
 
-  /** Users or roles have changed: ends the watches whose users may no longer see their keys. */
-  public void judge(Access access) {
+  /** Ends the watches whose users may no longer see their keys. */
+  @Override
+  public void authChanged() {
+    Access access = state.machine().access();
     for (Open watch : List.copyOf(open.values())) {
       Refusal refusal = access.checkOpenWatch(watch.by, watch.keys);
       if (refusal != null) {
@@ -182,17 +230,18 @@ public final class WatchDesk {
     }
   }
 
-  public void refuse(String address, long watch, Refusal refusal) {
+  private void refuse(String address, long watch, Refusal refusal) {
     answers.event(address, new WatchEvent.Ended(watch, refusal.etcdText(), refusal));
   }
 
-  /** Continues with the store of an installed snapshot. */
-  public void moveTo(Store store) {
-    watches.moveTo(store);
+  @Override
+  public void storeReplaced(Replacement why) {
+    watches.moveTo(state.store());
   }
 
-  public boolean hasWork() {
-    return watches.hasWork() || isReportDue;
+  @Override
+  public boolean hasWork(boolean hasValues) {
+    return (watches.hasWork() || isReportDue) && (hasValues || !isWaiting());
   }
 
   /** Whether writes should wait for delivery, see {@link Watches#isBehind}. */
@@ -235,13 +284,14 @@ public final class WatchDesk {
     }
   }
 
-  /** Time has passed: ends watches that cannot go on; the next {@link #poll} reports progress. */
-  public void tick(long nowNanos) {
+  /** Ends watches that cannot go on; the next {@link #poll} reports progress. */
+  @Override
+  public void tick() {
     if (needsLeader() && contact.isCutOff()) {
       end(needLeader, contact.reason());
     }
-    cutOffStalled(nowNanos);
-    tickNanos = nowNanos;
+    tickNanos = state.nowNanos();
+    cutOffStalled(tickNanos);
     isReportDue = true;
   }
 

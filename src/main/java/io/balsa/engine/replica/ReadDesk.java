@@ -1,0 +1,129 @@
+package io.balsa.engine.replica;
+
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.replica.state.ReplicaPart;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.AnswerBatches;
+import io.balsa.engine.replica.store.AnswerQueue;
+import io.balsa.engine.replica.store.Backups;
+import io.balsa.engine.replica.store.ClientRequest;
+import io.balsa.engine.replica.store.SlowRequests;
+import io.balsa.engine.replica.store.StateReader;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Admits reads of this member's state within their limit. A read of more than keys is deferred
+ * while an entry is applied in steps.
+ */
+final class ReadDesk implements ReplicaPart {
+  private final ReplicaState state;
+  private final AnswerBatches answers;
+  private final SlowRequests slow;
+  private final StateReader reader;
+  private final AnswerQueue unanswered;
+  private final Backups backups;
+  private final List<ClientRequest> deferred = new ArrayList<>();
+
+  ReadDesk(
+      ReplicaState state,
+      AnswerBatches answers,
+      SlowRequests slow,
+      StateReader reader,
+      AnswerQueue unanswered,
+      Backups backups) {
+    this.state = state;
+    this.answers = answers;
+    this.slow = slow;
+    this.reader = reader;
+    this.unanswered = unanswered;
+    this.backups = backups;
+  }
+
+  /** Counts a read that is answered at once. Returns null, or a refusal. */
+  Reply admit(ClientRequest asked) {
+    if (isFull()) {
+      return tooMany();
+    }
+    state.counts().readsServed++;
+    slow.read(asked, state.nowNanos());
+    Refusal denied = reader.check(asked.request(), asked.by());
+    return denied == null ? null : new Reply.Refused(denied);
+  }
+
+  /** Begins to read keys. Returns null, or a refusal. */
+  Reply readKeys(ClientRequest asked, Request.Read read) {
+    if (isFull()) {
+      return tooMany();
+    }
+    state.counts().readsServed++;
+    Refusal denied = reader.check(read, asked.by());
+    if (denied != null) {
+      return new Reply.Refused(denied);
+    }
+    unanswered.add(asked, reader.begin(read));
+    return null;
+  }
+
+  /** Begins or defers a backup. Returns null, or a refusal. */
+  Reply openBackup(ClientRequest asked) {
+    if (isFull()) {
+      return tooMany();
+    }
+    if (defer(asked)) {
+      return null;
+    }
+    String address = asked.caller().address();
+    Reply refusal = backups.open(address, state.machine(), state.nowNanos());
+    if (refusal == null) {
+      unanswered.add(asked, backups.next(address, backups.newest()));
+    }
+    return refusal;
+  }
+
+  /** Keeps a read if an entry is applied in part, and there is room. Returns whether it has. */
+  boolean defer(ClientRequest asked) {
+    return state.store().isChanging() && !isFull() && deferred.add(asked);
+  }
+
+  /** Takes the deferred reads once their entry is applied; the caller routes them again. */
+  List<ClientRequest> takeReady() {
+    return deferred.isEmpty() || state.store().isChanging() ? List.of() : takeDeferred(any -> true);
+  }
+
+  private boolean isFull() {
+    return unanswered.size() + deferred.size() >= state.options().readsMax;
+  }
+
+  private Reply tooMany() {
+    return new Reply.Refused(
+        Refusal.TOO_MANY_REQUESTS,
+        Text.format(
+            "%d reads are waiting for the disk, which is the limit", state.options().readsMax));
+  }
+
+  private List<ClientRequest> takeDeferred(Predicate<ClientRequest> condition) {
+    List<ClientRequest> taken = deferred.stream().filter(condition).toList();
+    deferred.removeIf(condition);
+    return taken;
+  }
+
+  @Override
+  public void tick() {
+    long now = state.nowNanos();
+    Reply notApplied = new Reply.Refused(Refusal.TIMEOUT, "a large write was not applied in time");
+    for (ClientRequest late : takeDeferred(read -> read.isLate(now))) {
+      slow.timedOut(late, now);
+      answers.answer(late.caller(), notApplied);
+    }
+  }
+
+  @Override
+  public void endAll(Reply.Refused refused) {
+    takeDeferred(any -> true).forEach(read -> answers.answer(read.caller(), refused));
+  }
+}
