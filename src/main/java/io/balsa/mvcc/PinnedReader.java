@@ -49,6 +49,16 @@ public final class PinnedReader implements AutoCloseable {
     return search.found();
   }
 
+  /**
+   * Counts the keys of a range from the totals in the index, in logarithmic time. It takes one step
+   * at most, so it may count too few while a write that is applied in steps changes the range.
+   */
+  public static long count(Store store, KeyRange keys) {
+    KeyWalk walk = new KeyWalk(store, keys, View.after(store.revision()));
+    walk.pass(Effort.step());
+    return walk.count();
+  }
+
   /** Begins to look for the first keys of a range, at most {@code limit}, which is 1 or more. */
   public Search search(KeyRange keys, int limit) {
     return new Search(store, revision, keys, limit);

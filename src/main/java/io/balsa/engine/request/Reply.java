@@ -109,18 +109,19 @@ public sealed interface Reply {
    * @param commands the commands and timers that it has applied
    * @param refusals those of them that were refused, or parked
    * @param runNanos the time in the machine's code on this member, with queries
-   * @param dueTimers whose time has come, counted up to {@link #TIMERS_MAX}
-   * @param parkedTimers counted up to the same limit
+   * @param dueTimers whose time has come
+   * @param parkedTimers that have failed
    * @param stuckThreads that were given up at their deadline and have not returned
    */
   record MachineUse(
       long commands,
       long refusals,
       long runNanos,
-      int dueTimers,
-      int parkedTimers,
+      long dueTimers,
+      long parkedTimers,
       int stuckThreads) {
-    public static final int TIMERS_MAX = 10_000;
+    /** Of a machine that is not active. */
+    public static final MachineUse NONE = new MachineUse(0, 0, 0, 0, 0, 0);
   }
 
   /** Of users and roles; never {@link AuthAnswer.Refused}. */
@@ -252,6 +253,7 @@ public sealed interface Reply {
    * @param leader null for none known
    * @param leaderPriority of this member
    * @param progress by member, on the leader only
+   * @param machines as in {@link Machines}, but from this member's own state
    * @param warnings problems that need an operator, though the member may still serve
    * @param live empty, or why this member should be restarted
    * @param ready empty, or why this member should get no traffic
@@ -275,6 +277,7 @@ public sealed interface Reply {
       Disk disk,
       Memory memory,
       Counters counters,
+      List<Machine> machines,
       Surroundings surroundings,
       List<Warning> warnings,
       List<String> live,
@@ -284,6 +287,7 @@ public sealed interface Reply {
 
     public MemberStatus {
       progress = List.copyOf(progress);
+      machines = List.copyOf(machines);
       warnings = List.copyOf(warnings);
       live = List.copyOf(live);
       ready = List.copyOf(ready);

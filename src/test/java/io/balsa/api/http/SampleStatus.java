@@ -49,6 +49,13 @@ public final class SampleStatus {
                 900,
                 indexFull),
             new Reply.Counters(2, 1, 30, 4, 50, 5, 0, 6, 0, 7, 8, 9),
+            List.of(
+                new Reply.Machine(
+                    "st\"ock",
+                    1,
+                    List.of(1, 2),
+                    List.of("n2"),
+                    new Reply.MachineUse(90, 8, 1_500_000_000, 7, 6, 2))),
             new Reply.Surroundings(
                 1_800_000_000_000L,
                 1_700_000_000_000L,

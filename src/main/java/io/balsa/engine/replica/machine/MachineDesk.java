@@ -352,13 +352,14 @@ public final class MachineDesk implements ReplicaPart {
   }
 
   private Reply.Machine describe(String name) {
-    ServedMachine machine = served(name);
     return new Reply.Machine(
         name,
         versions.active(name),
         state.options().machines.versions(name),
         versions.waitingFor(name),
-        machine.usage().report(machine.stuckThreads()));
+        active().contains(name)
+            ? served(name).usage().report(served(name).stuckThreads())
+            : Reply.MachineUse.NONE);
   }
 
   /** How many requests of this member's clients wait for an outcome. */

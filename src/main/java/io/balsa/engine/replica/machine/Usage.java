@@ -64,11 +64,11 @@ final class Usage {
   }
 
   Reply.MachineUse report(int stuckThreads) {
-    int due = count(keys.dueBy(state.clockMillis()));
+    long due = count(keys.dueBy(state.clockMillis()));
     return new Reply.MachineUse(commands, refusals, runNanos, due, count(parked), stuckThreads);
   }
 
-  private int count(KeyRange timers) {
-    return PinnedReader.first(state.store(), timers, Reply.MachineUse.TIMERS_MAX).size();
+  private long count(KeyRange timers) {
+    return PinnedReader.count(state.store(), timers);
   }
 }

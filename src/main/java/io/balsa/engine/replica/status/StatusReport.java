@@ -139,6 +139,7 @@ public final class StatusReport {
             state.counts().leasesExpired,
             state.counts().snapshotsTaken,
             state.counts().snapshotsInstalled),
+        machines.list().machines(),
         state.surroundings(),
         warnings,
         view.trouble(),
