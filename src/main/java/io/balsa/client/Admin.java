@@ -59,7 +59,10 @@ public interface Admin {
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<MemberStatus> status();
 
-  /** The state machines that are installed on the member that answers, by name. Needs a quorum. */
+  /**
+   * The state machines that are active, or installed on the member that answers, by name. Needs a
+   * quorum. Their counts of commands and timers are in the JSON of the {@link #status}.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<List<MachineInfo>> machines();
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Writes the answer to each {@link RequestKind}. A document is a list of pieces. */
@@ -190,19 +191,32 @@ public final class ReplyJson {
   }
 
   static List<Consumer<JsonWriter>> machines(Reply reply) {
-    return one(
-        json -> {
-          json.array("machines");
-          for (Reply.Machine machine : ((Reply.Machines) reply).machines()) {
-            json.object();
-            json.text("name", machine.name());
-            json.number("version", machine.version());
-            json.value("installed", machine.installed());
-            texts(json, "waitingFor", machine.waitingFor());
-            json.endObject();
-          }
-          json.endArray();
-        });
+    return one(json -> machines(json, ((Reply.Machines) reply).machines()));
+  }
+
+  /** The field {@code machines}, of the list and of the status. */
+  static void machines(JsonWriter json, List<Reply.Machine> machines) {
+    json.array("machines");
+    for (Reply.Machine machine : machines) {
+      Reply.MachineUse use = machine.use();
+      json.object();
+      json.text("name", machine.name());
+      json.number("version", machine.version());
+      json.value("installed", machine.installed());
+      texts(json, "waitingFor", machine.waitingFor());
+      json.number("commands", use.commands());
+      json.number("refusals", use.refusals());
+      json.number("runMicros", TimeUnit.NANOSECONDS.toMicros(use.runNanos()));
+      json.number("dueTimers", use.dueTimers());
+      json.number("parkedTimers", use.parkedTimers());
+      json.number("stuckThreads", use.stuckThreads());
+      json.endObject();
+    }
+    json.endArray();
+  }
+
+  static List<Consumer<JsonWriter>> revision(Reply reply) {
+    return one(json -> json.number("revision", ((Reply.Done) reply).revision()));
   }
 
   static List<Consumer<JsonWriter>> members(Reply reply) {

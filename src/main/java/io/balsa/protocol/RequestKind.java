@@ -32,6 +32,8 @@ public enum RequestKind {
   COMMAND("command", "POST", "/v1/machines/{machine}/commands", Body.ENCODED),
   QUERY("query", "POST", "/v1/machines/{machine}/queries", Body.ENCODED),
   MACHINES("machines", "GET", "/v1/machines", Body.NONE),
+  TIMER_RETRY("timerRetry", "POST", "/v1/machines/{machine}/parked/retry", Body.NONE),
+  TIMER_DROP("timerDrop", "DELETE", "/v1/machines/{machine}/parked", Body.NONE),
   MACHINE_REMOVE(null, "DELETE", "/v1/machines/{machine}", Body.NONE),
   MEMBERS(null, "GET", "/v1/members", Body.NONE),
   MEMBER_ADD(null, "POST", "/v1/members", Body.DOCUMENT),

@@ -118,6 +118,11 @@ public final class Requests {
       case WHO_AM_I -> new Asked(new Request.WhoAmI(), ReplyJson::identity);
       case COMMAND, QUERY -> machineCall(kind, fields, once, limits);
       case MACHINES -> new Asked(new Request.MachineList(), ReplyJson::machines);
+      case TIMER_RETRY, TIMER_DROP ->
+          new Asked(
+              new Request.MachineUnpark(
+                  machine(fields), timer(fields), kind == RequestKind.TIMER_RETRY),
+              ReplyJson::revision);
       case MACHINE_REMOVE ->
           new Asked(new Request.MachineRemove(machine(fields)), ReplyJson::deleted);
       case MEMBERS -> new Asked(new Request.MemberList(), ReplyJson::members);
@@ -166,6 +171,10 @@ public final class Requests {
   /** Reads the name of a machine. */
   public static String machine(Fields fields) {
     return name(fields.text("machine"), "machine");
+  }
+
+  private static Bytes timer(Fields fields) {
+    return Keys.key(Bytes.utf8(fields.text("timer")), "timer");
   }
 
   private static Asked change(Command command, Function<Reply, List<Consumer<JsonWriter>>> answer) {

@@ -64,6 +64,7 @@ public final class StatusJson {
     json.endObject();
     json.number("watches", status.counters().watches());
     json.number("requestsFailed", status.counters().requestsFailed());
+    ReplyJson.machines(json, status.machines());
     surroundings(json, status.surroundings());
     json.array("warnings");
     for (Reply.Warning warning : status.warnings()) {

@@ -238,6 +238,34 @@ class LivePageTest {
     member.send("DELETE", "/v1/kv?prefix=" + NodeListing.PREFIX, new byte[0]);
   }
 
+  /** This cluster has no machine, so one is added to the statuses on their way into the page. */
+  @Test
+  void showsMachinesOnlyIfThereAreAny() {
+    browser.resize(390, 800);
+    browser.go(cluster.members().get(0).endpoint().base().toString());
+    browser.await("Memory budget");
+    assertThat(browser.text()).doesNotContain("State machines");
+
+    browser.script(
+        """
+    const real = fetch;
+    window.fetch = async (path, options) => {
+      const answer = await real(path, options);
+      if (!path.startsWith("/v1/status")) return answer;
+      const status = await answer.json();
+      const commands = status.self.id === status.leader?.id ? 1200 : 5;
+      status.machines = [{ name: arguments[0], version: 2, commands, refusals: 3, dueTimers: 4, parkedTimers: 1 }];
+      return Response.json(status);
+    };
+    """,
+        MARKUP);
+
+    browser.await("Commands and refusals since the start of " + cluster.leader().name());
+    assertThat(browser.texts("[aria-label='State machines'] td"))
+        .containsExactly(MARKUP, "2", "1,200", "3", "4", "1");
+    assertFitsTheScreen();
+  }
+
   @Test
   void showsWhoHoldsALockOnAnyScreen() {
     ClientPort member = cluster.members().get(0).endpoint();

@@ -174,6 +174,8 @@ class StrangersTest {
           Map.entry("lockWait", "{\"key\":\"x/1\",\"createRevision\":1}"),
           Map.entry("command", "{\"machine\":\"x\",\"command\":1}"),
           Map.entry("query", "{\"machine\":\"x\",\"query\":1}"),
+          Map.entry("timerRetry", "{\"machine\":\"x\",\"timer\":\"t\"}"),
+          Map.entry("timerDrop", "{\"machine\":\"x\",\"timer\":\"t\"}"),
           Map.entry("open", "{\"address\":\"events\"}"),
           Map.entry("close", "{\"watch\":\"none\"}"));
 
@@ -252,7 +254,7 @@ class StrangersTest {
     List<Way> ways = new ArrayList<>();
     for (String template : HttpPaths.TEMPLATES) {
       String path = template.replace("{id}", "4d").replaceAll("\\{.*?}", "x");
-      String uri = template.equals("/v1/kv") ? path + "?prefix=y" : path;
+      String uri = path + query(template);
       // Every resource names its methods to whoever asks for another.
       for (String method : await(allowed(path)).split(", ")) {
         String what = method + " " + template;
@@ -261,6 +263,13 @@ class StrangersTest {
       }
     }
     return ways;
+  }
+
+  private static String query(String template) {
+    if (template.contains("/parked")) {
+      return "?timer=t";
+    }
+    return template.equals("/v1/kv") ? "?prefix=y" : "";
   }
 
   private Future<String> allowed(String path) {

@@ -73,7 +73,9 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.route(POST, Route.COMMANDS, exchange -> machine.call(exchange, RequestKind.COMMAND));
     router.route(POST, Route.QUERIES, exchange -> machine.call(exchange, RequestKind.QUERY));
     router.get(Route.MACHINES, document(RequestKind.MACHINES));
-    router.route(DELETE, Route.MACHINE, machine::remove);
+    router.route(DELETE, Route.MACHINE, machine.document(RequestKind.MACHINE_REMOVE));
+    router.route(DELETE, Route.PARKED, machine.document(RequestKind.TIMER_DROP));
+    router.route(POST, Route.PARKED_RETRY, machine.document(RequestKind.TIMER_RETRY));
   }
 
   private void routeMembers() {

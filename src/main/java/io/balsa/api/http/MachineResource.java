@@ -7,6 +7,7 @@ import io.balsa.protocol.JsonResult;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Consumer;
 
 /**
  * One machine: {@code /v1/machines/{machine}}. A command or query is the request's body as it is,
@@ -57,7 +58,8 @@ final class MachineResource {
         Buffer.buffer(result.toArray()));
   }
 
-  void remove(Exchange exchange) {
-    documents.serve(exchange, RequestKind.MACHINE_REMOVE, query(exchange));
+  /** Serves a request without a body, whose answer is a JSON document. */
+  Consumer<Exchange> document(RequestKind kind) {
+    return exchange -> documents.serve(exchange, kind, query(exchange));
   }
 }

@@ -5,6 +5,8 @@ import io.balsa.engine.request.Reply.Agreement;
 import io.balsa.engine.request.Reply.Certificate;
 import io.balsa.engine.request.Reply.Counters;
 import io.balsa.engine.request.Reply.Link;
+import io.balsa.engine.request.Reply.Machine;
+import io.balsa.engine.request.Reply.MachineUse;
 import io.balsa.engine.request.Reply.MemberStatus;
 import io.balsa.engine.request.Reply.Memory;
 import io.balsa.engine.request.Reply.Progress;
@@ -19,6 +21,7 @@ import io.balsa.protocol.HexId;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -27,6 +30,7 @@ import java.util.function.ToLongFunction;
  * under both names.
  */
 final class MemberMetrics {
+  private static final double NANOS_PER_SECOND = 1e9;
   private static final double MICROS_PER_SECOND = 1e6;
   private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -49,6 +53,7 @@ final class MemberMetrics {
       page.memory(status.memory());
       page.wal(status.wal());
       page.counters(status.counters());
+      page.machines(status.machines());
       page.surroundings(status);
     }
     options.moreMetrics().accept(page.metrics);
@@ -277,6 +282,39 @@ final class MemberMetrics {
         "balsa_snapshots_installed_total",
         "Snapshots received from a leader",
         counters.snapshotsInstalled());
+  }
+
+  private void machines(List<Machine> machines) {
+    metrics.counter(
+        "balsa_machine_commands_total",
+        "Commands and timers of the machine that this member has applied",
+        samples(machines, MachineUse::commands));
+    metrics.counter(
+        "balsa_machine_refusals_total",
+        "Applied commands that were refused, and timers that were parked",
+        samples(machines, MachineUse::refusals));
+    metrics.counter(
+        "balsa_machine_run_seconds_total",
+        "Time in the machine's code on this member, including queries",
+        samples(machines, use -> use.runNanos() / NANOS_PER_SECOND));
+    metrics.gauge(
+        "balsa_machine_timers_due",
+        "Timers that are due and have not fired yet",
+        samples(machines, MachineUse::dueTimers));
+    metrics.gauge(
+        "balsa_machine_timers_parked",
+        "Timers that have failed, and wait to be retried or dropped",
+        samples(machines, MachineUse::parkedTimers));
+    metrics.gauge(
+        "balsa_machine_threads_stuck",
+        "Threads of this member that still run the machine's code after its deadline",
+        samples(machines, MachineUse::stuckThreads));
+  }
+
+  private static List<Sample> samples(List<Machine> machines, ToDoubleFunction<MachineUse> value) {
+    return machines.stream()
+        .map(machine -> Sample.of(value.applyAsDouble(machine.use()), "machine", machine.name()))
+        .toList();
   }
 
   /** All warnings that a member can give are there, so that an alert on one has a series. */

@@ -26,6 +26,8 @@ enum Route {
   QUERIES(RequestKind.QUERY),
   MACHINES(RequestKind.MACHINES),
   MACHINE(RequestKind.MACHINE_REMOVE),
+  PARKED(RequestKind.TIMER_DROP),
+  PARKED_RETRY(RequestKind.TIMER_RETRY),
   MEMBERS(RequestKind.MEMBERS),
   MEMBER(RequestKind.MEMBER_REMOVE),
   MEMBER_PROMOTE(RequestKind.MEMBER_PROMOTE),
@@ -87,7 +89,7 @@ enum Route {
     return switch (this) {
       case KEY, KEYS, TXN, COMPACT, LEASES, LEASE, LEASE_KEEPALIVE, WHO_AM_I -> true;
       case BATCH, LOCK_WAIT, MEMBERS, MEMBER, MEMBER_PROMOTE, LEADER -> true;
-      case COMMANDS, QUERIES, MACHINES, MACHINE -> true;
+      case COMMANDS, QUERIES, MACHINES, MACHINE, PARKED, PARKED_RETRY -> true;
       case LIVEZ, LIVEZ_CHECK, READYZ, READYZ_CHECK, HEALTH -> false;
       case WATCH, LOGGERS, LOGGER, STATUS, HISTORY, METRICS, VERSION -> false;
       case PAGE, PAGE_FILE, NONE -> false;
@@ -108,7 +110,7 @@ enum Route {
           router.routeWithRegex("(?s)" + template.replace("{key}", ".*")).useNormalizedPath(false);
       case KEYS -> router.route(template).useNormalizedPath(false);
       // Likewise a name, which may be ".." or come as UTF-8 without escapes.
-      case COMMANDS, QUERIES, MACHINE ->
+      case COMMANDS, QUERIES, MACHINE, PARKED, PARKED_RETRY ->
           router.routeWithRegex(template.replace("{machine}", "[^/]+")).useNormalizedPath(false);
       default -> router.route(template.replace("{id}", ":id"));
     };

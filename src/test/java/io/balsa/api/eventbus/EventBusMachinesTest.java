@@ -1,8 +1,11 @@
 package io.balsa.api.eventbus;
 
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.examples.Stock;
+import io.balsa.kit.Alarms;
 import io.balsa.kit.Echo;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -42,6 +45,7 @@ class EventBusMachinesTest {
         vertx,
         TestMember.small(directory)
             .addMachine(new Stock())
+            .addMachine(new Alarms("alarms"))
             .addMachine(new Echo("echo"))
             .addMachine(new Binary()));
     bus = new RawBus(vertx);
@@ -85,6 +89,27 @@ class EventBusMachinesTest {
         .containsEntry("resultBase64", "MQ==");
     assertThat(bus.kv("command", json("{'machine':'binary','command':1}")).getMap())
         .containsEntry("resultBase64", "/w==");
+  }
+
+  @Test
+  void retriesAndDropsAParkedTimer() throws Exception {
+    JsonObject timer = json("{'machine':'alarms','timer':'a/b'}");
+    bus.kv("command", json("{'machine':'alarms','command':'a/b'}"));
+    until("it is parked", () -> alarms().getInteger("parkedTimers") == 1);
+
+    assertThat(bus.kv("timerRetry", timer).fieldNames()).containsExactly("revision");
+    until("it has failed again", () -> alarms().getInteger("refusals") == 2);
+    bus.kv("timerDrop", timer);
+
+    assertThat(alarms().getMap()).containsEntry("parkedTimers", 0L).containsEntry("dueTimers", 0L);
+    assertThat(bus.refused("timerDrop", timer))
+        .isEqualTo(new RawBus.Failure(404, "key-not-found", "no timer a/b is parked", "refused"));
+  }
+
+  private static JsonObject alarms() {
+    return await(bus.request("balsa.kv", "machines", new JsonObject()))
+        .getJsonArray("machines")
+        .getJsonObject(0);
   }
 
   @Test

@@ -1,9 +1,11 @@
 package io.balsa.api.http;
 
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.examples.Stock;
 import io.balsa.examples.Tally;
+import io.balsa.kit.Alarms;
 import io.balsa.kit.Echo;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
@@ -37,6 +39,7 @@ class MachineResourceTest {
             TestMember.small(directory)
                 .addMachine(new Tally())
                 .addMachine(new Stock())
+                .addMachine(new Alarms("alarms"))
                 .addMachine(new Echo("écho")));
   }
 
@@ -140,7 +143,36 @@ class MachineResourceTest {
     post("/v1/machines/tally/queries", "0"); // Waits until it is active.
 
     assertThat(Http.get(member.port(), "/v1/machines").body())
-        .contains("{\"name\":\"tally\",\"version\":1,\"installed\":[1],\"waitingFor\":[]}");
+        .contains(
+            "{\"name\":\"tally\",\"version\":1,\"installed\":[1],\"waitingFor\":[],\"commands\":");
+  }
+
+  @Test
+  void countsRetriesAndDropsParkedTimers() {
+    String path = "/v1/machines/alarms/";
+    post(path + "commands", "\"a/b c\"");
+    post(path + "commands", "\"other\"");
+    until("both are parked", () -> metrics().contains("timers_parked{machine=\"alarms\"} 2.0"));
+    assertThat(metrics())
+        .contains(
+            "\nbalsa_machine_commands_total{machine=\"alarms\"} 4.0\n",
+            "\nbalsa_machine_refusals_total{machine=\"alarms\"} 2.0\n",
+            "\nbalsa_machine_timers_due{machine=\"alarms\"} 0.0\n",
+            "\nbalsa_machine_threads_stuck{machine=\"alarms\"} 0.0\n")
+        .containsPattern("\nbalsa_machine_run_seconds_total\\{machine=\"alarms\"} (?!0.0\n)");
+    post(path + "commands", "\"repair\"");
+
+    String drop = member.url() + path + "parked?timer=other";
+    assertThat(Http.send("DELETE", drop, "").body()).matches("\\{\"revision\":\\d+}");
+    assertThat(Http.send("DELETE", drop, "").body()).contains("key-not-found");
+    assertThat(post(path + "parked/retry?timer=a/b%20c", "").statusCode()).isEqualTo(200);
+
+    until("it rings", () -> post(path + "queries", "\"\"").body().equals("\"[rung/a/b c]\""));
+    assertThat(metrics()).contains("timers_parked{machine=\"alarms\"} 0.0");
+  }
+
+  private static String metrics() {
+    return Http.get(member.port(), "/metrics").body();
   }
 
   @ParameterizedTest
@@ -157,6 +189,9 @@ class MachineResourceTest {
           a%2Fb/queries        | 1           | 400 | machine: found 'a/b'
           %FF/commands         | 1           | 400 | machine: not UTF-8
           tally/commands?sum=1 | 1           | 400 | unknown parameter 'sum'
+          tally/parked/retry   | ``          | 400 | timer: missing
+          tally/parked/retry?timer=  | ``    | 400 | timer: 0 bytes
+          tally/parked/retry?timer=t | ``    | 404 | no timer t is parked
           tally                | 1           | 405 | expected one of DELETE
           """)
   void refusesBadInputWithTheReason(String path, String body, int status, String detail)

@@ -14,13 +14,14 @@ export function show({ view, signal, report }) {
   const advice = element("ul", { class: "card findings", "aria-label": "Findings" });
   const figures = element("dl", { class: "card figures" });
   const members = element("div", { class: "card" });
+  const machines = element("div", { class: "card", hidden: true });
   const chartsTitle = element("h2", {}, "The last ten minutes");
   const memory = element("div", { class: "card" });
   const charts = new Charts(signal);
   const changes = new Changes();
   let last = null; // The newest answer, and its date.
   charts.view.append(element("div", { class: "card" }, element("h2", {}, "Elections and changes"), changes.view));
-  view.append(title, about, advice, figures, members, nodesCard(signal), chartsTitle, charts.view, memory);
+  view.append(title, about, advice, figures, members, machines, nodesCard(signal), chartsTitle, charts.view, memory);
 
   repeat(POLL_MILLIS, signal, async () => {
     try {
@@ -46,8 +47,19 @@ export function show({ view, signal, report }) {
     showFindings(findings(cluster));
     figures.replaceChildren(...totals(cluster));
     members.replaceChildren(element("h2", {}, "Members"), memberTable(cluster));
+    showMachines(cluster);
     chartsTitle.textContent = `The last ten minutes on ${own.self.name}, which serves this page`;
     memory.replaceChildren(element("h2", {}, "Memory budget"), memoryTable(all));
+  }
+
+  /** Counts begin at a member's start, so they come from one member. Earlier releases report none. */
+  function showMachines({ leader, reports }) {
+    const source = [leader?.status, ...reports].find((status) => status?.machines?.length > 0);
+    machines.hidden = !source;
+    if (source) {
+      machines.replaceChildren(element("h2", {}, "State machines"), machineTable(source.machines),
+        element("p", { class: "quiet" }, `Commands and refusals since the start of ${source.self.name}.`));
+    }
   }
 
   /** Takes the figures away: old ones would show a healthy cluster. */
@@ -55,6 +67,7 @@ export function show({ view, signal, report }) {
     const isSilent = problem.kind === NO_ANSWER;
     headline([isSilent ? `${last?.cluster.own.self.name ?? "This member"} does not respond` : "The cluster's state is unknown"]);
     [about, figures, members, memory].forEach((each) => each.replaceChildren());
+    machines.hidden = true;
     showFindings(isSilent && last ? [silence(last)] : []);
     report(isSilent && last ? null : problem);
   }
@@ -122,6 +135,18 @@ function memberTable(cluster) {
       element("code", {}, member.clientUrls.join(" ") || "–"),
     ];
   }));
+}
+
+function machineTable(machines) {
+  const titles = ["Name", "Version", "Commands", "Refusals", "Due timers", "Parked timers"];
+  return table("State machines", titles, machines.map((machine) => [
+    element("strong", { class: "name" }, machine.name),
+    machine.version || "inactive",
+    machine.commands,
+    machine.refusals,
+    machine.dueTimers,
+    machine.parkedTimers,
+  ]));
 }
 
 /** Null if it is not known; a member reports 0 in its first second. */
