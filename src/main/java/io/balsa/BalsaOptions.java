@@ -45,6 +45,7 @@ public class BalsaOptions {
           "heartbeatIntervalMillis", Flag.HEARTBEAT_INTERVAL,
           "electionTimeoutMillis", Flag.ELECTION_TIMEOUT,
           "requestTimeoutMillis", Flag.REQUEST_TIMEOUT,
+          "machineTimeoutMillis", Flag.MACHINE_TIMEOUT,
           "watchProgressNotifyIntervalMillis", Flag.WATCH_PROGRESS_NOTIFY_INTERVAL,
           "warningUnaryRequestDurationMillis", Flag.WARNING_UNARY_REQUEST_DURATION);
 
@@ -401,8 +402,16 @@ public class BalsaOptions {
   }
 
   /**
-   * The ids of machine commands to refuse without running them, because they never return. Must be
-   * the same on all members.
+   * How long a state machine's command, timer or query may run before it is refused. Keep it below
+   * the {@linkplain #setRequestTimeoutMillis request timeout}, so that the caller gets the refusal.
+   */
+  public BalsaOptions setMachineTimeoutMillis(long machineTimeoutMillis) {
+    return put(Flag.MACHINE_TIMEOUT, machineTimeoutMillis);
+  }
+
+  /**
+   * The ids of machine commands to refuse without running them, because they never return. Only for
+   * logs of release 0.3.0 (cluster version 3). Must be the same on all members.
    */
   public BalsaOptions setSkipCommands(List<String> skipCommands) {
     return put(Flag.SKIP_COMMANDS, skipCommands);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -34,6 +35,8 @@ import picocli.CommandLine.Spec;
     })
 final class DevCommand implements Callable<Integer> {
   private static final int MEMBERS = 3;
+  private static final List<Flag> MACHINE_FLAGS =
+      Stream.concat(MachineSettings.FLAGS.stream(), Stream.of(Flag.MACHINE_TIMEOUT)).toList();
   private static final int PORT_MAX = 65_534; // The next port is for peers.
   private static final String URL = "http://127.0.0.1:";
 
@@ -66,7 +69,7 @@ final class DevCommand implements Callable<Integer> {
 
   static CommandSpec spec(Map<String, String> environment) {
     CommandSpec spec = CommandSpec.forAnnotatedObject(new DevCommand(environment));
-    FlagOptions.add(spec, MachineSettings.FLAGS);
+    FlagOptions.add(spec, MACHINE_FLAGS);
     return spec;
   }
 
@@ -123,8 +126,7 @@ final class DevCommand implements Callable<Integer> {
                   Map.of())
               .with(Flag.LOG_LEVEL, logLevel)
               .sharingHeap(MEMBERS);
-      MachineSettings.FLAGS.forEach(
-          flag -> settings.given(flag).ifPresent(given -> own.with(flag, given)));
+      MACHINE_FLAGS.forEach(flag -> settings.given(flag).ifPresent(given -> own.with(flag, given)));
       members.add(MemberConfig.of(own));
     }
     Launch.run(

@@ -186,11 +186,16 @@ public enum Flag {
       "The application's state machines: public classes that implement io.balsa.machine.Machine and have a constructor without arguments"),
   /** {@link MemberConfig#machines}. */
   MACHINE_CLASS_PATH(null, "PATH,...", "Jars and directories with the machines' classes"),
+  /** {@link MemberConfig.Timing#machineMillis}. */
+  MACHINE_TIMEOUT(
+      "5s",
+      "DURATION",
+      "How long a state machine's command, timer or query may run before it is refused. Keep it below --request-timeout"),
   /** {@link MemberConfig#machines}. */
   SKIP_COMMANDS(
       null,
       "ID,...",
-      "Machine commands to refuse without running them, because they never return. Must be the same on all members"),
+      "Machine commands to refuse without running them, because they never return. Only for logs of release 0.3.0 (cluster version 3). Must be the same on all members"),
   /** {@link ProcessConfig#logLevel}. */
   LOG_LEVEL("info", "LEVEL", "Minimum log level: debug, info, warn or error"),
   /** {@link ProcessConfig#logFormat}. */

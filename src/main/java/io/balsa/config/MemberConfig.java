@@ -103,13 +103,15 @@ public record MemberConfig(
    * @param watchProgressMillis how long a watch of etcd's API is quiet before its client is told
    *     the revision
    * @param slowRequestMillis requests that take longer are logged; 0 for none
+   * @param machineMillis a machine's command, timer or query that runs longer is refused
    */
   public record Timing(
       long heartbeatMillis,
       long electionMillis,
       long requestMillis,
       long watchProgressMillis,
-      long slowRequestMillis) {}
+      long slowRequestMillis,
+      long machineMillis) {}
 
   /** Limits on sizes and counts. */
   public record Limits(
@@ -412,7 +414,8 @@ public record MemberConfig(
             WATCH_PROGRESS_MILLIS_MIN,
             unlessZero(settings, Flag.WATCH_PROGRESS_NOTIFY_INTERVAL)
                 .millis(Duration.ofMillis(1), WATCH_PROGRESS_MAX)),
-        settings.get(Flag.WARNING_UNARY_REQUEST_DURATION).millis(Duration.ZERO, SLOW_REQUEST_MAX));
+        settings.get(Flag.WARNING_UNARY_REQUEST_DURATION).millis(Duration.ZERO, SLOW_REQUEST_MAX),
+        settings.get(Flag.MACHINE_TIMEOUT).millis(REQUEST_TIMEOUT_MIN, REQUEST_TIMEOUT_MAX));
   }
 
   private static Limits limits(Settings settings) throws BadSettingException {

@@ -154,6 +154,12 @@ public final class ReplicaOptions {
     return this;
   }
 
+  /** Sets how long a machine's command, timer or query may run. */
+  public ReplicaOptions withMachineTimeoutMillis(long millis) {
+    machineTimeoutMillis = millis;
+    return this;
+  }
+
   /** Sets the memory that the member may use. */
   public ReplicaOptions withBudget(MemoryBudget budget) {
     this.budget = budget;

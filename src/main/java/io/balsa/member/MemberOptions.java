@@ -79,6 +79,7 @@ record MemberOptions(MemberConfig config, Identity identity) {
             config.autoCompaction())
         .withBudget(config.budget())
         .withMachines(config.machines())
+        .withMachineTimeoutMillis(config.timing().machineMillis())
         .withPromotion(
             config.hazelcast().isPresent(),
             config.votersMax() == Integer.MAX_VALUE ? 0 : config.votersMax(),

@@ -33,7 +33,7 @@ final class BalsaProperties {
           trusted-ca-file client-cert-auth peer-cert-file peer-key-file peer-trusted-ca-file
           peer-client-cert-auth peer-cert-allowed-cn peer-cert-allowed-hostname cors
           host-whitelist page-writes event-bus auth-token machines machine-class-path
-          skip-commands
+          machine-timeout skip-commands
           """
               .split("\\s+"));
 

@@ -67,7 +67,7 @@ class MemberConfigTest {
         .extracting(MemberInfo::name, MemberInfo::peerUrls)
         .containsExactly(tuple("default", List.of("http://127.0.0.1:2380")));
     assertThat(config.isNew()).isTrue();
-    assertThat(config.timing()).isEqualTo(new Timing(100, 1_000, 7_000, 600_000, 300));
+    assertThat(config.timing()).isEqualTo(new Timing(100, 1_000, 7_000, 600_000, 300, 5_000));
     assertThat(config.limits())
         .isEqualTo(
             new Limits(100_000, 2_147_483_648L, 1_572_864, 128, 268_435_456L, 4_294_967_295L));
@@ -117,6 +117,7 @@ class MemberConfigTest {
             "heartbeat-interval", "20ms",
             "election-timeout", "0.1s",
             "request-timeout", "1m30s",
+            "machine-timeout", "250ms",
             "snapshot-count", "7",
             "quota-backend-bytes", "8GiB",
             "max-request-bytes", "1 MiB",
@@ -148,7 +149,7 @@ class MemberConfigTest {
         .extracting(MemberInfo::name)
         .containsExactly("n1", "n2", "n3");
     assertThat(config.isNew()).isFalse();
-    assertThat(config.timing()).isEqualTo(new Timing(20, 100, 90_000, 5_000, 1_500));
+    assertThat(config.timing()).isEqualTo(new Timing(20, 100, 90_000, 5_000, 1_500, 250));
     assertThat(config.limits())
         .isEqualTo(new Limits(7, 8_589_934_592L, 1_048_576, 1, 65_536L, 100));
     assertThat(config.autoCompaction())
@@ -385,6 +386,7 @@ class MemberConfigTest {
         bad("machines", "must name machines, but", "no.Such", "java.lang.String"),
         bad("machines", "separated by commas", ",", "a.B,,c.D"),
         bad("machine-class-path", "cannot be read", "/no/such.jar"),
+        bad("machine-timeout", "must be a duration", "", "0", "11m", "soon"),
         bad("skip-commands", "16 hexadecimal digits", "7", "0123456789abcdeg", "0123456789abcdef0"),
         bad("auth-token", "must be simple, or jwt with", "", "jwt", "simple,ttl=5m"),
         bad("auth-token", "sign-method is one of", "jwt,sign-method=none,pub-key=/etc/passwd"),
