@@ -71,6 +71,10 @@ tests:
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="machine-stuck"}
         values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="machine-missing"}
+        values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="timers-parked"}
+        values: 0x80
       - series: balsa_proposals_pending{job="balsa",instance="n1"}
         values: 300x80
       - series: balsa_proposals_failed_total{job="balsa",instance="n1"}
@@ -175,6 +179,12 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaMachineStuck
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaMachineMissing
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaTimersParked
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaProposalsPending
@@ -368,6 +378,12 @@ tests:
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n2",warning="machine-stuck"}
         values: 0x3 1x1 0x5 1x60
+      - series: balsa_warning{job="balsa",instance="n2",warning="machine-missing"}
+        values: 0x3 1x1 0x5 1x60
+      - series: balsa_warning{job="balsa",instance="n2",warning="timers-parked"}
+        values: 0x3 1x1 0x5 1x60
+      - series: balsa_warning{job="balsa",instance="n3",warning="timers-parked"}
+        values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n2",warning="clocks-apart"}
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n3",warning="clocks-apart"}
@@ -475,12 +491,32 @@ tests:
       - eval_time: 10m
         alertname: BalsaMachineStuck
         exp_alerts:
-          - exp_labels: {severity: critical, job: balsa, instance: n2, warning: machine-stuck}
+          - exp_labels: {severity: warning, job: balsa, instance: n2, warning: machine-stuck}
             exp_annotations:
-              summary: a state machine's command or query does not return on n2
+              summary: a state machine's code does not return on n2
               description: >-
-                A command blocks all writes on that member, a query all its queries. "balsa doctor"
-                names it and prints the steps.
+                It was refused, but keeps a thread. At cluster version 3 a command blocks all writes
+                instead. "balsa doctor" prints the steps.
+      - eval_time: 2m
+        alertname: BalsaMachineMissing
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: BalsaMachineMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: n2, warning: machine-missing}
+            exp_annotations:
+              summary: n2 lacks the code of an active state machine
+              description: It cannot run the machine's commands or queries. Install the machine, or remove it.
+      - eval_time: 2m
+        alertname: BalsaTimersParked
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: BalsaTimersParked
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa}
+            exp_annotations:
+              summary: a state machine has timers that failed
+              description: They wait to be retried or dropped. "balsa machine parked" shows the reasons.
       - eval_time: 2m
         alertname: BalsaClocksApart
         exp_alerts: []

@@ -218,12 +218,29 @@ groups:
         expr: balsa_warning{warning="machine-stuck"} == 1
         for: 1m
         labels:
-          severity: critical
+          severity: warning
         annotations:
-          summary: "a state machine's command or query does not return on {{ $labels.instance }}"
+          summary: "a state machine's code does not return on {{ $labels.instance }}"
           description: >-
-            A command blocks all writes on that member, a query all its queries. "balsa doctor" names it
-            and prints the steps.
+            It was refused, but keeps a thread. At cluster version 3 a command blocks all writes instead.
+            "balsa doctor" prints the steps.
+      - alert: BalsaMachineMissing
+        expr: balsa_warning{warning="machine-missing"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} lacks the code of an active state machine"
+          description: It cannot run the machine's commands or queries. Install the machine, or remove it.
+      - alert: BalsaTimersParked
+        # Every member reports the same timers.
+        expr: max by (job) (balsa_warning{warning="timers-parked"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: a state machine has timers that failed
+          description: They wait to be retried or dropped. "balsa machine parked" shows the reasons.
       - alert: BalsaProposalsPending
         expr: min_over_time(balsa_proposals_pending[2m]) > 1000
         labels:

@@ -82,8 +82,17 @@ public record Commands(String balsa, String url, List<String> access) {
     return Step.run(balsa + " recover " + (dataDir.isEmpty() ? "DATA-DIR" : word(dataDir)));
   }
 
+  /** A subcommand of {@code balsa machine}, with its options. */
+  Step machine(String command, String name) {
+    return client("machine " + command, name);
+  }
+
   private Step member(String command, String name, String... more) {
-    List<String> words = new ArrayList<>(List.of(balsa, "member", command, "--endpoints"));
+    return client("member " + command, name, more);
+  }
+
+  private Step client(String command, String name, String... more) {
+    List<String> words = new ArrayList<>(List.of(balsa, command, "--endpoints"));
     Stream.concat(Stream.of(url), access.stream()).map(Commands::word).forEach(words::add);
     if (name.startsWith("-")) {
       words.add("--"); // No option follows.

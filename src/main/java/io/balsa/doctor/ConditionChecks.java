@@ -44,12 +44,12 @@ final class ConditionChecks {
       }
     }
     return warned.entrySet().stream()
-        .flatMap(each -> warning(facts, each.getKey(), each.getValue()).stream())
+        .flatMap(each -> warning(facts, commands, each.getKey(), each.getValue()).stream())
         .toList();
   }
 
   private static Optional<Finding> warning(
-      ClusterFacts facts, Warning warning, List<Report> members) {
+      ClusterFacts facts, Commands commands, Warning warning, List<Report> members) {
     String names = members.stream().map(Report::name).collect(Collectors.joining(" and "));
     Severity failed = 2 * members.size() > facts.members().size() ? CRITICAL : WARNING;
     return switch (warning.name()) {
@@ -79,6 +79,8 @@ final class ConditionChecks {
       case "heap-small" -> finding(NOTICE, warning, names, MORE_HEAP);
       case "diverged" -> Optional.empty(); // DivergenceCheck has the steps.
       case MachineChecks.NAME -> Optional.empty();
+      case "machine-missing" -> Optional.of(MachineChecks.missing(warning, names));
+      case "timers-parked" -> Optional.of(MachineChecks.parked(warning, commands));
       case "fsync-slow" ->
           finding(
               NOTICE, warning, names, "Use a faster or less busy disk for " + dataDirs(members));

@@ -42,7 +42,10 @@ final class DivergenceCheck {
     return findings;
   }
 
-  /** Adds the state machines that one of these members suspects: they would diverge again. */
+  /**
+   * Adds the state machines that one of these members suspects: they would diverge again. Only
+   * release 0.3.0 names suspects, so the cluster version is 3, at which every member runs commands.
+   */
   private static Finding withCause(Finding finding, Stream<Report> reports) {
     Optional<String> cause = reports.flatMap(report -> suspects(report).stream()).findFirst();
     if (cause.isEmpty()) {

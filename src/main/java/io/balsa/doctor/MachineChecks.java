@@ -20,14 +20,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds a state machine's command or query that does not return. A command may be skipped only if
- * no member has finished it, so the advice depends on how far the other members are.
+ * Explains the warnings about state machines.
+ *
+ * <p>At cluster version 3 every member runs each command, and one that does not return blocks it.
+ * It may be skipped only if no member has finished it, so the advice depends on how far the other
+ * members are.
  */
 final class MachineChecks {
   static final String NAME = "machine-stuck";
 
   private static final Pattern COMMAND = Pattern.compile("command (\\p{XDigit}{16}) ");
-  private static final String OWN_ADVICE = ". If it never will";
+  private static final Pattern MACHINES = Pattern.compile("machine ((?:\\S+, )*\\S+) ");
+  private static final String QUERY = "query "; // Only release 0.3.0 waits for a query.
+  private static final String OWN_ADVICE = ". If it never ";
   private static final String LOG_LINE = "\"machine is stuck\"";
   private static final String DANGER =
       "skipping a command that a member has finished makes the members diverge";
@@ -53,7 +58,10 @@ final class MachineChecks {
                 .members()
                 .add(report);
           } else {
-            findings.add(ofQuery(report.name(), text));
+            findings.add(
+                text.startsWith(QUERY)
+                    ? ofQuery(report.name(), text)
+                    : pastDeadline(report.name(), text));
           }
         }
       }
@@ -67,6 +75,58 @@ final class MachineChecks {
   private static String withoutAdvice(String detail) {
     int at = detail.lastIndexOf(OWN_ADVICE);
     return at < 0 ? detail : detail.substring(0, at);
+  }
+
+  private static Finding pastDeadline(String member, String text) {
+    return new Finding(
+        WARNING,
+        CERTAIN,
+        NAME,
+        Text.format(
+            "%s: %s. It was refused and blocks nothing, but at four such threads a leader hands over",
+            member, text),
+        List.of(
+            Step.todo(
+                Text.format(
+                    "Find %s in the log of %s: it shows where the code is", LOG_LINE, member)),
+            Step.todo(
+                "Fix the machine. If it is only slow, raise --machine-timeout, and keep it below --request-timeout"),
+            Step.todo("Restart " + member + " to end the thread, unless it returns")));
+  }
+
+  /** Of the members with these names, which lack the code of an active machine. */
+  static Finding missing(Warning warning, String members) {
+    return new Finding(
+        WARNING,
+        CERTAIN,
+        warning.name(),
+        members + ": " + condition(warning),
+        List.of(
+            Step.todo(
+                Text.format(
+                    "Restart %s with the machine's code: addMachine, or --machines and --machine-class-path. Commands run only on a leader that has it",
+                    members)),
+            Step.todo(
+                "If the machine is no longer used, delete its keys and timers instead: see balsa machine remove")));
+  }
+
+  /** Timers are replicated, so the finding names no member. */
+  static Finding parked(Warning warning, Commands commands) {
+    Matcher found = MACHINES.matcher(warning.detail());
+    List<String> machines =
+        List.of(found.lookingAt() ? found.group(1).split(", ") : new String[] {"NAME"});
+    List<Step> steps = new ArrayList<>();
+    machines.forEach(machine -> steps.add(commands.machine("parked", machine)));
+    steps.add(
+        Step.todo(
+            "Fix the cause, then retry the timers. Discard those that must not run with balsa machine drop"));
+    machines.forEach(machine -> steps.add(commands.machine("retry --all", machine)));
+    return new Finding(WARNING, CERTAIN, warning.name(), condition(warning), steps);
+  }
+
+  /** Without the member's own advice. Names have no spaces. */
+  private static String condition(Warning warning) {
+    return warning.detail().replaceFirst(": (install|see) .*", "");
   }
 
   private static Finding ofQuery(String member, String text) {

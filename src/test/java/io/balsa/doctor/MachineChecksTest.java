@@ -97,6 +97,58 @@ class MachineChecksTest {
   }
 
   @Test
+  void codePastItsDeadlineBlocksNothingAndIsNotSkipped() {
+    String detail =
+        "code of machine tally has passed its deadline and still runs. If it never returns, restart this member";
+    cluster.process("n1").warnings = List.of(new Warning("machine-stuck", detail));
+
+    assertThat(cluster.findings()).hasSize(1);
+    assertThat(cluster.worst())
+        .startsWith(
+            "WARNING machine-stuck: n1: code of machine tally has passed its deadline and still runs. It was refused and blocks nothing");
+    assertThat(String.join("\n", steps(0)))
+        .contains("--machine-timeout", "Restart n1")
+        .doesNotContain("--skip-commands");
+  }
+
+  @Test
+  void aMissingMachineIsInstalledOrRemoved() {
+    String detail =
+        "machine tally is active, but not installed on this member: install it with addMachine or --machines, or remove it";
+    cluster.process("n2").warnings = List.of(new Warning("machine-missing", detail));
+
+    assertThat(cluster.worst())
+        .isEqualTo(
+            "WARNING machine-missing: n2: machine tally is active, but not installed on this member");
+    assertThat(steps(0).get(0)).startsWith("Restart n2 with the machine's code");
+    assertThat(cluster.findings().get(0).steps())
+        .as("none deletes data")
+        .noneMatch(Step::isCommand);
+  }
+
+  @Test
+  void parkedTimersAreOneFindingWithCommandsForEachMachine() {
+    String detail = "machine -a, b's has timers that failed: see balsa machine parked";
+    cluster
+        .processes
+        .values()
+        .forEach(process -> process.warnings = List.of(new Warning("timers-parked", detail)));
+
+    assertThat(cluster.findings()).hasSize(1);
+    assertThat(cluster.worst())
+        .isEqualTo("WARNING timers-parked: machine -a, b's has timers that failed");
+    String access = " --endpoints http://n1:2379 --cacert 'my ca.pem' ";
+    assertThat(cluster.findings().get(0).steps())
+        .filteredOn(Step::isCommand)
+        .extracting(Step::text)
+        .containsExactly(
+            "java -jar balsa.jar machine parked" + access + "-- -a",
+            "java -jar balsa.jar machine parked" + access + "'b'\\''s'",
+            "java -jar balsa.jar machine retry --all" + access + "-- -a",
+            "java -jar balsa.jar machine retry --all" + access + "'b'\\''s'");
+  }
+
+  @Test
   void aStuckMemberThatTakesNoTokenIsNotCalledDown() {
     cluster.silent("n3", Silence.STUCK);
 
