@@ -226,6 +226,7 @@ class LayeringTest {
                   "engine.ReplicaOptions",
                   "engine.disk.ValueInspector",
                   "engine.machine.MachineCode",
+                  "mvcc.command.MachineKeys",
                   "raft.message.EntryId",
                   "doctor",
                   "load",

@@ -50,7 +50,17 @@ public final class BalsaCommand {
 
   /** Commands that do little work, for which the launcher tunes the JVM for a fast start. */
   static final List<String> SHORT_COMMANDS =
-      List.of("status", "get", "put", "del", "watch", "lease", "member", "completion", "version");
+      List.of(
+          "status",
+          "get",
+          "put",
+          "del",
+          "watch",
+          "lease",
+          "member",
+          "machine",
+          "completion",
+          "version");
 
   private static final String HELP = "help";
 
@@ -84,7 +94,8 @@ public final class BalsaCommand {
     PrintWriter out = Streams.text(streams.out());
     PrintWriter err = Streams.text(streams.err());
     Map<String, Map<String, Supplier<Object>>> groups = groups(environment, streams);
-    String[] words = withoutHelpCommand(arguments, commands(groups).keySet());
+    String[] words =
+        withDefaultSubcommand(withoutHelpCommand(arguments, commands(groups).keySet()));
     int exitCode =
         line(words, groups)
             .setExpandAtFiles(false) // A value may begin with an @.
@@ -114,6 +125,19 @@ public final class BalsaCommand {
     List<String> words = new ArrayList<>(List.of(arguments).subList(1, arguments.length));
     if (words.isEmpty() || commands.contains(words.get(0))) { // Else it is refused as unknown.
       words.add("--help");
+    }
+    return words.toArray(String[]::new);
+  }
+
+  /**
+   * Turns {@code machine --json} into {@code machine list --json}. If {@code machine} took options
+   * itself, a subcommand after them would ignore them, and might change another cluster.
+   */
+  private static String[] withDefaultSubcommand(String[] arguments) {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    if (words.indexOf("machine") == 0
+        && (words.size() == 1 || words.get(1).matches("--(?!help$).*"))) {
+      words.add(1, "list");
     }
     return words.toArray(String[]::new);
   }
@@ -160,6 +184,8 @@ public final class BalsaCommand {
     group.put("doctor", () -> command(environment, DoctorCommand::new));
     group.put(
         "member", () -> subcommands(environment, options -> new MemberCommand(options, streams)));
+    group.put(
+        "machine", () -> subcommands(environment, options -> new MachineCommand(options, streams)));
     group.put("bench", () -> command(environment, BenchCommand::new));
     group = group(groups, "Back up and repair");
     group.put("snapshot", () -> SnapshotCommand.line(environment, streams));

@@ -10,11 +10,7 @@ import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -38,12 +34,11 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     footer = {
       "",
-      "If the log has commands of state machines, it needs their code. Like the server, it reads",
-      "flags, variables (BALSA_MACHINES) and the configuration file."
+      "It needs the code of state machines only for their commands in a log of release 0.3.0",
+      "(cluster version 3). Like the server, it reads flags, variables (BALSA_MACHINES) and the",
+      "configuration file."
     })
 final class RecoverCommand implements Callable<Integer> {
-  private static final String CONSENT = "yes";
-
   @Spec private CommandSpec spec;
 
   @Parameters(
@@ -54,7 +49,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Mixin private ConfigFileOption configFile;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  @Option(names = Confirmation.OPTION, description = Confirmation.HELP)
   private boolean yes;
 
   @Option(names = ProgressLines.OPTION, description = ProgressLines.HELP)
@@ -92,8 +87,8 @@ final class RecoverCommand implements Callable<Integer> {
       ValueInspector.inspect(new LocalFileSystem(), directory)
           .damage()
           .forEach(damage -> out.println("damage: " + damage));
-      if (!yes && !isAgreed(out)) {
-        throw new CommandException("not confirmed, nothing was changed");
+      if (!yes) {
+        Confirmation.require(streams, out);
       }
       Identity now = lost.found();
       out.printf(
@@ -143,19 +138,5 @@ final class RecoverCommand implements Callable<Integer> {
         "- The old data is kept in %s. Delete it once the cluster is healthy.%n",
         directory.resolve(DataDir.REPLACED));
     out.println("If a majority of the voters can still be started, start them instead.");
-  }
-
-  /** Without a terminal or a line to read, nobody agrees. */
-  private boolean isAgreed(PrintWriter out) throws CommandException {
-    out.printf(Locale.ROOT, "Type %s to continue: ", CONSENT);
-    out.flush();
-    try {
-      String line =
-          new BufferedReader(new InputStreamReader(streams.in(), Charset.defaultCharset()))
-              .readLine();
-      return line != null && line.strip().equals(CONSENT);
-    } catch (IOException e) {
-      throw new CommandException("cannot read the answer: " + e.getMessage());
-    }
   }
 }

@@ -93,11 +93,16 @@ final class SnapshotCommand {
     }
   }
 
-  /** Prints the code that a new cluster with this data needs, one line for each machine. */
+  /** Prints the code to install on a new cluster with this data, one line for each machine. */
   static void printMachines(PrintWriter out, Map<String, Integer> active) {
     active.forEach(
         (name, version) ->
-            out.println("every member needs version " + version + " of machine " + name));
+            out.println(
+                "machine "
+                    + name
+                    + " is at version "
+                    + version
+                    + ": its commands run only on members that have it installed"));
   }
 
   /** Prints one line about a snapshot. */

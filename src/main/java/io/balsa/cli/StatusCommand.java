@@ -170,8 +170,27 @@ final class StatusCommand implements Callable<Integer> {
     out.println("cluster " + cluster.getString("clusterId"));
     table.lines().forEach(out::println);
     troubles.forEach(out::println);
+    JsonArray machines = machines(members, leader);
+    if (!machines.isEmpty()) {
+      out.println();
+      MachineTable.lines(machines).forEach(out::println);
+    }
     nodes.lines().forEach(out::println);
     out.flush();
+  }
+
+  /**
+   * Counts begin at a member's start, so they come from one member: the leader, or else the first
+   * that reports machines. Earlier releases report none.
+   */
+  private static JsonArray machines(List<JsonObject> members, String leader) {
+    return members.stream()
+        .sorted(Comparator.comparing(member -> !member.getString("id").equals(leader)))
+        .map(member -> member.getJsonObject("status", new JsonObject()))
+        .map(status -> status.getJsonArray("machines", new JsonArray()))
+        .filter(machines -> !machines.isEmpty())
+        .findFirst()
+        .orElseGet(JsonArray::new);
   }
 
   /** The members of a cluster, in the order of their names. */

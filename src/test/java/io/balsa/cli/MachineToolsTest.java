@@ -1,13 +1,10 @@
 package io.balsa.cli;
 
 import static io.balsa.kit.Await.await;
-import static io.balsa.kit.Await.failure;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
-import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -17,8 +14,6 @@ import io.balsa.machine.State;
 import io.balsa.machine.View;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands meet the data of a cluster of two, whose machine always has a pending timer. */
 class MachineToolsTest {
-  private static final String NEEDS = "every member needs version 2 of machine ticker\n";
+  private static final String NEEDS =
+      "machine ticker is at version 2: its commands run only on members that have it installed\n";
 
   @TempVertx private static Vertx vertx;
   @TempDir private static Path directory;
@@ -75,11 +71,6 @@ class MachineToolsTest {
         TestMember.start(vertx, options.stream().map(MachineToolsTest::withTicker).toList());
     TestMember first = members.get(0);
     await(first.client().machine(Ticker.TYPE).submit(1));
-    // So that the log has commands after the snapshot that follows the activation.
-    until(
-        "a snapshot",
-        () ->
-            !Http.get(first.port(), "/metrics").body().contains("\nbalsa_snapshots_taken_total 0"));
     savedTicks = ticksOnceEach(first, 0);
     backup = directory.resolve("backup.db").toString();
     assertThat(Console.run("snapshot", "save", backup, "--endpoints", first.url()).err()).isEmpty();
@@ -132,7 +123,7 @@ class MachineToolsTest {
   }
 
   @Test
-  void aRestoredClusterNeedsTheMachineAndGoesOnWithIt() {
+  void aRestoredClusterWarnsWithoutTheMachineAndGoesOnWithIt() {
     Path data = directory.resolve("restored");
     String peerUrl = Ports.freeUrl();
     BalsaOptions plain = TestMember.small(data).setListenPeerUrl(peerUrl);
@@ -148,37 +139,21 @@ class MachineToolsTest {
             peerUrl);
 
     assertThat(restored.out()).endsWith(NEEDS);
-    assertThat(failure(Balsa.start(vertx, plain)))
-        .hasMessageStartingWith(
-            "the cluster runs version 2 of machine ticker, but it is not installed");
+    TestMember without = TestMember.start(vertx, plain);
+    assertThat(new MemberCommands(without).run("doctor").out())
+        .contains("machine ticker is active, but not installed");
+    without.stop();
     TestMember member = TestMember.start(vertx, withTicker(plain)); // The same directory and ports.
     ticksOnceEach(member, savedTicks);
     member.stop();
   }
 
   @Test
-  void recoverNeedsTheMachineAndKeepsItsState() throws IOException {
+  void recoverNeedsNoCodeAndKeepsTheMachinesState() {
     Path data = directory.resolve("n1");
-    Map<String, String> before = RecoverCommandTest.files(data);
 
-    assertThat(Console.run("recover", data.toString(), "--yes"))
-        .isEqualTo(
-            new Console(
-                1,
-                "",
-                "balsa: the log has commands for version 2 of machine ticker: pass its class with --machines and --machine-class-path; nothing was changed\n"));
-    assertThat(RecoverCommandTest.files(data)).isEqualTo(before);
+    assertThat(Console.run("recover", data.toString(), "--yes").out()).contains(NEEDS);
 
-    String name = Ticker.class.getName();
-    Path file = Files.writeString(directory.resolve("balsa.yaml"), "machines: [" + name + "]");
-    for (Console unconfirmed :
-        List.of(
-            Console.run(Map.of("BALSA_MACHINES", name), "recover", data.toString()),
-            Console.run("recover", data.toString(), "--config-file", file.toString()))) {
-      assertThat(unconfirmed.err()).contains("not confirmed");
-    }
-    assertThat(Console.run("recover", data.toString(), "--yes", "--machines", name).out())
-        .contains(NEEDS);
     TestMember member = TestMember.start(vertx, withTicker(options.get(0)));
     ticksOnceEach(member, savedTicks);
     member.stop();

@@ -1,0 +1,35 @@
+package io.balsa.cli;
+
+import io.balsa.data.Text;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+
+/** Asks before a command destroys data. */
+final class Confirmation {
+  static final String OPTION = "--yes";
+  static final String HELP = "Do not ask for confirmation.";
+
+  private static final String CONSENT = "yes";
+
+  private Confirmation() {}
+
+  /** Returns only if the user agrees. Without a terminal or a line to read, nobody does. */
+  static void require(Streams streams, PrintWriter prompt) throws CommandException {
+    prompt.print(Text.format("Type %s to continue: ", CONSENT));
+    prompt.flush();
+    String line;
+    try {
+      line =
+          new BufferedReader(new InputStreamReader(streams.in(), Charset.defaultCharset()))
+              .readLine();
+    } catch (IOException e) {
+      throw new CommandException("cannot read the answer: " + e.getMessage());
+    }
+    if (line == null || !line.strip().equals(CONSENT)) {
+      throw new CommandException("not confirmed, nothing was changed");
+    }
+  }
+}

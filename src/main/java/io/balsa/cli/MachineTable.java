@@ -1,0 +1,46 @@
+package io.balsa.cli;
+
+import io.balsa.client.MachineInfo;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The state machines that one member reports, as a table. */
+final class MachineTable {
+  private MachineTable() {}
+
+  /** Of the field {@code machines}, to which release 0.3.0 adds no counts. */
+  static List<String> lines(JsonArray machines) {
+    Table table =
+        new Table(
+            "MACHINE",
+            "VERSION",
+            "INSTALLED",
+            "COMMANDS",
+            "REFUSALS",
+            "DUE TIMERS",
+            "PARKED TIMERS",
+            "WAITING FOR");
+    for (Object each : machines) {
+      JsonObject json = (JsonObject) each;
+      MachineInfo machine = new MachineInfo(json);
+      table.row(
+          SafeText.line(machine.name()),
+          machine.version() == 0 ? "inactive" : machine.version(),
+          joined(machine.installed()),
+          json.getValue("commands", "-"),
+          json.getValue("refusals", "-"),
+          json.getValue("dueTimers", "-"),
+          json.getValue("parkedTimers", "-"),
+          joined(machine.waitingFor()));
+    }
+    return table.lines();
+  }
+
+  private static String joined(List<?> items) {
+    return items.isEmpty()
+        ? "-"
+        : SafeText.line(items.stream().map(String::valueOf).collect(Collectors.joining(",")));
+  }
+}
