@@ -131,7 +131,7 @@ class LayeringTest {
                   "snapshot",
                   "status")),
           entry("protocol", List.of("data", "engine.request", "mvcc.command")),
-          entry("wire..", List.of("data", "raft.message", "wire..")),
+          entry("wire..", List.of("data", "raft.message", "engine.PeerSignal", "wire..")),
           entry(
               "bus",
               List.of(

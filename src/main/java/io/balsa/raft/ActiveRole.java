@@ -73,4 +73,9 @@ abstract sealed class ActiveRole implements Message.Handler permits Follower, Ca
   public final void onProposeRefused(Message.ProposeRefused message) {
     raft.ignore(message, "it is for the engine");
   }
+
+  @Override
+  public final void onSignal(Message.Signal message) {
+    raft.ignore(message, "it is for the engine");
+  }
 }

@@ -207,7 +207,8 @@ final class Raft {
   private static boolean isOutsideOfTerms(Message message) {
     return message instanceof Message.Propose
         || message instanceof Message.ReadIndexRequest
-        || message instanceof Message.StorageApplyResponse;
+        || message instanceof Message.StorageApplyResponse
+        || message instanceof Message.Signal;
   }
 
   /** Catches up with the message's term; returns whether the message belongs to the term now. */

@@ -14,14 +14,29 @@ public sealed interface Frame {
    * @param name for logs only
    * @param to the member that {@code from} expects to reach
    * @param peerUrls URLs of {@code from}, which may be newer than those in the log
+   * @param readsSignals whether {@code from} reads a {@link Message.Signal} and skips unknown
+   *     kinds; false up to release 0.3.0
    */
-  record Hello(int version, long clusterId, long from, String name, long to, List<String> peerUrls)
+  record Hello(
+      int version,
+      long clusterId,
+      long from,
+      String name,
+      long to,
+      List<String> peerUrls,
+      boolean readsSignals)
       implements Frame {
     /** The most URLs of one member. */
     public static final int URLS_MAX = 16;
 
     public Hello {
       peerUrls = List.copyOf(peerUrls);
+    }
+
+    /** Of a member of this release. */
+    public Hello(
+        int version, long clusterId, long from, String name, long to, List<String> peerUrls) {
+      this(version, clusterId, from, name, to, peerUrls, true);
     }
 
     /** Without URLs. */
@@ -144,4 +159,11 @@ public sealed interface Frame {
    * @param durable whether the snapshot is complete and durable
    */
   record Progress(long nextOffset, boolean durable) implements Frame {}
+
+  /**
+   * A frame of a later release, without its content. After the handshake it is skipped.
+   *
+   * @param kind its field number in the schema
+   */
+  record Unknown(int kind) implements Frame {}
 }

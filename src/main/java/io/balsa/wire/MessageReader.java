@@ -26,10 +26,12 @@ import java.util.List;
 
 /**
  * Reads raft messages: the frequent ones by hand, the rare ones with the generated classes. Refuses
- * what no correct member sends: negative terms and indices, gaps between entries, unknown kinds.
+ * what no correct member sends: negative terms and indices, gaps between entries, no kind. Skips
+ * the kinds of later releases.
  */
 final class MessageReader {
   private static final EntryType[] ENTRY_TYPES = EntryType.values();
+  private static final Body UNKNOWN = (from, to, term) -> null;
 
   private final CodedInputStream in;
 
@@ -42,7 +44,7 @@ final class MessageReader {
     Message message(long from, long to, long term) throws MalformedException;
   }
 
-  /** Reads one nested {@code RaftMessage} whose tag is read already. */
+  /** Reads one nested {@code RaftMessage} whose tag is read already; null for an unknown kind. */
   Message read() throws IOException, MalformedException {
     int outer = open();
     long from = 0;
@@ -59,7 +61,10 @@ final class MessageReader {
             in.skipField(tag);
           } else {
             int limit = open();
-            body = readBody(WireFormat.getTagFieldNumber(tag));
+            Body read = readBody(WireFormat.getTagFieldNumber(tag));
+            if (body == null || read != UNKNOWN) { // Beside a known kind it is just a new field.
+              body = read;
+            }
             in.popLimit(limit);
           }
         }
@@ -117,8 +122,16 @@ final class MessageReader {
             new Message.ProposeRefused(
                 from, to, term, refused.getProposalsList(), refused.getCode(), refused.getDetail());
       }
-      default -> throw new MalformedException("peer message: unknown kind: " + kind);
+      case 17 -> SignalCodec.read(in).map(MessageReader::signal).orElse(UNKNOWN);
+      default -> {
+        in.skipRawBytes(in.getBytesUntilLimit());
+        yield UNKNOWN;
+      }
     };
+  }
+
+  private static Body signal(Message.Signal.Content content) {
+    return (from, to, term) -> new Message.Signal(from, to, term, content);
   }
 
   private Body readPropose() throws IOException, MalformedException {

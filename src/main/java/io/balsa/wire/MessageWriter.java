@@ -135,6 +135,13 @@ final class MessageWriter implements Message.Handler {
   }
 
   @Override
+  public void onSignal(Message.Signal message) {
+    int end = out.size();
+    SignalCodec.write(out, message.content());
+    out.message(17, end);
+  }
+
+  @Override
   public void onStorageAppend(Message.StorageAppend message) {
     refuseLocal(message);
   }

@@ -88,6 +88,7 @@ public final class Wire {
     }
     ProtoWriter out = new ProtoWriter(128);
     if (frame instanceof Frame.Hello hello) {
+      out.bool(7, hello.readsSignals());
       for (int i = hello.peerUrls().size() - 1; i >= 0; i--) {
         out.text(6, hello.peerUrls().get(i));
       }
@@ -108,13 +109,15 @@ public final class Wire {
       out.bool(2, progress.durable());
       out.number(1, progress.nextOffset());
       out.message(6, 0);
+    } else if (frame instanceof Frame.Unknown unknown) {
+      out.message(unknown.kind(), 0);
     }
     return out.toBuffer();
   }
 
   /**
    * Decodes one frame, which must fill {@code input}. The result does not refer to {@code input}.
-   * The caller must limit the length.
+   * The caller must limit the length. A batch comes without its messages of unknown kinds.
    *
    * @throws MalformedException if the bytes are not a frame that a correct member sends
    */
@@ -182,7 +185,7 @@ public final class Wire {
         if (!(message instanceof Message.InstallSnapshot install)) {
           throw new MalformedException(
               "peer frame: an install snapshot was expected, found "
-                  + message.getClass().getSimpleName());
+                  + (message == null ? "an unknown kind" : message.getClass().getSimpleName()));
         }
         frame = new Frame.Install(install);
         continue;
@@ -204,9 +207,11 @@ public final class Wire {
               SnapshotProgress progress = MessageReader.parse(SnapshotProgress.parser(), in);
               yield new Frame.Progress(progress.getNextOffset(), progress.getDurable());
             }
-            default ->
-                throw new MalformedException(
-                    "peer frame: unknown kind: " + WireFormat.getTagFieldNumber(tag));
+            default -> {
+              in.skipRawBytes(in.getBytesUntilLimit());
+              // Beside a known kind it is just a new field.
+              yield frame != null ? frame : new Frame.Unknown(WireFormat.getTagFieldNumber(tag));
+            }
           };
       in.popLimit(limit);
     }
@@ -234,7 +239,8 @@ public final class Wire {
     for (String url : urls) {
       text("peer URL", url);
     }
-    return new Frame.Hello(version, hello.getClusterId(), from, name, hello.getTo(), urls);
+    return new Frame.Hello(
+        version, hello.getClusterId(), from, name, hello.getTo(), urls, hello.getReadsSignals());
   }
 
   private static Frame.Batch readBatch(CodedInputStream in) throws IOException, MalformedException {
@@ -243,7 +249,10 @@ public final class Wire {
     MessageReader reader = new MessageReader(in);
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (tag == (1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED)) {
-        messages.add(reader.read());
+        Message message = reader.read();
+        if (message != null) {
+          messages.add(message);
+        }
       } else if (tag == (2 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED)
           && traces.size() < Frame.Batch.TRACES_MAX) {
         Frame.Trace trace = readTrace(in);

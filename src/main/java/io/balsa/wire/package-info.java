@@ -10,6 +10,10 @@
  * version, so that both ends can say which is the older. Calls of one question and one answer have
  * their version in the name of the service.
  *
+ * <p>Unknown fields are skipped, and so are unknown kinds of frames, messages and signals. A later
+ * release can therefore add any kind whose loss is harmless, and send it to each peer whose hello
+ * has {@code readsSignals}. An unknown type of entry is refused, because a log can have no gaps.
+ *
  * <p>Pure and without state. Bytes from outside end in a {@code MalformedException}, never in
  * another exception, and cost memory only in proportion to their own length. Start with {@link
  * io.balsa.wire.Frame}, then {@link io.balsa.wire.Wire}.

@@ -137,7 +137,7 @@ class LeaderPriorityTest {
 
     assertThat(sent)
         .isNotEmpty()
-        .noneMatch(Message.ProposeRefused.class::isInstance)
+        .noneMatch(Message.Signal.class::isInstance)
         .noneMatch(Message.VoteRequest.class::isInstance);
   }
 
@@ -194,9 +194,7 @@ class LeaderPriorityTest {
   void aMemberThatReportsNothingHasTheDefaultPriority() throws StorageException {
     startStable(40, 40, 50);
     lose(
-        message ->
-            message instanceof Message.ProposeRefused
-                && (message.from() == 3 || message.to() == 3));
+        message -> message instanceof Message.Signal && (message.from() == 3 || message.to() == 3));
     cluster.ticks(30);
 
     restart(3);

@@ -5,6 +5,7 @@ import static io.balsa.raft.Core.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.PeerSignal;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.Operation;
 import io.balsa.raft.message.ConfChange.OperationType;
@@ -79,6 +80,7 @@ class DescriptionTest {
     texts.put(
         new Message.ProposeRefused(1, 2, 3, List.of(4L, 5L), "NO_LEADER", "why"),
         "ProposeRefused 1->2 term 3: 2 proposals, NO_LEADER, why");
+    texts.put(new Message.Signal(1, 2, 3, PeerSignal.Disk.FULL), "Signal 1->2 term 3: FULL");
     texts.put(
         new Message.AppendRequest(1, 2, 3, at(1, 4), SEVERAL, 4),
         "AppendRequest 1->2 term 3: after 1/4, " + SEVERAL_TEXT + ", commit 4");

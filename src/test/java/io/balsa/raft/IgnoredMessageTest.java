@@ -185,6 +185,16 @@ class IgnoredMessageTest {
   }
 
   @Test
+  void aSignalIsIgnoredWhateverItsTerm() {
+    for (long term : List.of(0L, 1L, 9L)) {
+      assertIgnored(
+          follower(),
+          new Message.Signal(2, 1, term, new Message.Signal.Content() {}),
+          "it is for the engine");
+    }
+  }
+
+  @Test
   void messageOfThisMemberToItselfFromOutsideStopsIt() {
     Core core = builder.build();
     assertThatThrownBy(() -> core.step(core.heartbeat(1, 1)))

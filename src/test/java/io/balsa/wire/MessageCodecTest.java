@@ -10,14 +10,16 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 class MessageCodecTest {
-  private final Samples samples = new Samples(Seed.random(MessageCodecTest.class));
+  private final RandomGenerator random = Seed.random(MessageCodecTest.class);
+  private final Samples samples = new Samples(random);
 
   @Test
-  void everyKindOfMessageSurvivesTheRoundTrip() throws MalformedException {
-    for (int kind = 0; kind < Samples.KINDS; kind++) {
+  void everyKindButTheSignalSurvivesTheRoundTrip() throws MalformedException {
+    for (int kind = 0; kind < Samples.SIGNAL; kind++) {
       Message message = samples.message(kind);
 
       assertThat(MessageCodec.decode(MessageCodec.encode(message))).isEqualTo(message);
@@ -34,7 +36,7 @@ class MessageCodecTest {
 
   @Test
   void refusesATruncatedMessage() {
-    byte[] bytes = MessageCodec.encode(samples.message());
+    byte[] bytes = MessageCodec.encode(samples.message(random.nextInt(Samples.SIGNAL)));
     for (int length = 0; length < bytes.length; length++) {
       byte[] truncated = Arrays.copyOf(bytes, length);
 
@@ -48,7 +50,9 @@ class MessageCodecTest {
     for (Frame frame :
         List.of(
             new Frame.Refusal("no"),
+            new Frame.Unknown(99),
             new Frame.Batch(List.of()),
+            new Frame.Batch(List.of(samples.message(Samples.SIGNAL))),
             new Frame.Batch(List.of(samples.message(), samples.message())))) {
       ByteBuffer buffer = Wire.encode(frame);
       byte[] bytes = new byte[buffer.remaining()];
@@ -58,6 +62,30 @@ class MessageCodecTest {
           .isInstanceOf(MalformedException.class)
           .hasMessageContaining("expected exactly one message");
     }
+  }
+
+  @Test
+  void refusesAKindOfALaterRelease() {
+    byte[] kind99 =
+        HexFormat.of().parseHex("1a190a1709010000000000000011020000000000000018039a0600");
+
+    assertThatThrownBy(() -> MessageCodec.decode(kind99))
+        .isInstanceOf(MalformedException.class)
+        .hasMessage("codec: expected exactly one message of a known kind in 27 bytes");
+  }
+
+  @Test
+  void doesNotEncodeASignal() {
+    assertThatThrownBy(() -> MessageCodec.encode(samples.message(Samples.SIGNAL)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("codec: a signal has no public encoding: Signal ");
+  }
+
+  @Test
+  void leavesARefusalWithoutProposalsAsItIs() throws MalformedException {
+    Message refusal = new Message.ProposeRefused(1, 2, 3, List.of(), "DISK_FULL", "");
+
+    assertThat(MessageCodec.decode(MessageCodec.encode(refusal))).isEqualTo(refusal);
   }
 
   @Test

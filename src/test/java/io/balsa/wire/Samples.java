@@ -1,6 +1,7 @@
 package io.balsa.wire;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.PeerSignal;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -14,7 +15,8 @@ import java.util.random.RandomGenerator;
 
 /** Messages of every kind that travels, with random contents. */
 final class Samples {
-  static final int KINDS = 13;
+  static final int KINDS = 14;
+  static final int SIGNAL = 13;
 
   private final RandomGenerator random;
 
@@ -44,6 +46,7 @@ final class Samples {
       case 10 -> new Message.ReadIndexRequest(from, to, term, random.nextLong());
       case 11 -> new Message.ReadIndexResponse(from, to, term, position(), random.nextLong());
       case 12 -> new Message.ProposeRefused(from, to, term, ids(), "NO_LEADER", "käse: 3 > 2");
+      case SIGNAL -> new Message.Signal(from, to, term, signal());
       default -> throw new IllegalArgumentException("no such kind: " + kind);
     };
   }
@@ -53,7 +56,7 @@ final class Samples {
   }
 
   Frame frame() {
-    return switch (random.nextInt(6)) {
+    return switch (random.nextInt(7)) {
       case 0 ->
           new Frame.Hello(random.nextInt(1, 9), random.nextLong(), 5, "n5", random.nextLong());
       case 1 ->
@@ -64,6 +67,7 @@ final class Samples {
       case 2 -> new Frame.Install((Message.InstallSnapshot) message(5));
       case 3 -> new Frame.Part(position(), data(), flag());
       case 4 -> new Frame.Progress(position(), flag());
+      case 5 -> new Frame.Hello(1, random.nextLong(), 5, "n5", id(), List.of("http://h:1"), flag());
       default -> {
         List<Message> messages = new ArrayList<>();
         for (int i = random.nextInt(5); i >= 0; i--) {
@@ -77,6 +81,18 @@ final class Samples {
         yield new Frame.Batch(messages, traces);
       }
     };
+  }
+
+  private PeerSignal signal() {
+    return switch (random.nextInt(3)) {
+      case 0 -> new PeerSignal.Priority(random.nextInt(101), oneOf(PeerSignal.Readiness.values()));
+      case 1 -> oneOf(PeerSignal.Disk.values());
+      default -> new PeerSignal.LeaderMoved();
+    };
+  }
+
+  private <T> T oneOf(T[] values) {
+    return values[random.nextInt(values.length)];
   }
 
   /** Entries after {@code previousIndex}, or proposals, which have no index, where that is -1. */

@@ -3,8 +3,6 @@ package io.balsa.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
@@ -15,7 +13,6 @@ import io.balsa.raft.message.HardState;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.wire.proto.AppendRequest;
-import io.balsa.wire.proto.Batch;
 import io.balsa.wire.proto.RaftMessage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -167,7 +164,8 @@ class WireTest {
             List.of(
                 new Samples(new Random(3)).message(1),
                 new Samples(new Random(3)).message(5),
-                new Samples(new Random(3)).message(12)));
+                new Samples(new Random(3)).message(12),
+                new Samples(new Random(3)).message(Samples.SIGNAL)));
     byte[] whole = bytes(Wire.encode(frame));
     for (int length = 0; length < whole.length; length++) {
       ByteBuffer cut = ByteBuffer.wrap(whole, 0, length);
@@ -227,24 +225,6 @@ class WireTest {
   }
 
   @Test
-  void refusesKindsItDoesNotKnow() {
-    byte[] unknown =
-        io.balsa.wire.proto.Frame.newBuilder()
-            .setBatch(
-                Batch.newBuilder()
-                    .addMessages(
-                        RaftMessage.newBuilder()
-                            .setFrom(1)
-                            .setTo(2)
-                            .setUnknownFields(unknownField(99))))
-            .build()
-            .toByteArray();
-    assertThatThrownBy(() -> Wire.decode(ByteBuffer.wrap(unknown)))
-        .isInstanceOf(MalformedException.class)
-        .hasMessage("peer message: unknown kind: 99");
-  }
-
-  @Test
   void refusesAPartWhoseBytesChangedOnTheWay() {
     Bytes data = Bytes.utf8("some content of a snapshot");
     byte[] bytes = bytes(Wire.encode(new Frame.Part(64, data, false)));
@@ -295,13 +275,6 @@ class WireTest {
       new Message.StorageApply(1, Message.APPLY_THREAD, List.of(), List.of()),
       new Message.StorageApplyResponse(Message.APPLY_THREAD, 1, List.of())
     };
-  }
-
-  private static UnknownFieldSet unknownField(int number) {
-    return UnknownFieldSet.newBuilder()
-        .addField(
-            number, UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.EMPTY).build())
-        .build();
   }
 
   private static byte[] bytes(ByteBuffer buffer) {

@@ -1,9 +1,9 @@
 package io.balsa.engine.consensus;
 
 import io.balsa.data.MalformedException;
-import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
+import io.balsa.engine.PeerSignal;
 import io.balsa.engine.RaftInput;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.message.Entry;
@@ -22,16 +22,12 @@ import java.util.function.LongPredicate;
  * Keeps entries that store more out of the reserves of the members' disks. The log has one order: a
  * put that a quorum cannot store would block the deletes behind it.
  *
- * <p>A follower with a full disk tells its leader at each tick, by a {@link Message.ProposeRefused}
- * without proposals, which earlier releases ignore. The leader refuses growth when its own disk is
- * full, or when no quorum has room. While a quorum has, a full follower stores what comes until
- * half of its reserve is used. After that it lags, and is offered the leader's snapshots: once
- * enough is deleted, one of them fits.
+ * <p>A follower with a full disk tells its leader at each tick, by a {@link PeerSignal.Disk}. The
+ * leader refuses growth when its own disk is full, or when no quorum has room. While a quorum has,
+ * a full follower stores what comes until half of its reserve is used. After that it lags, and is
+ * offered the leader's snapshots: once enough is deleted, one of them fits.
  */
 final class FullDisks {
-  private static final String FULL = Refusal.DISK_FULL.name();
-  private static final String EXHAUSTED = "DISK_EXHAUSTED";
-  private static final String ROOM = "DISK_HAS_ROOM";
   // So small a part of a message is always taken, lest deletes go one at a time.
   private static final int SMALL_PER_MESSAGE = 64;
   private static final int OFFER_ELECTION_TIMEOUTS = 10;
@@ -96,31 +92,26 @@ final class FullDisks {
 
   private void tellLeader() {
     if (!node.isLeader() && node.leader() != Message.NOBODY) {
-      toPeers.accept(
-          new Message.ProposeRefused(
-              options.memberId(),
-              node.leader(),
-              node.term(),
-              List.of(),
-              !own.full() ? ROOM : own.exhausted() ? EXHAUSTED : FULL,
-              ""));
+      toPeers.accept(new Message.Signal(options.memberId(), node.leader(), node.term(), state()));
     }
   }
 
-  /** Takes the message if it is a follower's report of its disk. */
-  boolean takeReport(Message.ProposeRefused message) {
-    if (!message.proposals().isEmpty()
-        || !List.of(FULL, EXHAUSTED, ROOM).contains(message.code())) {
-      return false;
+  private PeerSignal.Disk state() {
+    if (!own.full()) {
+      return PeerSignal.Disk.HAS_ROOM;
     }
-    if (message.code().equals(ROOM)) {
-      followers.remove(message.from());
+    return own.exhausted() ? PeerSignal.Disk.EXHAUSTED : PeerSignal.Disk.FULL;
+  }
+
+  /** A follower has reported the state of its disk. */
+  void reported(long member, PeerSignal.Disk disk) {
+    if (disk == PeerSignal.Disk.HAS_ROOM) {
+      followers.remove(member);
     } else {
-      Follower follower = followers.computeIfAbsent(message.from(), id -> new Follower());
-      follower.isExhausted = message.code().equals(EXHAUSTED);
+      Follower follower = followers.computeIfAbsent(member, id -> new Follower());
+      follower.isExhausted = disk == PeerSignal.Disk.EXHAUSTED;
       follower.silentTicks = 0;
     }
-    return true;
   }
 
   // ---- Proposals

@@ -2,10 +2,10 @@ package io.balsa.engine.consensus;
 
 import io.balsa.data.LeaderPriority;
 import io.balsa.data.Text;
+import io.balsa.engine.PeerSignal;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.Status;
 import io.balsa.raft.message.Message;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -22,10 +22,9 @@ import org.slf4j.Logger;
  *
  * <p>A leader that is fit hands over to a voter of higher priority, unless an operator has made it
  * the leader a short time ago. It learns that from its predecessor, by a {@link
- * Message.ProposeRefused} without proposals.
+ * PeerSignal.LeaderMoved}.
  */
 final class Handover {
-  private static final String MOVED = "LEADER_MOVED";
   private static final long PAUSE_ELECTION_TIMEOUTS = 10;
   private static final long HOLD_ELECTION_TIMEOUTS = 300;
 
@@ -209,7 +208,7 @@ final class Handover {
   private void move(long target) {
     if (node.status().isVoter(target)) {
       if (priorities.areInUse()) {
-        toPeers.accept(new Message.ProposeRefused(self, target, node.term(), List.of(), MOVED, ""));
+        toPeers.accept(new Message.Signal(self, target, node.term(), new PeerSignal.LeaderMoved()));
       }
       begin(target, "requested by an operator", logger::info);
     }
@@ -219,15 +218,11 @@ final class Handover {
     return priorities.of(member) == LeaderPriority.NEVER;
   }
 
-  /** Takes the message if it says that an operator moves leadership to this member. */
-  boolean takeNotice(Message.ProposeRefused message) {
-    if (!message.code().equals(MOVED)) {
-      return false;
-    }
-    movedFrom = message.from();
-    movedTerm = message.term() + 1;
+  /** An operator moves leadership to this member, from the leader of {@code term}. */
+  void movedHere(long leader, long term) {
+    movedFrom = leader;
+    movedTerm = term + 1;
     movedAt = ticks;
-    return true;
   }
 
   /** This member has won an election. */

@@ -1,6 +1,8 @@
 package io.balsa.engine.consensus;
 
 import io.balsa.data.LeaderPriority;
+import io.balsa.engine.PeerSignal;
+import io.balsa.engine.PeerSignal.Readiness;
 import io.balsa.raft.RawNode;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.EntryId;
@@ -10,33 +12,19 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Knows the leader priority of each voter and whether it is ready to lead, and reports this
  * member's to the others.
  *
- * <p>A report is a {@link Message.ProposeRefused} without proposals, which earlier releases ignore.
- * Reports are repeated and expire, so nothing is stored, and a voter without one has the default
- * priority. A member reports only while it knows of a priority other than the default: a cluster
- * without priorities sends nothing.
+ * <p>A report is a {@link PeerSignal.Priority}. Reports are repeated and expire, so nothing is
+ * stored, and a voter without one has the default priority. A member reports only while it knows of
+ * a priority other than the default: a cluster without priorities sends nothing.
  */
 final class Priorities {
-  private static final String REPORT = "LEADER_PRIORITY";
-  // A later release may append to it.
-  private static final Pattern DETAIL = Pattern.compile("([0-9]{1,3}) (READY|BEHIND|UNFIT)\\b");
   private static final int EXPIRY_ELECTION_TIMEOUTS = 2;
   private static final int REMOVAL_ELECTION_TIMEOUTS = 10;
-
-  private enum Readiness {
-    READY,
-    /** It knows no leader, lags in applying entries, or does not reach a quorum. */
-    BEHIND,
-    /** Its disk is full or stalled, it has diverged, or it is stopping or being removed. */
-    UNFIT
-  }
 
   private record Report(int priority, Readiness readiness, long term) {}
 
@@ -115,13 +103,10 @@ final class Priorities {
 
   /** Takes the message if it is a report, or the answer to a probe. */
   boolean take(Message message) {
-    if (message instanceof Message.ProposeRefused refused && refused.code().equals(REPORT)) {
-      Matcher detail = DETAIL.matcher(refused.detail());
-      if (detail.lookingAt()) {
-        int priority = Integer.parseInt(detail.group(1));
-        Report report = new Report(priority, Readiness.valueOf(detail.group(2)), refused.term());
-        received.put(refused.from(), new Received(report, ticks));
-      }
+    if (message instanceof Message.Signal signal
+        && signal.content() instanceof PeerSignal.Priority said) {
+      Report report = new Report(said.priority(), said.readiness(), signal.term());
+      received.put(signal.from(), new Received(report, ticks));
       return true;
     }
     if (message instanceof Message.VoteResponse answer
@@ -186,10 +171,10 @@ final class Priorities {
     }
     sent = report;
     sentAt = ticks;
-    String detail = own + " " + readiness;
+    PeerSignal signal = new PeerSignal.Priority(own, readiness);
     Stream.concat(members.voters().stream(), members.learners().stream())
         .filter(member -> member != self)
-        .map(to -> new Message.ProposeRefused(self, to, node.term(), List.of(), REPORT, detail))
+        .map(to -> new Message.Signal(self, to, node.term(), signal))
         .forEach(toPeers);
     probe(members.voters());
   }

@@ -5,6 +5,7 @@ import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
+import io.balsa.engine.PeerSignal;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.Replayed;
@@ -271,16 +272,24 @@ public final class RaftLoop {
         && transfer.term() == node.term()) {
       handover.request(transfer.from()); // Names the target, not the sender.
     } else if (message instanceof Message.ProposeRefused refused) {
-      if (!disks.takeReport(refused) && !handover.takeNotice(refused)) {
-        out.toReplica(
-            new ReplicaInput.Refused(refused.proposals(), refused.code(), refused.detail()));
-      }
+      out.toReplica(
+          new ReplicaInput.Refused(refused.proposals(), refused.code(), refused.detail()));
+    } else if (message instanceof Message.Signal signal) {
+      signalled(signal);
     } else if (!mustDrop(message)) {
       if (message instanceof Message.AppendRequest append) {
         append(append);
       } else {
         step(message);
       }
+    }
+  }
+
+  private void signalled(Message.Signal signal) {
+    if (signal.content() instanceof PeerSignal.Disk disk) {
+      disks.reported(signal.from(), disk);
+    } else if (signal.content() instanceof PeerSignal.LeaderMoved) {
+      handover.movedHere(signal.from(), signal.term());
     }
   }
 

@@ -9,7 +9,8 @@
  * <p>The core knows nothing of leader priorities. {@link io.balsa.engine.consensus.Priorities}
  * exchanges them, {@link io.balsa.engine.consensus.Handover} acts on them while there is a leader,
  * and {@link io.balsa.engine.consensus.Succession} and {@link io.balsa.engine.consensus.Precedence}
- * while there is none.
+ * while there is none. What members tell each other outside Raft is a {@link
+ * io.balsa.engine.PeerSignal}.
  *
  * <p>Start with {@link io.balsa.engine.consensus.RaftLoop}.
  */

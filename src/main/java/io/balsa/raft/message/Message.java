@@ -88,6 +88,9 @@ public sealed interface Message {
 
     void onProposeRefused(ProposeRefused message);
 
+    /** Does nothing by default, because the core sends no signals. */
+    default void onSignal(Signal message) {}
+
     void onStorageAppend(StorageAppend message);
 
     void onStorageAppendResponse(StorageAppendResponse message);
@@ -140,6 +143,26 @@ public sealed interface Message {
     @Override
     public String toString() {
       return describe(this, proposals.size() + " proposals, " + code + ", " + detail);
+    }
+  }
+
+  /**
+   * A notice between the programs that run the core, sent in order with the core's messages. Only
+   * Balsa's key-value store uses this; the core never sends it, and ignores it whatever its term.
+   * {@link io.balsa.wire.MessageCodec} does not encode it.
+   */
+  record Signal(long from, long to, long term, Content content) implements Message {
+    /** What a signal says. It is opaque to the core. */
+    public interface Content {}
+
+    @Override
+    public void deliverTo(Handler handler) {
+      handler.onSignal(this);
+    }
+
+    @Override
+    public String toString() {
+      return describe(this, content.toString());
     }
   }
 

@@ -12,6 +12,8 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The server side of a stream: performs the handshake, then passes on frames. It ends once. */
 final class InboundStream {
@@ -21,7 +23,7 @@ final class InboundStream {
     void opened(InboundStream stream);
 
     /**
-     * A frame arrived after the handshake.
+     * A frame of a known kind arrived after the handshake.
      *
      * @param bytes the size of the frame
      * @throws MalformedException to refuse the frame, which ends the stream
@@ -31,6 +33,8 @@ final class InboundStream {
     /** The stream has ended, at either side. Called only after {@link #opened}. */
     void ended(InboundStream stream);
   }
+
+  private static final Logger LOG = LoggerFactory.getLogger(InboundStream.class);
 
   private final GrpcServerRequest<Buffer, Buffer> request;
   private final GrpcServerResponse<Buffer, Buffer> response;
@@ -143,7 +147,9 @@ final class InboundStream {
     }
     try {
       Frame frame = Frames.decode(buffer);
-      if (peer != null) {
+      if (peer != null && frame instanceof Frame.Unknown unknown) {
+        LOG.debug("skipped a frame of unknown kind peer={} kind={}", name(), unknown.kind());
+      } else if (peer != null) {
         listener.received(this, frame, buffer.length());
       } else if (frame instanceof Frame.Hello hello) {
         greet(hello);

@@ -193,8 +193,8 @@ final class MessageLink implements OutboundStream.Listener {
       queueBytes -= batchBytes;
       boolean hasTraces =
           traces != null && batchBytes + Frame.Batch.TRACES_BYTES_MAX <= options.messageBytesMax();
-      Buffer frame =
-          Frames.encode(new Frame.Batch(batch, hasTraces ? traces.of(batch) : List.of()));
+      Frame.Batch typed = new Frame.Batch(batch, hasTraces ? traces.of(batch) : List.of());
+      Buffer frame = Frames.encode(DisguisedSignals.to(stream.peer(), typed));
       counters.messagesSent.addAndGet(batch.size());
       counters.bytesSent.addAndGet(frame.length());
       stream.write(frame);

@@ -72,7 +72,7 @@ final class OutboundStream {
   private HttpClientConnection connection;
   private GrpcClientRequest<Buffer, Buffer> request;
   private boolean answered; // Since the last run of the timer.
-  private boolean open;
+  private Frame.Hello peer; // Null until the handshake.
   private boolean over;
 
   /** Starts to connect. The listener is never called from within the constructor. */
@@ -94,7 +94,12 @@ final class OutboundStream {
 
   /** Whether frames may be written. */
   boolean isOpen() {
-    return open && !over;
+    return peer != null && !over;
+  }
+
+  /** The hello of the peer; null before {@link Listener#opened}. */
+  Frame.Hello peer() {
+    return peer;
   }
 
   /** Whether the owner should wait for {@link Listener#drained} before it writes more. */
@@ -197,14 +202,14 @@ final class OutboundStream {
       end(
           refusal.removes(hello.clusterId()) ? Cause.REMOVAL : Cause.REFUSAL,
           "refused by the peer: " + refusal.reason());
-    } else if (open) {
+    } else if (peer != null) {
       listener.received(frame);
     } else if (frame instanceof Frame.Hello other) {
       Optional<String> mismatch = hello.mismatch(other);
       if (mismatch.isPresent()) {
         end(Cause.REFUSAL, mismatch.get());
       } else {
-        open = true;
+        peer = other;
         listener.opened();
       }
     } else {
@@ -218,7 +223,7 @@ final class OutboundStream {
       return;
     }
     answered = false;
-    if (open) {
+    if (peer != null) {
       connection.ping(PING).onSuccess(pong -> answered = true);
     }
   }

@@ -275,7 +275,7 @@ final class PeerServer {
       Counters of = counters.apply(stream.peer().from());
       of.messagesReceived.addAndGet(batch.messages().size());
       of.bytesReceived.addAndGet(bytes);
-      raft.accept(batch);
+      raft.accept(DisguisedSignals.from(stream.peer(), batch));
     }
 
     @Override

@@ -16,6 +16,9 @@
  * <p>A member is reached at its URLs in the log, at those found by discovery and at those that it
  * has sent itself. The handshake proves its identity.
  *
+ * <p>After the handshake, frames and messages of unknown kinds are skipped. For a peer whose hello
+ * does not announce signals, {@link io.balsa.verticle.peer.DisguisedSignals} translates them.
+ *
  * <p>With TLS the certificate of a peer must be signed by the authority of the members and have one
  * of the {@link io.balsa.verticle.peer.AllowedNames}. The server checks it for every call, the
  * client for every connection.

@@ -18,6 +18,7 @@ class MessageTest {
       List.of(
           new Message.Propose(1, 2, 0, List.of(ENTRY)),
           new Message.ProposeRefused(1, 2, 4, List.of(9L), "NO_LEADER", "why"),
+          new Message.Signal(1, 2, 4, new Message.Signal.Content() {}),
           new Message.AppendRequest(1, 2, 4, PLACE, List.of(ENTRY), 6),
           new Message.AppendResponse(1, 2, 4, 7, false, EntryId.ZERO),
           new Message.VoteRequest(1, 2, 4, PLACE, false, false),

@@ -283,7 +283,7 @@ class PeerRefusalTest {
   }
 
   @Test
-  void refusesMessagesOfUnknownKind() {
+  void refusesAMessageWithoutAKind() {
     TestPeer two = TestPeer.start(vertx, 2);
     Caller caller = new Caller(vertx, two);
 

@@ -1,0 +1,95 @@
+package io.balsa.wire;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.balsa.data.InvariantException;
+import io.balsa.data.LeaderPriority;
+import io.balsa.data.MalformedException;
+import io.balsa.data.ProtoWriter;
+import io.balsa.engine.PeerSignal;
+import io.balsa.engine.PeerSignal.Disk;
+import io.balsa.engine.PeerSignal.Readiness;
+import io.balsa.raft.message.Message;
+import io.balsa.wire.proto.DiskSignal;
+import io.balsa.wire.proto.LeaderMovedSignal;
+import io.balsa.wire.proto.PrioritySignal;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes and reads the fields of a {@code Signal}. */
+final class SignalCodec {
+  private static final int PRIORITY = 1;
+  private static final int DISK = 2;
+  private static final int LEADER_MOVED = 3;
+  // Each value is at the index of its number in the schema.
+  private static final List<Readiness> READINESS =
+      List.of(Readiness.BEHIND, Readiness.READY, Readiness.UNFIT);
+  private static final List<Disk> DISKS = List.of(Disk.HAS_ROOM, Disk.FULL, Disk.EXHAUSTED);
+
+  private SignalCodec() {}
+
+  static void write(ProtoWriter out, Message.Signal.Content content) {
+    int end = out.size();
+    if (content instanceof PeerSignal.Priority report) {
+      out.number(2, READINESS.indexOf(report.readiness()));
+      out.number(1, report.priority());
+      out.message(PRIORITY, end);
+    } else if (content instanceof Disk disk) {
+      out.number(1, DISKS.indexOf(disk));
+      out.message(DISK, end);
+    } else if (content instanceof PeerSignal.LeaderMoved) {
+      out.message(LEADER_MOVED, end);
+    } else {
+      throw new InvariantException("wire: not a signal of the peer protocol: " + content);
+    }
+  }
+
+  /** Reads up to the limit of {@code in}; empty for an unknown kind or enum value. */
+  static Optional<PeerSignal> read(CodedInputStream in) throws IOException, MalformedException {
+    Optional<PeerSignal> signal = Optional.empty();
+    boolean hasKind = false;
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+        in.skipField(tag);
+        continue;
+      }
+      hasKind = true;
+      int limit = in.pushLimit(in.readRawVarint32());
+      switch (WireFormat.getTagFieldNumber(tag)) {
+        case PRIORITY -> signal = priority(MessageReader.parse(PrioritySignal.parser(), in));
+        case DISK -> signal = disk(MessageReader.parse(DiskSignal.parser(), in));
+        case LEADER_MOVED -> {
+          MessageReader.parse(LeaderMovedSignal.parser(), in);
+          signal = Optional.of(new PeerSignal.LeaderMoved());
+        }
+        default -> in.skipRawBytes(in.getBytesUntilLimit());
+      }
+      in.popLimit(limit);
+    }
+    if (!hasKind) {
+      throw new MalformedException("peer signal: no kind");
+    }
+    return signal;
+  }
+
+  private static Optional<PeerSignal> priority(PrioritySignal report) throws MalformedException {
+    long priority = Integer.toUnsignedLong(report.getPriority());
+    if (priority > LeaderPriority.MAX) {
+      throw new MalformedException(
+          "leader priority too large: " + priority + " > " + LeaderPriority.MAX);
+    }
+    return known(READINESS, report.getReadinessValue())
+        .map(readiness -> new PeerSignal.Priority(report.getPriority(), readiness));
+  }
+
+  private static Optional<PeerSignal> disk(DiskSignal report) {
+    return known(DISKS, report.getStateValue());
+  }
+
+  private static <T> Optional<T> known(List<? extends T> values, int number) {
+    return number >= 0 && number < values.size()
+        ? Optional.of(values.get(number))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,19 @@
+package io.balsa.wire;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+
+/** What a later release may add to the peer protocol. */
+public final class LaterRelease {
+  /** Field 99: a new kind, or a new field beside a known kind. Its content is not protobuf. */
+  public static final UnknownFieldSet FIELD =
+      UnknownFieldSet.newBuilder()
+          .addField(
+              99,
+              UnknownFieldSet.Field.newBuilder()
+                  .addLengthDelimited(ByteString.copyFrom(new byte[] {0, -1, -1}))
+                  .build())
+          .build();
+
+  private LaterRelease() {}
+}
