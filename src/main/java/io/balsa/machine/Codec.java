@@ -1,25 +1,44 @@
 package io.balsa.machine;
 
-/**
- * Converts commands, results and values to bytes. Equal values must have equal bytes on every
- * member, whatever its JDK. Called from several threads at once.
- */
+/** Converts commands, results and values to bytes. Called from several threads at once. */
 public interface Codec {
   /**
-   * JSON for records, sealed interfaces of records, enums, strings, numbers, booleans, {@code
-   * byte[]}, {@code UUID}, {@code Instant}, {@code Duration} and {@code LocalDate}. Components of a
-   * record may also be lists, sets, maps and optionals of these.
+   * JSON for records, enums, sealed interfaces of these, arrays, strings, characters, numbers,
+   * booleans, {@code UUID}, {@code URI}, {@code Currency}, {@code Locale} and the value types of
+   * {@code java.time}. Components of a record may also be optionals, generic records, and the usual
+   * lists, queues, sets and maps of {@code java.util}.
    *
-   * <p>A record that implements a sealed interface is wrapped in an object with its simple name:
-   * <code>{"Reserve":{"item":"nails"}}</code>. Sets and maps are sorted. A missing component is
-   * null, zero or empty; an unknown one is refused.
+   * <ul>
+   *   <li>A record that implements a sealed interface is wrapped in an object with its simple name:
+   *       <code>{"Reserve":{"item":"nails"}}</code>. So is a Kotlin {@code object}. {@link
+   *       EncodedAs} keeps a name when the code is renamed.
+   *   <li>A missing component is null, zero or empty. An unknown one is ignored, but a command or
+   *       query is refused unless that component is null, zero, false or empty.
+   *   <li>Sets and maps are sorted, unless declared as {@code LinkedHashSet} or {@code
+   *       LinkedHashMap}. A {@code Collection}, {@code List}, {@code Set} or {@code Map} is decoded
+   *       as unmodifiable. A {@code byte[]} is Base64.
+   *   <li>{@code Object} holds strings, booleans, numbers, lists, and maps with string keys. So
+   *       does a type variable without an argument. Such a number is decoded as the first of {@code
+   *       Integer}, {@code Long} and {@code BigInteger} that holds it, or with a fraction or
+   *       exponent, of {@code Double} and {@code BigDecimal}.
+   *   <li>The limits are 100 levels of nesting, 1,000 digits, a scale of 1,000 either way, 50,000
+   *       characters in a map's key, and 20,000,000 in a string.
+   * </ul>
    */
   static Codec json() {
     return JsonCodec.INSTANCE;
   }
 
   /**
-   * Encodes a value.
+   * Checks a machine's declared types when it is installed. The default accepts all.
+   *
+   * @throws IllegalArgumentException if some of its commands could not be decoded, or none of its
+   *     results could be encoded; the message names the component
+   */
+  default void check(MachineType<?, ?> type) {}
+
+  /**
+   * Encodes a result, or a client's command or query.
    *
    * @param value null only for a result
    * @throws IllegalArgumentException if its class is not supported
@@ -27,19 +46,29 @@ public interface Codec {
   byte[] encode(Object value);
 
   /**
-   * Decodes a value. The bytes may come from any client, so they must not choose the classes that
-   * are loaded.
+   * Encodes what a machine stores: a key's value or a timer's command. The default calls {@link
+   * #encode}.
+   *
+   * @throws IllegalArgumentException if {@link #decode} could not read it back as its class
+   */
+  default byte[] encodeValue(Object value) {
+    return encode(value);
+  }
+
+  /**
+   * Decodes a value, a timer's command or a result, which an older or newer version of the machine
+   * may have encoded. The bytes must not choose the classes that are loaded.
    *
    * @throws IllegalArgumentException if the bytes are not a value of this class
    */
   <T> T decode(byte[] bytes, Class<T> type);
 
-  default void check(MachineType<?, ?> type) {}
-
-  default byte[] encodeValue(Object value) {
-    return encode(value);
-  }
-
+  /**
+   * Decodes a command or query, which may come from any client. It should refuse an option that
+   * this version of the machine does not know, not drop it. The default calls {@link #decode}.
+   *
+   * @throws IllegalArgumentException if the bytes are not a value of this class
+   */
   default <T> T decodeCommand(byte[] bytes, Class<T> type) {
     return decode(bytes, type);
   }

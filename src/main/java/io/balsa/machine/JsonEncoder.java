@@ -1,141 +1,121 @@
 package io.balsa.machine;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
-import io.balsa.data.Checks;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.util.Base64;
-import java.util.Collection;
+import io.balsa.data.Text;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Writes the one JSON text of a value: without spaces, and with sets and maps sorted. */
+/** The output of one encoding, without spaces. A strict one refuses what cannot be read back. */
 final class JsonEncoder {
-  private final StringBuilder json = new StringBuilder();
+  final StringBuilder json = new StringBuilder(64);
+  final boolean isStrict;
+  String component; // The innermost one that is being written, or null.
+  private int depth;
 
-  private JsonEncoder() {}
-
-  static String encode(Object value, int depth) {
-    JsonEncoder encoder = new JsonEncoder();
-    encoder.value(value, depth);
-    return encoder.json.toString();
+  private JsonEncoder(boolean isStrict) {
+    this.isStrict = isStrict;
   }
 
-  private void value(Object value, int depth) {
-    if (depth > JsonCodec.DEPTH_MAX) {
-      throw new IllegalArgumentException("JSON: nested deeper than " + JsonCodec.DEPTH_MAX);
-    }
-    if (value == null
-        || value instanceof Boolean
-        || isWhole(value)
-        || value instanceof BigDecimal) {
-      json.append(value);
-    } else if (value instanceof Record) {
-      record(value, depth);
-    } else if (value instanceof Double || value instanceof Float) {
-      floating((Number) value);
-    } else if (value instanceof Optional<?> optional) {
-      value(optional.orElse(null), depth);
-    } else if (value instanceof List<?> || value instanceof Set<?>) {
-      Stream<String> elements =
-          ((Collection<?>) value).stream().map(each -> encode(each, depth + 1));
-      json.append(
-          (value instanceof Set<?> ? elements.sorted() : elements)
-              .collect(Collectors.joining(",", "[", "]")));
-    } else if (value instanceof Map<?, ?> map) {
-      map(map, depth);
+  static byte[] encode(Object value, boolean isStrict) {
+    JsonEncoder out = new JsonEncoder(isStrict);
+    if (value == null) {
+      out.json.append("null");
     } else {
-      quoted(
-          value instanceof byte[] bytes ? Base64.getEncoder().encodeToString(bytes) : text(value));
+      out.undeclared(value);
+    }
+    return out.json.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  static String quoted(String text) {
+    JsonEncoder out = new JsonEncoder(/* isStrict= */ false);
+    out.string(text, JsonCodec.KEY_CHARS_MAX);
+    return out.json.toString();
+  }
+
+  /** Writes a component or an element. */
+  void nested(JsonType declared, Object value) {
+    if (++depth > JsonCodec.DEPTH_MAX) {
+      throw refusal("nested deeper than " + JsonCodec.DEPTH_MAX);
+    }
+    value(declared, value);
+    depth--;
+  }
+
+  void value(JsonType declared, Object value) {
+    if (value == null) {
+      json.append("null");
+    } else if (declared.raw.isInstance(value)) {
+      declared.write(this, value);
+    } else {
+      unreadable(
+          value, "found a " + value.getClass().getName() + ", expected " + declared.raw.getName());
     }
   }
 
-  private static boolean isWhole(Object value) {
-    return value instanceof Long
-        || value instanceof Integer
-        || value instanceof Short
-        || value instanceof Byte
-        || value instanceof BigInteger;
-  }
-
-  /** Double.toString prints some numbers differently from Java 19 on. */
-  private void floating(Number number) {
-    Checks.argument(Double.isFinite(number.doubleValue()), "JSON: has no number %s", number);
-    json.append(
-        number instanceof Float single
-            ? NumberOutput.toString(single.floatValue(), true)
-            : NumberOutput.toString(number.doubleValue(), true));
-  }
-
-  private void record(Object record, int depth) {
-    RecordShape shape = RecordShape.of(record.getClass());
-    if (shape.tag != null) {
-      json.append('{');
-      quoted(shape.tag).append(':');
+  /** Handles a value that its declared type cannot read. An HTTP client can still read it. */
+  void unreadable(Object value, String reason) {
+    if (isStrict) {
+      throw refusal(reason);
     }
-    json.append('{');
-    for (int i = 0; i < shape.names.size(); i++) {
-      json.append(i == 0 ? "" : ",");
-      quoted(shape.names.get(i)).append(':');
-      value(shape.component(record, i), depth + 1);
-    }
-    json.append(shape.tag == null ? "}" : "}}");
+    undeclared(value);
   }
 
-  private void map(Map<?, ?> map, int depth) {
-    SortedMap<String, Object> sorted = new TreeMap<>();
-    map.forEach((key, value) -> sorted.put(isWhole(key) ? key.toString() : text(key), value));
-    json.append('{');
-    int start = json.length();
-    sorted.forEach(
-        (key, value) -> {
-          json.append(json.length() == start ? "" : ",");
-          quoted(key).append(':');
-          value(value, depth + 1);
-        });
-    json.append('}');
+  /** Writes a value by its own class. */
+  void undeclared(Object value) {
+    JsonType type = JsonTypes.ofValue(value);
+    if (type instanceof JsonType.Unsupported unsupported) {
+      throw refusal(unsupported.reason);
+    }
+    type.write(this, value);
   }
 
-  private static String text(Object value) {
-    if (value instanceof Enum<?> constant) {
-      return constant.name();
+  /** Writes the comma before any but the first element of an array or object. */
+  void separate() {
+    char last = json.charAt(json.length() - 1);
+    if (last != '[' && last != '{') {
+      json.append(',');
     }
-    if (value instanceof String
-        || value instanceof UUID
-        || value instanceof Instant
-        || value instanceof Duration
-        || value instanceof LocalDate) {
-      return value.toString();
-    }
-    throw JsonDecoder.unsupported(
-        value == null ? "null as the key of a map" : value.getClass().getName());
   }
 
-  private StringBuilder quoted(String text) {
+  /** Writes a number or a boolean. */
+  void literal(String text) {
+    if (text.length() > JsonCodec.DIGITS_MAX) {
+      checkLimit(text.chars().filter(Character::isDigit).count(), JsonCodec.DIGITS_MAX, "digits");
+    }
+    json.append(text);
+  }
+
+  void string(String text, int charsMax) {
+    checkLimit(text.length(), charsMax, "characters");
     json.append('"');
-    text.codePoints()
-        .forEach(
-            c -> {
-              if (c == '"' || c == '\\') {
-                json.append('\\').appendCodePoint(c);
-              } else if (c < ' '
-                  || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
-                json.append("\\u").append(HexFormat.of().toHexDigits((char) c));
-              } else {
-                json.appendCodePoint(c);
-              }
-            });
-    return json.append('"');
+    for (int i = 0; i < text.length(); ) {
+      int c = text.codePointAt(i);
+      i += Character.charCount(c);
+      if (c == '"' || c == '\\') {
+        json.append('\\').append((char) c);
+      } else if (c < ' ' || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+        json.append("\\u").append(HexFormat.of().toHexDigits((char) c));
+      } else {
+        json.appendCodePoint(c);
+      }
+    }
+    json.append('"');
+  }
+
+  private void checkLimit(long count, int max, String unit) {
+    if (isStrict && count > max) {
+      throw refusal(Text.format("found %d %s, expected at most %d", count, unit, max));
+    }
+  }
+
+  void checkOrder(Comparator<?> comparator) {
+    if (isStrict && comparator != null && !comparator.equals(Comparator.naturalOrder())) {
+      throw refusal("a comparator cannot be stored: use the natural order, or a list");
+    }
+  }
+
+  IllegalArgumentException refusal(String reason) {
+    return new IllegalArgumentException(
+        (component == null ? "JSON: " : "JSON at " + component + ": ") + reason);
   }
 }

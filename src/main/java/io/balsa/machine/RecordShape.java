@@ -1,81 +1,181 @@
 package io.balsa.machine;
 
-import io.balsa.data.Text;
+import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.data.Checks;
+import java.io.IOException;
+import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** How to take a record apart and put it together. */
-final class RecordShape {
-  private static final ClassValue<RecordShape> SHAPES =
-      new ClassValue<>() {
-        @Override
-        protected RecordShape computeValue(Class<?> type) {
-          return new RecordShape(type);
-        }
-      };
+/** A record, or a Kotlin {@code object}, which is treated as a record without components. */
+final class RecordShape extends JsonType {
+  private static final Object[] NO_ARGUMENTS = {};
+  private static final Object ABSENT = new Object();
 
-  final List<String> names = new ArrayList<>();
-  final List<Type> types = new ArrayList<>();
-  final String tag; // Null unless it implements a sealed interface.
-  private final List<Method> accessors = new ArrayList<>();
-  private final Constructor<?> constructor;
+  /** Its label is for errors, and its prefix is the JSON before its value. */
+  private record Component(String label, String prefix, Method accessor) {}
 
-  private RecordShape(Class<?> type) {
-    tag = Stream.of(type.getInterfaces()).anyMatch(Class::isSealed) ? type.getSimpleName() : null;
-    try {
-      for (RecordComponent component : type.getRecordComponents()) {
-        names.add(component.getName());
-        types.add(component.getGenericType());
-        Method accessor = component.getAccessor();
-        accessor.setAccessible(true);
-        accessors.add(accessor);
+  private final Component[] components;
+  private final JsonType[] types;
+  private final JsonNames<Integer> indexes = new JsonNames<>();
+  private final JsonNames<RecordShape> ownName = new JsonNames<>(); // Empty if it is not wrapped.
+  private final String opening;
+  private final Constructor<?> constructor; // Null for a singleton.
+  private final Field singleton;
+
+  RecordShape(Class<?> raw) throws ReflectiveOperationException {
+    super(raw);
+    RecordComponent[] declared =
+        raw.isRecord() ? raw.getRecordComponents() : new RecordComponent[0];
+    components = new Component[declared.length];
+    types = new JsonType[declared.length];
+    Class<?>[] parameters = new Class<?>[declared.length];
+    for (int i = 0; i < declared.length; i++) {
+      String name = declared[i].getName();
+      String encoded = JsonNames.encoded(raw.getDeclaredField(name), name);
+      indexes.add(encoded, name, i);
+      parameters[i] = declared[i].getType();
+      components[i] =
+          new Component(
+              raw.getSimpleName() + "." + name,
+              (i == 0 ? "" : ",") + JsonEncoder.quoted(encoded) + ":",
+              open(declared[i].getAccessor()));
+    }
+    constructor = raw.isRecord() ? open(raw.getDeclaredConstructor(parameters)) : null;
+    singleton = raw.isRecord() ? null : open(raw.getDeclaredField("INSTANCE"));
+    if (isVariant(raw)) {
+      addTo(ownName);
+    }
+    opening = ownName.isEmpty() ? "{" : "{" + JsonEncoder.quoted(tag()) + ":{";
+  }
+
+  static boolean supports(Class<?> type) {
+    return type.isRecord() || (isVariant(type) && isSingleton(type));
+  }
+
+  private static boolean isVariant(Class<?> type) {
+    return Stream.of(type.getInterfaces()).anyMatch(Class::isSealed);
+  }
+
+  private static boolean isSingleton(Class<?> type) {
+    Field[] fields = type.getDeclaredFields();
+    return Modifier.isFinal(type.getModifiers())
+        && type.getSuperclass() == Object.class
+        && Stream.of(fields).allMatch(field -> Modifier.isStatic(field.getModifiers()))
+        && Stream.of(fields)
+            .anyMatch(field -> field.getName().equals("INSTANCE") && field.getType() == type);
+  }
+
+  private <T extends AccessibleObject> T open(T member) {
+    Checks.argument(
+        member.trySetAccessible(),
+        "cannot access %s: open its package to Balsa's module",
+        raw.getName());
+    return member;
+  }
+
+  /** Separate from the constructor, because a component may refer to this record. */
+  void resolve(Function<Type, JsonType> resolver) {
+    for (int i = 0; i < types.length; i++) {
+      types[i] = resolver.apply(raw.getRecordComponents()[i].getGenericType());
+    }
+  }
+
+  void addTo(JsonNames<RecordShape> variants) {
+    variants.add(tag(), raw.getSimpleName(), this);
+  }
+
+  private String tag() {
+    return JsonNames.encoded(raw, raw.getSimpleName());
+  }
+
+  @Override
+  Object read(JsonDecoder in) throws IOException {
+    return ownName.isEmpty() ? readComponents(in) : readWrapped(in, ownName);
+  }
+
+  static Object readWrapped(JsonDecoder in, JsonNames<RecordShape> variants) throws IOException {
+    boolean isNamed =
+        in.parser.currentToken() == JsonToken.START_OBJECT
+            && in.parser.nextToken() == JsonToken.FIELD_NAME;
+    RecordShape variant = isNamed ? variants.get(in.parser.getText()) : null;
+    if (variant == null) {
+      throw in.wrong("an object with " + variants.expected());
+    }
+    in.parser.nextToken();
+    Object record = variant.readComponents(in);
+    in.expect(in.parser.nextToken() == JsonToken.END_OBJECT, "no second field");
+    return record;
+  }
+
+  private Object readComponents(JsonDecoder in) throws IOException {
+    in.expect(in.parser.currentToken() == JsonToken.START_OBJECT, "an object");
+    Object[] values = new Object[types.length];
+    Arrays.fill(values, ABSENT);
+    while (in.parser.nextToken() == JsonToken.FIELD_NAME) {
+      Integer index = indexes.get(in.parser.getText());
+      if (index == null) {
+        in.skipUnknown(indexes);
+      } else {
+        in.expect(values[index] == ABSENT, "only one of the component's two names");
+        in.parser.nextToken();
+        values[index] = in.nested(types[index]);
       }
-      constructor =
-          type.getDeclaredConstructor(
-              accessors.stream().map(Method::getReturnType).toArray(Class<?>[]::new));
-      constructor.setAccessible(true);
-    } catch (NoSuchMethodException | InaccessibleObjectException e) {
-      throw new IllegalArgumentException(
-          Text.format("JSON: cannot access %s: open its package to Balsa's module", type.getName()),
-          e);
+    }
+    for (int i = 0; i < values.length; i++) {
+      values[i] = values[i] == ABSENT ? types[i].missing() : values[i];
+    }
+    try {
+      return constructor == null ? singleton.get(null) : constructor.newInstance(values);
+    } catch (ReflectiveOperationException e) {
+      throw refusal(e, raw.getSimpleName());
     }
   }
 
-  static RecordShape of(Class<?> type) {
-    return SHAPES.get(type);
-  }
-
-  Object component(Object record, int index) {
-    try {
-      return accessors.get(index).invoke(record);
-    } catch (ReflectiveOperationException e) {
-      throw unwrapped(e);
+  @Override
+  void write(JsonEncoder out, Object value) {
+    String outer = out.component;
+    out.json.append(opening);
+    for (int i = 0; i < components.length; i++) {
+      out.component = components[i].label();
+      out.json.append(components[i].prefix());
+      try {
+        out.nested(types[i], components[i].accessor().invoke(value, NO_ARGUMENTS));
+      } catch (ReflectiveOperationException e) {
+        throw refusal(e, components[i].label());
+      }
     }
+    out.json.append(ownName.isEmpty() ? "}" : "}}");
+    out.component = outer;
   }
 
-  Object create(Object[] components) {
-    try {
-      return constructor.newInstance(components);
-    } catch (ReflectiveOperationException e) {
-      throw unwrapped(e);
+  @Override
+  void check(String path, Set<JsonType> seen) {
+    if (seen.add(this)) {
+      String prefix = path.equals(raw.getSimpleName()) ? "" : path + " > ";
+      for (int i = 0; i < types.length; i++) {
+        types[i].check(prefix + components[i].label(), seen);
+      }
     }
   }
 
   /** What the record's own code has thrown, such as a check in its constructor. */
-  private static RuntimeException unwrapped(ReflectiveOperationException e) {
+  private static IllegalArgumentException refusal(ReflectiveOperationException e, String label) {
     Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
     if (cause instanceof Error error) {
       throw error;
     }
-    return cause instanceof RuntimeException unchecked
-        ? unchecked
-        : new IllegalStateException(cause);
+    return cause instanceof IllegalArgumentException deliberate
+        ? deliberate
+        : new IllegalArgumentException("JSON at " + label + ": " + cause, cause);
   }
 }

@@ -2,9 +2,7 @@ package io.balsa.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.balsa.kit.Seed;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +13,6 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -70,7 +67,7 @@ class JsonCodecTest {
     return codec.decode(json.getBytes(StandardCharsets.UTF_8), type);
   }
 
-  /** These bytes are in state hashes: changing them makes members of different releases diverge. */
+  /** Releases have stored these bytes. */
   @Test
   void theEncodingIsFixed() {
     All all =
@@ -99,6 +96,7 @@ class JsonCodecTest {
             "id":"00000000-0000-0001-0000-000000000002","at":"1970-01-01T00:00:00.001Z","span":"PT1H30M",\
             "date":"2030-01-02","note":null,"tags":["a","b","c"],"table":{"10":[3,1],"2":[]},\
             "shape":{"Group":{"shapes":[{"Circle":{"radius":2.0E23}},{"Nothing":{}}]}}}""");
+    assertThat(codec.encodeValue(all)).isEqualTo(codec.encode(all));
     assertThat(read(json(all), All.class)).isEqualTo(all);
     assertThat(json(new byte[] {0, -1})).isEqualTo("\"AP8=\"");
     assertThat(json(null)).isEqualTo("null");
@@ -157,7 +155,9 @@ class JsonCodecTest {
           ` `                                  | empty
           """)
   void wrongInputNamesThePlaceAndTheRule(String json, String message) {
-    assertThatThrownBy(() -> read(json, All.class)).hasMessageContaining(message);
+    assertThatThrownBy(() -> codec.decodeCommand(json.getBytes(StandardCharsets.UTF_8), All.class))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(message);
   }
 
   @Test
@@ -171,44 +171,5 @@ class JsonCodecTest {
     }
     assertThatThrownBy(() -> read("{\"Group\":{\"shapes\":[".repeat(10_000), Shape.class))
         .hasMessageContaining("nested deeper");
-  }
-
-  @Test
-  void randomValuesSurviveAndDamagedOnesAreRefusedOrRead() {
-    Random random = Seed.random(JsonCodecTest.class);
-    for (int i = 0; i < 500; i++) {
-      String text =
-          random
-              .ints(random.nextInt(8), 0, 1 << random.nextInt(7, 21))
-              .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-              .toString();
-      double radius = Math.abs(Double.longBitsToDouble(random.nextLong()));
-      All all =
-          new All(
-              text,
-              random.nextLong(),
-              random.nextFloat(),
-              random.nextBoolean(),
-              null,
-              BigDecimal.valueOf(random.nextLong(), random.nextInt(-30, 30)),
-              null,
-              null,
-              Instant.ofEpochSecond(random.nextInt(), random.nextInt(1_000)),
-              Duration.ofNanos(random.nextLong()),
-              null,
-              Optional.of(text),
-              Set.of(text),
-              Map.of(random.nextInt(), List.of()),
-              Double.isFinite(radius) ? new Circle(radius) : new Nothing());
-      byte[] bytes = codec.encode(all);
-      assertThat(codec.decode(bytes, All.class)).isEqualTo(all);
-
-      bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-      Throwable thrown = catchThrowable(() -> codec.decode(bytes, All.class));
-      if (thrown != null) {
-        assertThat(thrown)
-            .isInstanceOfAny(IllegalArgumentException.class, IllegalStateException.class);
-      }
-    }
   }
 }

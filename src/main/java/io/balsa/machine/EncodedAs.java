@@ -1,0 +1,28 @@
+package io.balsa.machine;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Keeps the original name of a renamed record, record component or enum constant in {@linkplain
+ * Codec#json JSON}. It is written under this name, and read under this name or its Java name. The
+ * rename then changes no bytes, so stored values, pending timers, old clients and a rollback all
+ * keep working.
+ *
+ * <pre>
+ * &#64;EncodedAs("Expire")
+ * record TimeOut(&#64;EncodedAs("id") String job) implements Command {}
+ * </pre>
+ *
+ * <p>A record's name is encoded only if it implements a sealed interface.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.FIELD})
+public @interface EncodedAs {
+  /** The name before the first rename. */
+  String value();
+}

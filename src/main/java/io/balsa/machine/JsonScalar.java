@@ -1,0 +1,238 @@
+package io.balsa.machine;
+
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.NumberOutput;
+import java.io.IOException;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Base64;
+import java.util.Currency;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** A type that is one JSON token, and so can also be the key of a map. */
+final class JsonScalar extends JsonType {
+  private enum Token {
+    NUMBER,
+    BOOLEAN,
+    STRING
+  }
+
+  /** Its parser throws or returns null for a text that is no value. */
+  private record Format(
+      Token token, String expected, Function<String, ?> parser, Function<Object, String> printer) {}
+
+  private static final Map<Class<?>, Format> FORMATS = new HashMap<>();
+
+  static {
+    number(Long.class, Long::valueOf);
+    number(Integer.class, Integer::valueOf);
+    number(Short.class, Short::valueOf);
+    number(Byte.class, Byte::valueOf);
+    number(BigInteger.class, BigInteger::new);
+    number(BigDecimal.class, BigDecimal::new);
+    // Double.toString prints some numbers differently from Java 19 on.
+    add(Token.NUMBER, Double.class, Double::valueOf, each -> NumberOutput.toString(each, true));
+    add(Token.NUMBER, Float.class, Float::valueOf, each -> NumberOutput.toString(each, true));
+    FORMATS.put(
+        Boolean.class,
+        new Format(
+            Token.BOOLEAN,
+            "true or false",
+            Map.of("true", true, "false", false)::get,
+            Object::toString));
+    string(Void.class, text -> null);
+    string(String.class, text -> text);
+    string(Character.class, text -> text.length() == 1 ? text.charAt(0) : null);
+    string(UUID.class, UUID::fromString);
+    string(URI.class, URI::create);
+    string(Currency.class, Currency::getInstance);
+    string(Instant.class, Instant::parse);
+    string(Duration.class, Duration::parse);
+    string(Period.class, Period::parse);
+    string(LocalDate.class, LocalDate::parse);
+    string(LocalTime.class, LocalTime::parse);
+    string(LocalDateTime.class, LocalDateTime::parse);
+    string(OffsetTime.class, OffsetTime::parse);
+    string(OffsetDateTime.class, OffsetDateTime::parse);
+    string(ZonedDateTime.class, ZonedDateTime::parse);
+    string(ZoneId.class, ZoneId::of);
+    string(ZoneOffset.class, ZoneOffset::of);
+    string(MonthDay.class, MonthDay::parse);
+    // For a year after 9999, the parse methods of these two need a sign that toString omits.
+    string(Year.class, text -> Year.of(Integer.parseInt(text)));
+    add(
+        Token.STRING,
+        YearMonth.class,
+        YearMonth::parse,
+        month -> (month.getYear() > 9999 ? "+" : "") + month);
+    add(Token.STRING, Locale.class, JsonScalar::locale, Locale::toLanguageTag);
+    add(Token.STRING, byte[].class, JsonScalar::bytes, Base64.getEncoder()::encodeToString);
+  }
+
+  private final Format format;
+  private final Object zero; // Null unless the type is primitive.
+  private final String expected;
+
+  private JsonScalar(Class<?> type, Format format) {
+    super(wrapper(type));
+    this.format = format;
+    boolean hasZero = type.isPrimitive() && type != void.class;
+    zero = hasZero ? Array.get(Array.newInstance(type, 1), 0) : null;
+    expected = hasZero && type != boolean.class ? type.getName() : format.expected();
+  }
+
+  static boolean supports(Class<?> type) {
+    return type.isEnum() || FORMATS.containsKey(wrapper(type));
+  }
+
+  static JsonScalar of(Class<?> type) throws NoSuchFieldException {
+    return new JsonScalar(type, type.isEnum() ? constants(type) : FORMATS.get(wrapper(type)));
+  }
+
+  @Override
+  Object read(JsonDecoder in) throws IOException {
+    JsonToken token = in.parser.currentToken();
+    in.expect(
+        switch (format.token()) {
+          case NUMBER -> token.isNumeric();
+          case BOOLEAN -> token.isBoolean();
+          case STRING -> token == JsonToken.VALUE_STRING;
+        },
+        expected);
+    return parse(in);
+  }
+
+  /** Parses the current token's text, which may be a map's key. */
+  Object parse(JsonDecoder in) throws IOException {
+    Object value = parseOrNull(in.parser.getText());
+    in.expect(value != null && isFinite(value) && isWithinScale(value), expected);
+    return value;
+  }
+
+  private Object parseOrNull(String text) {
+    try {
+      return format.parser().apply(text);
+    } catch (RuntimeException e) {
+      return null;
+    }
+  }
+
+  @Override
+  Object readNull(JsonDecoder in) throws IOException {
+    in.expect(zero == null, expected);
+    return null;
+  }
+
+  @Override
+  Object missing() {
+    return zero;
+  }
+
+  @Override
+  void write(JsonEncoder out, Object value) {
+    String text = print(out, value);
+    if (format.token() == Token.STRING) {
+      out.string(text, JsonCodec.STRING_CHARS_MAX);
+    } else {
+      out.literal(text);
+    }
+  }
+
+  String print(JsonEncoder out, Object value) {
+    if (!isFinite(value)) {
+      throw out.refusal("has no number " + value);
+    }
+    if (out.isStrict && !isWithinScale(value)) {
+      throw out.refusal(
+          "found a scale of "
+              + ((BigDecimal) value).scale()
+              + ", expected at most "
+              + JsonCodec.SCALE_MAX
+              + " either way");
+    }
+    String text = format.printer().apply(value);
+    // The constructors of these two accept parts that their text does not preserve.
+    if (out.isStrict
+        && (value instanceof Locale || value instanceof URI)
+        && !value.equals(parseOrNull(text))) {
+      throw out.refusal("the " + expected + " '" + value + "' is not well-formed");
+    }
+    return text;
+  }
+
+  private static boolean isFinite(Object value) {
+    return !(value instanceof Double || value instanceof Float)
+        || Double.isFinite(((Number) value).doubleValue());
+  }
+
+  private static boolean isWithinScale(Object value) {
+    return !(value instanceof BigDecimal decimal)
+        || Math.abs((long) decimal.scale()) <= JsonCodec.SCALE_MAX;
+  }
+
+  private static Format constants(Class<?> type) throws NoSuchFieldException {
+    Object[] constants = type.getEnumConstants();
+    JsonNames<Object> names = new JsonNames<>();
+    Map<Object, String> byConstant = new HashMap<>();
+    for (Object constant : constants) {
+      String name = ((Enum<?>) constant).name();
+      byConstant.put(constant, JsonNames.encoded(type.getField(name), name));
+      names.add(byConstant.get(constant), name, constant);
+    }
+    return new Format(Token.STRING, names.expected(), names::get, byConstant::get);
+  }
+
+  /** The encoded name of a constant of this enum. */
+  String nameOf(Object constant) {
+    return format.printer().apply(constant);
+  }
+
+  private static Locale locale(String tag) {
+    return new Locale.Builder().setLanguageTag(tag).build();
+  }
+
+  /** Vert.x writes the URL alphabet. */
+  private static byte[] bytes(String base64) {
+    return Base64.getDecoder().decode(base64.replace('-', '+').replace('_', '/'));
+  }
+
+  private static Class<?> wrapper(Class<?> type) {
+    return type.isPrimitive() ? MethodType.methodType(type).wrap().returnType() : type;
+  }
+
+  private static <T> void number(Class<T> type, Function<String, T> parser) {
+    add(Token.NUMBER, type, parser, Object::toString);
+  }
+
+  private static <T> void string(Class<T> type, Function<String, T> parser) {
+    add(Token.STRING, type, parser, Object::toString);
+  }
+
+  private static <T> void add(
+      Token token, Class<T> type, Function<String, T> parser, Function<T, String> printer) {
+    FORMATS.put(
+        type,
+        new Format(token, type.getSimpleName(), parser, value -> printer.apply(type.cast(value))));
+  }
+}

@@ -1,0 +1,103 @@
+package io.balsa.machine;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads and writes one declared type. Having both directions in one object keeps the writer from
+ * accepting what the reader refuses. Immutable once {@link JsonTypes} has returned it.
+ */
+abstract class JsonType {
+  final Class<?> raw; // The wrapper class, for a primitive type.
+
+  JsonType(Class<?> raw) {
+    this.raw = raw;
+  }
+
+  /** Reads the value that begins with the current token, which is not null. */
+  abstract Object read(JsonDecoder in) throws IOException;
+
+  /** Writes an instance of {@link #raw}. */
+  abstract void write(JsonEncoder out, Object value);
+
+  Object readNull(JsonDecoder in) throws IOException {
+    return null;
+  }
+
+  /** The value of a component that the JSON lacks, so that a later version can add one. */
+  Object missing() {
+    return null;
+  }
+
+  /**
+   * Throws {@code IllegalArgumentException} if a part of this type cannot be read.
+   *
+   * @param seen ends the descent into recursive types
+   */
+  void check(String path, Set<JsonType> seen) {}
+
+  /** An optional is its content or null. */
+  static final class OptionalOf extends JsonType {
+    private final JsonType content;
+
+    OptionalOf(JsonType content) {
+      super(Optional.class);
+      this.content = content;
+    }
+
+    @Override
+    Object read(JsonDecoder in) throws IOException {
+      return Optional.of(content.read(in));
+    }
+
+    @Override
+    Object readNull(JsonDecoder in) throws IOException {
+      return Optional.ofNullable(content.readNull(in));
+    }
+
+    @Override
+    void write(JsonEncoder out, Object value) {
+      out.value(content, ((Optional<?>) value).orElse(null));
+    }
+
+    @Override
+    Object missing() {
+      return Optional.empty();
+    }
+
+    @Override
+    void check(String path, Set<JsonType> seen) {
+      content.check(path, seen);
+    }
+  }
+
+  /** Fails only on use: a component of such a type may be null, or part of a result. */
+  static final class Unsupported extends JsonType {
+    final String reason;
+
+    Unsupported(Class<?> raw) {
+      this(raw, raw.getName() + " is not supported: use a record, or a Codec of your own");
+    }
+
+    Unsupported(Class<?> raw, String reason) {
+      super(raw);
+      this.reason = reason;
+    }
+
+    @Override
+    Object read(JsonDecoder in) {
+      throw in.refusal(reason);
+    }
+
+    @Override
+    void write(JsonEncoder out, Object value) {
+      out.unreadable(value, reason);
+    }
+
+    @Override
+    void check(String path, Set<JsonType> seen) {
+      throw new IllegalArgumentException("JSON at " + path + ": " + reason);
+    }
+  }
+}
