@@ -46,6 +46,9 @@
     <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/main/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
+    <shaded.kit.file>${shaded.name}-testkit.jar</shaded.kit.file>
+    <shaded.kit.classifier>testkit</shaded.kit.classifier>
+    <shaded.kit.type>jar</shaded.kit.type>
     <shaded.api>io/balsa/jdk/*.java,io/balsa/machine/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java</shaded.api>
     <!-- The repository that mvn deploy writes both artifacts to, and its id in settings.xml. -->
     <deploy.url>${project.baseUri}target/repository</deploy.url>
@@ -816,6 +819,18 @@
               <javadoc>${shaded.name}-javadoc.jar</javadoc>
             </configuration>
           </execution>
+          <execution>
+            <id>shaded-testkit</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${shaded.kit.file}</file>
+              <pomFile>${shaded.directory}/pom.xml</pomFile>
+              <classifier>${shaded.kit.classifier}</classifier>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -840,6 +855,9 @@
               <pomFile>${shaded.directory}/pom.xml</pomFile>
               <sources>${shaded.name}-sources.jar</sources>
               <javadoc>${shaded.name}-javadoc.jar</javadoc>
+              <files>${shaded.kit.file}</files>
+              <classifiers>${shaded.kit.classifier}</classifiers>
+              <types>${shaded.kit.type}</types>
               <url>${deploy.url}</url>
               <repositoryId>${deploy.id}</repositoryId>
             </configuration>
@@ -1288,6 +1306,8 @@
                   <arg file="${project.build.directory}/licenses/THIRD-PARTY.txt"/>
                   <arg file="${project.build.directory}/${project.build.finalName}.jar"/>
                   <arg pathref="maven.runtime.classpath"/>
+                  <arg file="${project.build.directory}/${project.build.finalName}-testkit.jar"/>
+                  <arg file="${shaded.name}-testkit.jar"/>
                 </java>
                 <copy file="src/main/build/shaded-pom.xml" tofile="${shaded.directory}/pom.xml" encoding="UTF-8" overwrite="true">
                   <filterchain>
@@ -1418,6 +1438,32 @@
             <directory>src/test/vertx/resources</directory>
           </testResource>
         </testResources>
+      </build>
+    </profile>
+    <profile>
+      <!-- The test kit is compiled with the tests, so this build has none to install or deploy. -->
+      <id>without-test-classes</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <shaded.kit.file/>
+        <shaded.kit.classifier/>
+        <shaded.kit.type/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-install-plugin</artifactId>
+            <executions>
+              <execution><id>shaded-testkit</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>
@@ -1554,6 +1600,9 @@
                   <pomFile>${shaded.directory}/pom.xml</pomFile>
                   <sources>${shaded.name}-sources.jar</sources>
                   <javadoc>${shaded.name}-javadoc.jar</javadoc>
+                  <files>${shaded.kit.file}</files>
+                  <classifiers>${shaded.kit.classifier}</classifiers>
+                  <types>${shaded.kit.type}</types>
                   <url>${deploy.url}</url>
                   <repositoryId>${deploy.id}</repositoryId>
                 </configuration>

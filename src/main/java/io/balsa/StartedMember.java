@@ -1,5 +1,6 @@
 package io.balsa;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.link.LocalLink;
 import io.balsa.client.recipe.StandardClient;
@@ -144,6 +145,9 @@ final class StartedMember implements Balsa {
 
   @Override
   public Future<Void> stop() {
+    if (MachineThreads.isCurrent()) {
+      return Future.failedFuture(MachineThreads.callRefused());
+    }
     return inTime(client.close())
         .compose(none -> member.stop())
         .eventually(afterStop)

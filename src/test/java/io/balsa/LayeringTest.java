@@ -45,7 +45,9 @@ class LayeringTest {
   private static final Map<String, List<String>> ARROWS =
       Map.ofEntries(
           entry("Main", List.of("cli..")),
-          entry("StartedMember", List.of("client..", "config", "discovery", "member")),
+          entry(
+              "StartedMember",
+              List.of("bus.MachineThreads", "client..", "config", "discovery", "member")),
           entry("Balsa", List.of("client", "data.Libraries")),
           entry("BalsaOptions", List.of("config", "machine")),
           entry("machine", List.of("data", "mvcc.command.MachineKeys")),
@@ -55,6 +57,7 @@ class LayeringTest {
               "jdk",
               List.of(
                   "data.Libraries",
+                  "bus.MachineThreads",
                   "machine",
                   "client..",
                   "Balsa",

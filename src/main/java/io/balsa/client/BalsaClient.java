@@ -36,7 +36,9 @@ import io.vertx.core.streams.ReadStream;
  * it, or else with the Vert.x, and gives its leases, locks and registrations back. That end waits
  * up to 2 s for the cluster. A stream also ends with the verticle that opened it.
  *
- * <p>Once it is closed, a client refuses everything as {@code client-closed}.
+ * <p>Once it is closed, a client refuses everything as {@code client-closed}. Inside a machine's
+ * command or query, a call fails at once with an {@link IllegalStateException} and has no effect; a
+ * method that returns a stream throws it.
  */
 @VertxGen
 public interface BalsaClient {

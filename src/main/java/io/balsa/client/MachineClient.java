@@ -1,13 +1,16 @@
 package io.balsa.client;
 
+import io.balsa.machine.Returns;
+import io.vertx.codegen.annotations.GenIgnore;
 import io.vertx.codegen.annotations.Nullable;
 import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 
 /**
  * Sends commands and queries to an application's {@link io.balsa.machine.Machine}. If the machine
- * throws, the call is refused as {@code command-refused} with the exception's message; if it
- * exceeds a limit, as {@code command-limit}. A refused command has changed nothing.
+ * throws, the call is refused as {@code command-refused} with the exception's message, and the code
+ * of a {@link io.balsa.machine.CommandRefusedException}; if it exceeds a limit, as {@code
+ * command-limit}. A refused command has changed nothing.
  *
  * @param <C> commands and queries
  * @param <R> results
@@ -25,9 +28,32 @@ public interface MachineClient<C, R> {
    *
    * <p>Up to 128 commands are in flight, and may be applied in any order. Up to 65,536 more wait
    * for their turn; one that has waited for a minute is refused as {@code timeout} instead of sent.
+   *
+   * <p>A store whose quota, index or disk is full opens no session. The command is then sent
+   * without one, like a plain write, so that it can free space. It is applied at most once: it is
+   * not sent again after an unknown outcome, and fails with {@link OutcomeUnknownException}. Later
+   * commands try to open a session again.
    */
   Future<@Nullable R> submit(C command);
 
   /** Answers a query. It is linearizable, takes no log entry, and is retried like any read. */
   Future<@Nullable R> query(C query);
+
+  /**
+   * As {@link #submit}, for a command that declares the class of its result. It is refused as
+   * {@code invalid}, before it is sent, if it is not one of the machine's commands or if {@code T}
+   * is not a class without type arguments.
+   */
+  @GenIgnore(GenIgnore.PERMITTED_TYPE)
+  @SuppressWarnings("unchecked") // Only for an application's own implementation, such as a fake.
+  default <T> Future<@Nullable T> submitTyped(Returns<T> command) {
+    return submit((C) command).map(result -> (T) result);
+  }
+
+  /** As {@link #query}, with the types and checks of {@link #submitTyped}. */
+  @GenIgnore(GenIgnore.PERMITTED_TYPE)
+  @SuppressWarnings("unchecked")
+  default <T> Future<@Nullable T> queryTyped(Returns<T> query) {
+    return query((C) query).map(result -> (T) result);
+  }
 }

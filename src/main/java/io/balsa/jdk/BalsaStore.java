@@ -1,10 +1,12 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.DeleteResult;
 import io.balsa.client.GetOptions;
+import io.balsa.client.MachineInfo;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.WatchEvent;
@@ -16,12 +18,14 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +34,9 @@ import java.util.stream.Stream;
  *
  * <p>Reads are linearizable, and a write returns when a quorum has it on disk. The client fails
  * over between members, and retries whatever is safe to retry; see also {@link #exactlyOnce}.
+ *
+ * <p>Inside a machine's command or query, every call fails at once with an {@link
+ * IllegalStateException}.
  *
  * <p>Keys have 1 to 4,096 bytes, and the prefix {@code balsa/} is reserved. Names of locks,
  * elections and counters have 1 to 128 characters without spaces, control characters, commas,
@@ -349,6 +356,33 @@ public class BalsaStore implements AutoCloseable {
   }
 
   /**
+   * Returns the active version of each state machine by its name, as the member that responds knows
+   * it. The version is 0 until every member has reported the machine.
+   */
+  public Map<String, Integer> machineVersions() {
+    return readMachineVersions().get();
+  }
+
+  /** The non-blocking twin of {@link #machineVersions()}. */
+  public CompletionStage<Map<String, Integer>> machineVersionsAsync() {
+    return readMachineVersions().stage();
+  }
+
+  private Call<Map<String, Integer>> readMachineVersions() {
+    return loop.read(
+        () ->
+            client
+                .admin()
+                .machines()
+                .map(
+                    machines ->
+                        machines.stream()
+                            .collect(
+                                Collectors.toUnmodifiableMap(
+                                    MachineInfo::name, MachineInfo::version))));
+  }
+
+  /**
    * Opens a session: a client whose writes take effect once, however often they are retried. It
    * retries a write with an unknown outcome for up to the TTL. After the session's lease is lost,
    * its writes are refused as {@code lease-not-found}. Closing the session leaves this client open.
@@ -399,6 +433,9 @@ public class BalsaStore implements AutoCloseable {
 
   /** The non-blocking twin of {@link #close}. */
   public CompletionStage<Void> closeAsync() {
+    if (MachineThreads.isCurrent()) {
+      return CompletableFuture.failedFuture(MachineThreads.callRefused());
+    }
     return loop.threads().stage(closer.get());
   }
 }

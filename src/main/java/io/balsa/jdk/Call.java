@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaException;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
@@ -62,6 +63,9 @@ final class Call<T> {
 
   /** A stage whose completion by the caller, as by a cancellation, abandons the call. */
   CompletionStage<T> stage() {
+    if (MachineThreads.isCurrent()) {
+      return CompletableFuture.failedFuture(MachineThreads.callRefused());
+    }
     return send(loop.threads()::complete, EventLoops.isCurrent() ? null : new Throwable());
   }
 

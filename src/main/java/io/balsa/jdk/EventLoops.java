@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.MachineThreads;
 import io.vertx.core.Context;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,6 +36,7 @@ final class EventLoops {
 
   /** Must precede any effect of a blocking call. */
   static void refuseToBlock() {
+    MachineThreads.refuseCall();
     if (isCurrent()) {
       throw new IllegalStateException(
           "a blocking Balsa call would stall the event loop thread '"

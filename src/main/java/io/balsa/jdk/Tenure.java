@@ -1,5 +1,6 @@
 package io.balsa.jdk;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaException;
 import io.vertx.core.Future;
 import java.util.Optional;
@@ -56,6 +57,9 @@ final class Tenure {
   }
 
   CompletionStage<Void> releaseAsync() {
+    if (MachineThreads.isCurrent()) {
+      return CompletableFuture.failedFuture(MachineThreads.callRefused());
+    }
     return loop.threads().stage(requestRelease());
   }
 

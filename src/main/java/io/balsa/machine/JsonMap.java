@@ -112,7 +112,13 @@ final class JsonMap extends JsonType {
     if (!(type instanceof JsonScalar scalar)) {
       throw out.refusal(keyRule(type.raw));
     }
-    return scalar.print(out, key);
+    String name = scalar.print(out, key);
+    // Jackson reads that in a string, but not in a name.
+    if (out.isStrict
+        && name.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+      throw out.refusal("a key of the map has half of a surrogate pair, expected Unicode text");
+    }
+    return name;
   }
 
   @Override

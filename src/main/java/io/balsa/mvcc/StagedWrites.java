@@ -105,4 +105,14 @@ public final class StagedWrites {
         });
     return store.commit(answer, once);
   }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof StagedWrites that && writes.equals(that.writes);
+  }
+
+  @Override
+  public int hashCode() {
+    return writes.hashCode();
+  }
 }

@@ -13,30 +13,38 @@ import java.util.Objects;
  * @param title the kind in words, the same each time it occurs
  * @param detail what was found and the rule, for people
  * @param unknown whether the request may still take effect
+ * @param code a machine's code for its refusal; null for none
  */
-public record Problem(int status, String kind, String title, String detail, boolean unknown) {
+public record Problem(
+    int status, String kind, String title, String detail, boolean unknown, String code) {
   /** The media type of a problem document. */
   public static final String CONTENT_TYPE = "application/problem+json";
 
   private static final String TYPE = "urn:balsa:problem:";
+  private static final String CODE = "code";
   private static final String OUTCOME = "outcome";
   private static final String REFUSED = "refused";
   private static final String UNKNOWN = "unknown";
   private static final int QUOTED_CHARS_MAX = 100;
 
+  /** Without a code. */
+  public Problem(int status, String kind, String title, String detail, boolean unknown) {
+    this(status, kind, title, detail, unknown, null);
+  }
+
   /** The replica's refusal. */
   public static Problem of(Reply.Refused refused) {
-    return of(refused.refusal(), refused.unknown(), refused.detail());
+    return of(refused.refusal(), refused.unknown(), refused.detail(), refused.code());
   }
 
   /** A refusal after which certainly nothing has happened. */
   public static Problem of(Refusal refusal, String detail) {
-    return of(refusal, false, detail);
+    return of(refusal, false, detail, null);
   }
 
-  private static Problem of(Refusal refusal, boolean unknown, String detail) {
+  private static Problem of(Refusal refusal, boolean unknown, String detail, String code) {
     RefusalCodes codes = RefusalCodes.of(refusal);
-    return new Problem(codes.http(), codes.kind(), codes.title(), detail, unknown);
+    return new Problem(codes.http(), codes.kind(), codes.title(), detail, unknown, code);
   }
 
   /** The request breaks a rule. */
@@ -104,7 +112,7 @@ public record Problem(int status, String kind, String title, String detail, bool
    * @param unknown whether the request may have been passed on
    */
   public static Problem stopping(boolean unknown) {
-    return of(Refusal.STOPPING, unknown, "the member is stopping");
+    return of(Refusal.STOPPING, unknown, "the member is stopping", null);
   }
 
   /** This member cannot serve a watch now; another may. */
@@ -135,6 +143,9 @@ public record Problem(int status, String kind, String title, String detail, bool
     json.number("status", status);
     json.text("detail", detail);
     json.text(OUTCOME, unknown ? UNKNOWN : REFUSED);
+    if (code != null) {
+      json.text(CODE, code);
+    }
     json.endObject();
   }
 
@@ -151,16 +162,18 @@ public record Problem(int status, String kind, String title, String detail, bool
         type.substring(TYPE.length()),
         json.getString("title"),
         Objects.requireNonNull(json.getString("detail"), "detail"),
-        isUnknown(json));
+        isUnknown(json),
+        json.getString(CODE));
   }
 
   /** The failure message of the event bus; the status is the failure code. */
   public String toBusMessage() {
-    return new JsonObject()
-        .put("kind", kind)
-        .put("detail", detail)
-        .put(OUTCOME, unknown ? UNKNOWN : REFUSED)
-        .encode();
+    JsonObject json =
+        new JsonObject()
+            .put("kind", kind)
+            .put("detail", detail)
+            .put(OUTCOME, unknown ? UNKNOWN : REFUSED);
+    return (code == null ? json : json.put(CODE, code)).encode();
   }
 
   /**
@@ -168,10 +181,11 @@ public record Problem(int status, String kind, String title, String detail, bool
    *
    * @throws RuntimeException if it is another message
    */
-  public static Problem ofBusMessage(int code, String message) {
+  public static Problem ofBusMessage(int status, String message) {
     JsonObject json = new JsonObject(message);
     String kind = Objects.requireNonNull(json.getString("kind"), "kind");
-    return new Problem(code, kind, kind, json.getString("detail"), isUnknown(json));
+    return new Problem(
+        status, kind, kind, json.getString("detail"), isUnknown(json), json.getString(CODE));
   }
 
   private static boolean isUnknown(JsonObject json) {

@@ -18,7 +18,7 @@ final class ReplicaVerticle extends VerticleBase {
   private final long tickMillis;
   private final Handler<Throwable> failed;
   private Turns turns;
-  private MachineThreads machines;
+  private MachineExecutor machines;
 
   ReplicaVerticle(
       Replica replica, Addresses addresses, long tickMillis, Handler<Throwable> failed) {
@@ -32,7 +32,7 @@ final class ReplicaVerticle extends VerticleBase {
   public Future<?> start() {
     turns = new Turns(context, this::flush, this::fail, System::nanoTime);
     machines =
-        new MachineThreads(
+        new MachineExecutor(
             addresses.prefix(),
             replica,
             () -> context.runOnContext(none -> turns.again()),

@@ -57,9 +57,9 @@ class ApplicationsTest {
     for (String artifact : List.of(UNSHADED, SHADED)) {
       String name = artifact + "-" + version;
       assertThat(installed.files(artifact))
-          .contains(name + ".pom", name + ".jar", name + "-sources.jar", name + "-javadoc.jar");
+          .contains(name + ".pom", name + ".jar", name + "-sources.jar", name + "-javadoc.jar")
+          .contains(name + "-testkit.jar");
     }
-    assertThat(installed.files(UNSHADED)).contains("balsa-" + version + "-testkit.jar");
   }
 
   @Test

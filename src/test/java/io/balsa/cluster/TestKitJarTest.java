@@ -10,43 +10,58 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The artifact with the classifier {@code testkit}. */
+/** The jars with the classifier {@code testkit}. */
 @Tag("packaged")
 class TestKitJarTest {
   private static final String VERSION = System.getProperty("balsa.version");
   private static final String KIT = "target/balsa-" + VERSION + "-testkit.jar";
   private static final String PLAIN = "target/balsa-" + VERSION + ".jar";
   private static final String SHADED = "target/shaded/balsa-shaded-" + VERSION + ".jar";
+  private static final String SHADED_KIT = SHADED.replace(".jar", "-testkit.jar");
   private static final String SERVER = "target/balsa.jar";
 
-  @Test
-  void runsAnApplicationWithBalsaAloneAndPrintsNothing(@TempDir Path application)
-      throws IOException {
-    Path examples = Files.createDirectories(application.resolve("io/balsa/examples"));
-    for (String file : List.of("Tally.class", "TallySimulation.class")) {
-      Files.copy(Path.of("target/test-classes/io/balsa/examples", file), examples.resolve(file));
-    }
+  @TempDir private Path application;
 
+  @Test
+  void runsAnApplicationWithBalsaAloneAndPrintsNothing() throws IOException {
     // The server's jar has Balsa, its dependencies, and a logger that is told to print everything.
-    Output output =
-        Subprocess.run(
-            System.getProperty("java.home") + "/bin/java",
-            "-XX:TieredStopAtLevel=1",
-            "-Dlog4j2.level=debug",
-            "-cp",
-            String.join(File.pathSeparator, application.toString(), KIT, SERVER),
-            "io.balsa.examples.TallySimulation");
+    Output output = simulate(KIT, SERVER);
 
     assertThat(output.out()).isEmpty();
     assertThat(output.exitCode()).isZero();
+  }
+
+  @Test
+  void theShadedKitRunsBesideTheShadedJarAndPrintsNothing() throws IOException {
+    Output output = simulate(SHADED_KIT, SHADED, slf4j());
+
+    // SLF4J has no provider here, and would say so if anything asked it for a logger.
+    assertThat(output.out() + output.err()).isEmpty();
+    assertThat(output.exitCode()).isZero();
+  }
+
+  @Test
+  void theKitOfTheOtherArtifactNamesTheCure() throws IOException {
+    assertThat(simulate(KIT, SHADED).err()).contains("needs io.balsa:balsa on the class path: use");
+    assertThat(simulate(SHADED_KIT, PLAIN).err()).contains("needs io.balsa:balsa-shaded on");
+  }
+
+  @Test
+  void theShadedKitHasOnlyRelocatedClassesOfBalsaThatTheShadedJarLacks() throws IOException {
+    assertThat(files(SHADED_KIT))
+        .allMatch(name -> name.matches("io/balsa/(machine/testkit|shaded)/.*\\.class"))
+        .noneMatch(name -> name.matches("io/balsa/shaded/(at|com|io|org)/.*"))
+        .doesNotContainAnyElementsOf(files(SHADED));
   }
 
   @Test
@@ -78,6 +93,30 @@ class TestKitJarTest {
           .contains("io/balsa/machine/Machine.class")
           .doesNotContainAnyElementsOf(kit);
     }
+  }
+
+  private Output simulate(String... jars) throws IOException {
+    Path examples = Files.createDirectories(application.resolve("io/balsa/examples"));
+    for (String file : List.of("Tally.class", "TallySimulation.class")) {
+      Files.copy(
+          Path.of("target/test-classes/io/balsa/examples", file),
+          examples.resolve(file),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
+    return Subprocess.run(
+        System.getProperty("java.home") + "/bin/java",
+        "-XX:TieredStopAtLevel=1",
+        "-Dlog4j2.level=debug",
+        "-cp",
+        application + File.pathSeparator + String.join(File.pathSeparator, jars),
+        "io.balsa.examples.TallySimulation");
+  }
+
+  private static String slf4j() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(jar -> jar.contains("slf4j-api-"))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static List<String> files(String jar) throws IOException {

@@ -7,12 +7,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.RefusedException;
 import io.balsa.examples.Stock;
 import io.balsa.kit.Echo;
+import io.balsa.kit.Shelf;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MachineClientTest {
+  @Test
+  void typedCallsReturnTheDeclaredClassAndTheStoreTellsTheActiveVersion(@TempDir Path directory) {
+    try (BalsaMember member =
+        BalsaMember.start(Stores.settings(directory).addMachine(new Shelf()))) {
+      MachineClient<Shelf.Call, Object> shelf = member.machine(Shelf.TYPE);
+
+      assertThat(shelf.submitTyped(new Shelf.Store("a", "one")).length()).isEqualTo(3);
+      assertThat(done(shelf.submitTypedAsync(new Shelf.Store("b", "four"))).name()).isEqualTo("b");
+      assertThat(shelf.queryTyped(new Shelf.Length("a"))).isEqualTo(3L);
+      assertThat(done(shelf.queryTypedAsync(new Shelf.Length("b")))).isEqualTo(4L);
+      assertThat(member.machineVersions()).isEqualTo(Map.of("shelf", 1));
+      assertThat(done(member.machineVersionsAsync())).isEqualTo(Map.of("shelf", 1));
+    }
+  }
+
   @Test
   void aMemberAndItsRemoteClientSubmitAndQuery(@TempDir Path directory) {
     Echo echo = new Echo("echo");

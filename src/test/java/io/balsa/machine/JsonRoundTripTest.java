@@ -89,7 +89,7 @@ class JsonRoundTripTest {
       try {
         bytes = codec.encodeValue(root);
       } catch (IllegalArgumentException e) {
-        assertThat(e).hasMessageMatching("JSON at (Numbers|Pair)\\.\\w+: .*");
+        assertThat(e).hasMessageMatching("JSON at (Numbers|Pair|Maps)\\.\\w+: .*");
         continue;
       }
       Root read = codec.decodeCommand(bytes, Root.class);

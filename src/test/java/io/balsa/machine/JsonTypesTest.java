@@ -193,6 +193,13 @@ class JsonTypesTest {
   }
 
   @Test
+  void aMapKeyThatIsNotUnicodeTextIsRefused() {
+    assertOnlyAResult(
+        new Job(Map.of("\uDFB3", 1)),
+        "JSON at Job.payload: a key of the map has half of a surrogate pair");
+  }
+
+  @Test
   void extremeScalarsAreReadBack() {
     List.of(
             '\uD800',

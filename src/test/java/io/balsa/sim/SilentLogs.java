@@ -3,7 +3,7 @@ package io.balsa.sim;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
-/** Stands in for SLF4J's factory in the test kit, which depends on the length of this name. */
+/** Stands in for SLF4J's factory in the test kit. */
 public final class SilentLogs {
   private SilentLogs() {}
 

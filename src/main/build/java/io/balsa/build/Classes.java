@@ -43,6 +43,20 @@ final class Classes {
 
   Classes(List<Library> libraries) {
     libraries.forEach(this::index);
+    addAllThatTheApiReaches();
+  }
+
+  /** Adds a library with more API, and returns the class files that were not reached without it. */
+  SortedMap<String, byte[]> extend(Library library) {
+    Set<String> before = Set.copyOf(files.keySet());
+    index(library);
+    addAllThatTheApiReaches();
+    SortedMap<String, byte[]> added = new TreeMap<>(files);
+    added.keySet().removeAll(before);
+    return added;
+  }
+
+  private void addAllThatTheApiReaches() {
     origins.keySet().stream().filter(Relocation::isApi).forEach(this::reach);
     while (!pending.isEmpty()) {
       add(pending.remove());

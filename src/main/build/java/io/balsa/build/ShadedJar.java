@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Writes the shaded jar. The same input gives the same bytes. */
+/** Writes the shaded jar and its test kit. The same input gives the same bytes. */
 public final class ShadedJar {
   private static final long BYTES_MAX = 25_000_000;
 
@@ -42,7 +42,8 @@ public final class ShadedJar {
 
   /**
    * Takes the jar to write, the version, the time of its entries, the {@code THIRD-PARTY.txt} of
-   * {@code balsa.jar}, Balsa's plain jar, and the class path of its libraries.
+   * {@code balsa.jar}, Balsa's plain jar, the class path of its libraries, the plain test kit, and
+   * the shaded kit to write.
    */
   public static void main(String[] arguments) throws IOException {
     Path target = Path.of(arguments[0]);
@@ -57,19 +58,23 @@ public final class ShadedJar {
         libraries.add(Library.read(jar));
       }
     }
-    write(target, content(balsa, libraries, version, thirdParty), time);
+    List<Library> all = new ArrayList<>(libraries);
+    all.add(balsa);
+    Classes classes = new Classes(all);
+    write(target, content(classes, balsa, libraries, version, thirdParty), time);
     long bytes = Files.size(target);
     if (bytes > BYTES_MAX) {
       Files.delete(target);
       throw new IllegalStateException(target + " has " + bytes + " bytes, limit " + BYTES_MAX);
     }
+    Path kit = Path.of(arguments[6]);
+    if (Files.exists(kit)) { // It is compiled with the tests, which a build may skip.
+      write(Path.of(arguments[7]), classes.extend(Library.read(kit)), time);
+    }
   }
 
   private static Map<String, byte[]> content(
-      Library balsa, List<Library> libraries, String version, String thirdParty) {
-    List<Library> all = new ArrayList<>(libraries);
-    all.add(balsa);
-    Classes classes = new Classes(all);
+      Classes classes, Library balsa, List<Library> libraries, String version, String thirdParty) {
     Map<String, byte[]> files = new LinkedHashMap<>();
     String manifest =
         "Manifest-Version: 1.0\r\nImplementation-Title: Balsa\r\nImplementation-Version: "

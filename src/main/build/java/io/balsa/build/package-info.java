@@ -7,6 +7,9 @@
  * {@code io.balsa.jdk} name the application's event loops, and everything else is relocated, with
  * its system properties and thread names. The jar also needs a descriptor of what is left in it.
  *
+ * <p>Its test kit is relocated by the same rules, and has the classes that the kit reaches and the
+ * shaded jar lacks.
+ *
  * <p>Start with {@link io.balsa.build.Relocation}, which has the rules. {@code ShadedJarTest}
  * checks the result.
  */

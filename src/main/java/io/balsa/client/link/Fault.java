@@ -13,9 +13,11 @@ import io.vertx.core.json.JsonObject;
  * @param status the HTTP status that it has, or that stands for it
  * @param kind a stable name, for programs
  * @param detail for people
+ * @param code a machine's code for its refusal; null for none
  * @param cause the failure of the connection; null if there was none
  */
-record Fault(Certainty certainty, int status, String kind, String detail, Throwable cause) {
+record Fault(
+    Certainty certainty, int status, String kind, String detail, String code, Throwable cause) {
   private static final int FORBIDDEN = 403;
   private static final int UNAUTHENTICATED = 401;
   private static final int TOO_MANY_REQUESTS = 429;
@@ -40,12 +42,12 @@ record Fault(Certainty certainty, int status, String kind, String detail, Throwa
   }
 
   Fault(Certainty certainty, int status, String kind, String detail) {
-    this(certainty, status, kind, detail, null);
+    this(certainty, status, kind, detail, null, null);
   }
 
   /** The same with a cause. */
   Fault because(Throwable failure) {
-    return new Fault(certainty, status, kind, detail, failure);
+    return new Fault(certainty, status, kind, detail, code, failure);
   }
 
   /** There was no connection. */
@@ -141,12 +143,14 @@ record Fault(Certainty certainty, int status, String kind, String detail, Throwa
         problem.unknown() ? Certainty.UNKNOWN : Certainty.REFUSED,
         problem.status(),
         problem.kind(),
-        problem.detail());
+        problem.detail(),
+        problem.code(),
+        null);
   }
 
   /** The same of a request that waited for the one which failed so. */
   Fault beforeSending() {
-    return isUncertain() ? new Fault(Certainty.NOT_SENT, status, kind, detail, cause) : this;
+    return isUncertain() ? new Fault(Certainty.NOT_SENT, status, kind, detail, code, cause) : this;
   }
 
   /** Whether the request may have been done, or may yet be. */
@@ -185,7 +189,7 @@ record Fault(Certainty certainty, int status, String kind, String detail, Throwa
   }
 
   RefusedException asRefused() {
-    return new RefusedException(status, kind, detail);
+    return new RefusedException(status, kind, detail, code);
   }
 
   BalsaException asUnknown() {

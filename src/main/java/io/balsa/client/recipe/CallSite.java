@@ -26,8 +26,9 @@ public final class CallSite {
   /** A copy with the stack trace of the site: one exception may fail several calls. */
   public static BalsaException at(Throwable site, BalsaException failure) {
     BalsaException copy =
-        failure instanceof RefusedException
-            ? new RefusedException(failure.status(), failure.kind(), failure.getMessage())
+        failure instanceof RefusedException refused
+            ? new RefusedException(
+                failure.status(), failure.kind(), failure.getMessage(), refused.code().orElse(null))
             : new OutcomeUnknownException(failure.status(), failure.kind(), failure.getMessage());
     StackTraceElement[] stack = site.getStackTrace();
     copy.setStackTrace(Arrays.copyOfRange(stack, Math.min(1, stack.length), stack.length));

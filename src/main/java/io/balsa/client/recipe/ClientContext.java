@@ -1,5 +1,6 @@
 package io.balsa.client.recipe;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.client.RefusedException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -75,12 +76,25 @@ final class ClientContext {
 
   /** Does work on this context, if the client is open. Completes on the caller's context. */
   <T> Future<T> call(Supplier<Future<T>> work) {
+    if (MachineThreads.isCurrent()) {
+      return Future.failedFuture(MachineThreads.callRefused());
+    }
     Promise<T> promise = promise();
     run(
         () ->
             Future.<Void>succeededFuture()
                 .compose(none -> closed ? Future.failedFuture(closedError()) : work.get())
                 .onComplete(promise));
+    return CallSite.mark(promise.future());
+  }
+
+  /** As {@link #call}, for work that releases something and so also runs in a closed client. */
+  Future<Void> release(Supplier<Future<Void>> work) {
+    if (MachineThreads.isCurrent()) {
+      return Future.failedFuture(MachineThreads.callRefused());
+    }
+    Promise<Void> promise = promise();
+    run(() -> work.get().onComplete(promise));
     return CallSite.mark(promise.future());
   }
 
@@ -97,8 +111,13 @@ final class ClientContext {
     return CallSite.mark(promise.future());
   }
 
-  /** The context on which streams deliver to the caller: its own, or this one if it has none. */
+  /**
+   * The context on which streams deliver to the caller: its own, or this one if it has none.
+   *
+   * @throws IllegalStateException inside a machine's command or query, which may open no stream
+   */
   ContextInternal contextOfCaller() {
+    MachineThreads.refuseCall();
     ContextInternal caller = ContextInternal.current();
     return caller == null ? context : caller;
   }

@@ -31,6 +31,7 @@ public final class ClientErrors {
   private static final int SERVER_ERROR = 500;
   private static final int BAD_GATEWAY = 502;
   private static final int TIMEOUT = 504;
+  private static final int INSUFFICIENT_STORAGE = 507;
 
   private ClientErrors() {}
 
@@ -169,6 +170,11 @@ public final class ClientErrors {
 
   static boolean isOverload(Throwable failure) {
     return failure instanceof RefusedException refused && refused.status() == TOO_MANY_REQUESTS;
+  }
+
+  /** Whether the store's quota, index or disk is full. */
+  static boolean isFull(Throwable failure) {
+    return failure instanceof RefusedException refused && refused.status() == INSUFFICIENT_STORAGE;
   }
 
   static boolean isDenied(Throwable failure) {

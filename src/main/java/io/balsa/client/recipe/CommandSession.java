@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /**
  * Sends the commands of a client that has no session of its own. It opens one for the first
  * command, and another whenever that has ended. Confined to the client context, but for {@link
- * #send}.
+ * #send} and {@link #sendEvenIfFull}.
  */
 final class CommandSession implements WriteSender {
   static final long TTL_SECONDS = 30;
@@ -27,18 +27,41 @@ final class CommandSession implements WriteSender {
 
   @Override
   public <T> Future<T> send(Function<OnceKey, Future<T>> command) {
+    return send(command, Future::failedFuture);
+  }
+
+  /**
+   * As {@link #send}, but without a session if the store is too full to open one: only a machine's
+   * own commands can delete its keys. A link does not repeat such a write after an unknown outcome.
+   */
+  <T> Future<T> sendEvenIfFull(Function<OnceKey, Future<T>> command) {
+    return send(
+        command,
+        failure ->
+            ClientErrors.isFull(failure)
+                ? sendWithoutSession(command)
+                : Future.failedFuture(failure));
+  }
+
+  private <T> Future<T> sendWithoutSession(Function<OnceKey, Future<T>> command) {
+    return clientContext.call(() -> WriteSender.PLAIN.send(command));
+  }
+
+  private <T> Future<T> send(
+      Function<OnceKey, Future<T>> command, Function<Throwable, Future<T>> ifNotOpened) {
     // Refused means that no attempt was or will be applied, so the next session may send it.
     return clientContext.call(
         () ->
-            attempt(command)
+            attempt(command, ifNotOpened)
                 .recover(
                     failure ->
                         ClientErrors.isLeaseNotFound(failure)
-                            ? attempt(command)
+                            ? attempt(command, ifNotOpened)
                             : Future.failedFuture(failure)));
   }
 
-  private <T> Future<T> attempt(Function<OnceKey, Future<T>> command) {
+  private <T> Future<T> attempt(
+      Function<OnceKey, Future<T>> command, Function<Throwable, Future<T>> ifNotOpened) {
     if (clientContext.isClosed()) {
       return Future.failedFuture(clientContext.closedError());
     }
@@ -51,7 +74,9 @@ final class CommandSession implements WriteSender {
           ClientErrors.tooMany(awaitingGrant + " commands wait for their session to open"));
     }
     awaitingGrant++;
-    return session.andThen(opened -> awaitingGrant--).compose(open -> open.sendCommand(command));
+    return session
+        .andThen(opened -> awaitingGrant--)
+        .compose(open -> open.sendCommand(command), ifNotOpened);
   }
 
   /** Whatever became of the lease, no command was sent. */

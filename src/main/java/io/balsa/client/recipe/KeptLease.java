@@ -263,8 +263,6 @@ final class KeptLease implements Lease {
 
   @Override
   public Future<Void> revoke() {
-    Promise<Void> promise = ClientContext.promise();
-    clientContext.run(() -> end().onComplete(promise));
-    return CallSite.mark(promise.future());
+    return clientContext.release(this::end);
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.client.recipe;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Registration;
 import io.balsa.client.Service;
@@ -30,8 +31,7 @@ record KeyService(StandardClient client, String prefix) implements Service {
 
     @Override
     public Future<Void> deregister() {
-      return ClientContext.toCaller(
-          Future.future(promise -> clientContext.run(() -> key.remove().onComplete(promise))));
+      return clientContext.release(key::remove);
     }
   }
 
@@ -50,6 +50,9 @@ record KeyService(StandardClient client, String prefix) implements Service {
 
   @Override
   public Future<List<ServiceInstance>> instances() {
+    if (MachineThreads.isCurrent()) {
+      return Future.failedFuture(MachineThreads.callRefused());
+    }
     return CallSite.mark(
         client.scan(prefix).collect(Collectors.flatMapping(KeyService::read, Collectors.toList())));
   }

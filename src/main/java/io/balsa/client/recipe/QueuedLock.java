@@ -101,9 +101,7 @@ final class QueuedLock implements BalsaLock, Leadership {
 
   @Override
   public Future<Void> unlock() {
-    Promise<Void> promise = ClientContext.promise();
-    clientContext.run(() -> key.delete().onComplete(promise));
-    return CallSite.mark(promise.future());
+    return clientContext.release(key::delete);
   }
 
   @Override

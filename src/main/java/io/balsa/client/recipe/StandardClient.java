@@ -1,5 +1,6 @@
 package io.balsa.client.recipe;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.client.Admin;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaLock;
@@ -162,11 +163,17 @@ public final class StandardClient implements BalsaClient {
 
   /** Makes a request outside of any session, unless the client is closed. */
   <T> Future<T> call(Supplier<Future<T>> request) {
+    if (MachineThreads.isCurrent()) {
+      return Future.failedFuture(MachineThreads.callRefused());
+    }
     return CallSite.mark(clientContext.isClosed() ? refusedAsClosed() : request.get());
   }
 
   /** Sends a write, in the session if there is one. */
   <T> Future<T> write(Function<OnceKey, Future<T>> request) {
+    if (MachineThreads.isCurrent()) {
+      return Future.failedFuture(MachineThreads.callRefused());
+    }
     return CallSite.mark(clientContext.isClosed() ? refusedAsClosed() : writer.send(request));
   }
 
@@ -183,11 +190,11 @@ public final class StandardClient implements BalsaClient {
     return new TypedMachine<>(this, Objects.requireNonNull(type, "type"));
   }
 
-  /** Sends the command of a machine, always in a session. */
+  /** Sends the command of a machine, in a session unless the store is too full to open one. */
   <T> Future<T> command(Function<OnceKey, Future<T>> request) {
     return writer instanceof Session session
         ? session.sendCommand(request)
-        : commands.send(request);
+        : commands.sendEvenIfFull(request);
   }
 
   // ---- Watches
@@ -199,6 +206,9 @@ public final class StandardClient implements BalsaClient {
 
   /** The same; {@code onLoss} gets the reason once for each outage, on the stream's context. */
   public Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss) {
+    if (MachineThreads.isCurrent()) {
+      return Future.failedFuture(MachineThreads.callRefused());
+    }
     ContextInternal context = clientContext.contextOfCaller();
     WatchOptions copy = new WatchOptions(options);
     ResumingWatch watch =
@@ -421,6 +431,9 @@ public final class StandardClient implements BalsaClient {
 
   @Override
   public Future<Void> close() {
+    if (MachineThreads.isCurrent()) {
+      return Future.failedFuture(MachineThreads.callRefused());
+    }
     Promise<Void> promise = ClientContext.promise();
     clientContext.run(
         () -> {

@@ -2,14 +2,20 @@ package io.balsa.client.recipe;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.MachineClient;
+import io.balsa.data.Text;
 import io.balsa.machine.MachineType;
+import io.balsa.machine.Returns;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Encodes the commands and queries of one machine, and decodes its results. Any thread. */
 public final class TypedMachine<C, R> implements MachineClient<C, R> {
+  private static final String COMMAND = "command";
+  private static final String QUERY = "query";
+
   private final StandardClient client;
   private final MachineType<C, R> type;
 
@@ -28,31 +34,65 @@ public final class TypedMachine<C, R> implements MachineClient<C, R> {
     return prepareQuery(query).get();
   }
 
+  @Override
+  public <T> Future<T> submitTyped(Returns<T> command) {
+    return prepareTypedCommand(command).get();
+  }
+
+  @Override
+  public <T> Future<T> queryTyped(Returns<T> query) {
+    return prepareTypedQuery(query).get();
+  }
+
   /** Encodes a command now, so that its caller may change it before the supplier sends it. */
   public Supplier<Future<R>> prepareCommand(C command) {
-    return prepare(
-        "command",
-        command,
-        bytes ->
-            client
-                .command(once -> client.link().submit(type.name(), bytes, once))
-                .compose(result -> decode(result, ClientErrors::badResultOfCommand)));
+    return prepare(COMMAND, command, bytes -> sendCommand(bytes, type.results()));
   }
 
   /** The same for a query. */
   public Supplier<Future<R>> prepareQuery(C query) {
-    return prepare(
-        "query",
-        query,
-        bytes ->
-            client
-                .call(() -> client.link().query(type.name(), bytes))
-                .compose(result -> decode(result, ClientErrors::badResultOfQuery)));
+    return prepare(QUERY, query, bytes -> sendQuery(bytes, type.results()));
   }
 
-  private Supplier<Future<R>> prepare(String what, C input, Function<byte[], Future<R>> send) {
+  /** The same for a command that declares its result. */
+  public <T> Supplier<Future<T>> prepareTypedCommand(Returns<T> command) {
+    return prepareTyped(COMMAND, command, this::sendCommand);
+  }
+
+  /** The same for a query that declares its result. */
+  public <T> Supplier<Future<T>> prepareTypedQuery(Returns<T> query) {
+    return prepareTyped(QUERY, query, this::sendQuery);
+  }
+
+  private <T> Future<T> sendCommand(byte[] command, Class<T> results) {
+    return client
+        .command(once -> client.link().submit(type.name(), command, once))
+        .compose(result -> decode(result, results, ClientErrors::badResultOfCommand));
+  }
+
+  private <T> Future<T> sendQuery(byte[] query, Class<T> results) {
+    return client
+        .call(() -> client.link().query(type.name(), query))
+        .compose(result -> decode(result, results, ClientErrors::badResultOfQuery));
+  }
+
+  private <T> Supplier<Future<T>> prepareTyped(
+      String what, Returns<T> input, BiFunction<byte[], Class<T>, Future<T>> send) {
+    if (!type.commands().isInstance(input)) {
+      return unexpected(what, input);
+    }
+    try {
+      Class<T> results = DeclaredResults.of(input);
+      return prepare(what, input, bytes -> send.apply(bytes, results));
+    } catch (IllegalArgumentException e) {
+      return invalid(what + ": " + e.getMessage());
+    }
+  }
+
+  private <T> Supplier<Future<T>> prepare(
+      String what, Object input, Function<byte[], Future<T>> send) {
     if (input == null) {
-      return invalid(what + ": found null, expected a " + type.commands().getSimpleName());
+      return unexpected(what, null);
     }
     try {
       byte[] bytes = type.codec().encode(input);
@@ -62,14 +102,25 @@ public final class TypedMachine<C, R> implements MachineClient<C, R> {
     }
   }
 
-  private Supplier<Future<R>> invalid(String detail) {
+  private <T> Supplier<Future<T>> unexpected(String what, Object input) {
+    // Full names, because two machines may each have a type Command.
+    return invalid(
+        input == null
+            ? what + ": found null, expected a " + type.commands().getSimpleName()
+            : Text.format(
+                "%s: found a %s, but machine %s takes a %s",
+                what, input.getClass().getName(), type.name(), type.commands().getName()));
+  }
+
+  private static <T> Supplier<Future<T>> invalid(String detail) {
     BalsaException invalid = ClientErrors.invalid(detail);
     return () -> Future.failedFuture(invalid);
   }
 
-  private Future<R> decode(Buffer result, Function<String, BalsaException> failure) {
+  private <T> Future<T> decode(
+      Buffer result, Class<T> results, Function<String, BalsaException> failure) {
     try {
-      return Future.succeededFuture(type.codec().decode(result.getBytes(), type.results()));
+      return Future.succeededFuture(type.codec().decode(result.getBytes(), results));
     } catch (RuntimeException e) {
       return Future.failedFuture(failure.apply(reason(e)));
     }

@@ -1,6 +1,7 @@
 package io.balsa.engine.machine;
 
 import io.balsa.data.Refusal;
+import io.balsa.machine.CommandRefusedException;
 import io.balsa.mvcc.StagedWrites;
 import io.balsa.mvcc.command.OpResult;
 import java.io.PrintWriter;
@@ -35,8 +36,9 @@ final class Thrown {
       reason = thrown.getClass().getName();
       bug = reason;
     }
+    String code = thrown instanceof CommandRefusedException coded ? coded.code() : null;
     OpResult.Answered answer =
-        OpResult.Answered.refused(Refusal.COMMAND_REFUSED, cut(reason, REASON_CHARS_MAX));
+        OpResult.Answered.refused(Refusal.COMMAND_REFUSED, cut(reason, REASON_CHARS_MAX), code);
     return new MachineRun.Outcome(answer, new StagedWrites(), thrown, bug);
   }
 

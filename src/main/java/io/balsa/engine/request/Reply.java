@@ -15,7 +15,7 @@ public sealed interface Reply {
   /** {@link Done}, unless the result is a machine's refusal. */
   static Reply of(long revision, OpResult result) {
     return result instanceof OpResult.Answered answer && answer.refusal() != null
-        ? new Refused(answer.refusal(), answer.value().asUtf8().orElse(""))
+        ? new Refused(answer.refusal(), false, answer.value().asUtf8().orElse(""), answer.code())
         : new Done(revision, result);
   }
 
@@ -200,8 +200,14 @@ public sealed interface Reply {
    * @param unknown whether it may still happen: only for {@link Refusal#NO_LEADER}, {@link
    *     Refusal#TIMEOUT} and {@link Refusal#STOPPING}
    * @param detail the value found and the rule, for people
+   * @param code a machine's code for its refusal; null for none
    */
-  record Refused(Refusal refusal, boolean unknown, String detail) implements Reply {
+  record Refused(Refusal refusal, boolean unknown, String detail, String code) implements Reply {
+    /** Without a code. */
+    public Refused(Refusal refusal, boolean unknown, String detail) {
+      this(refusal, unknown, detail, null);
+    }
+
     /** Certainly not done. */
     public Refused(Refusal refusal, String detail) {
       this(refusal, false, detail);

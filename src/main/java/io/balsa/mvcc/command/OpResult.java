@@ -1,6 +1,7 @@
 package io.balsa.mvcc.command;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Checks;
 import io.balsa.data.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,10 +68,26 @@ public sealed interface OpResult {
    *
    * @param refusal null if the machine has accepted it
    * @param value the encoded result, or the reason for the refusal as text
+   * @param code the application's code for its refusal; null for none. Only from cluster version 4
+   *     on, because older members cannot decode it
    */
-  record Answered(Refusal refusal, Bytes value) implements OpResult {
+  record Answered(Refusal refusal, Bytes value, String code) implements OpResult {
+    public Answered {
+      Checks.argument(code == null || refusal != null, "only a refusal has a code");
+    }
+
+    /** Without a code. */
+    public Answered(Refusal refusal, Bytes value) {
+      this(refusal, value, null);
+    }
+
     public static Answered refused(Refusal refusal, String reason) {
-      return new Answered(refusal, Bytes.utf8(reason));
+      return refused(refusal, reason, null);
+    }
+
+    /** The same with a code, which may be null. */
+    public static Answered refused(Refusal refusal, String reason, String code) {
+      return new Answered(refusal, Bytes.utf8(reason), code);
     }
   }
 

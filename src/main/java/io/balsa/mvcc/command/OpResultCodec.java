@@ -25,6 +25,7 @@ public final class OpResultCodec {
   private static final int DELETED = 3;
   private static final int TXN = 4;
   private static final int ANSWERED = 5;
+  private static final int REFUSED_WITH_CODE = 6; // From cluster version 4 on.
 
   private static final int VARINT_BYTES_MAX = 10;
   private static final int RESULT_BYTES_MAX = 3 + 2 * VARINT_BYTES_MAX; // Without items, results.
@@ -67,13 +68,21 @@ public final class OpResultCodec {
       return bytesMax(ranged.items());
     }
     if (result instanceof OpResult.Answered answered) {
-      return RESULT_BYTES_MAX + name(answered.refusal()).length() + answered.value().length();
+      return bytesMax(answered);
     }
     long bytes = RESULT_BYTES_MAX;
     for (OpResult each : ((Txn) result).results()) {
       bytes += bytesMax(each);
     }
     return bytes;
+  }
+
+  private static long bytesMax(OpResult.Answered answered) {
+    long codeBytes = answered.code() == null ? 0 : Bytes.utf8(answered.code()).length();
+    return RESULT_BYTES_MAX
+        + name(answered.refusal()).length()
+        + answered.value().length()
+        + codeBytes;
   }
 
   private static long bytesMax(List<KeyValue> items) {
@@ -102,7 +111,11 @@ public final class OpResultCodec {
       writer.u8(RANGED).bool(ranged.more()).varint(ranged.count());
       encode(ranged.items(), writer);
     } else if (result instanceof OpResult.Answered answered) {
-      writer.u8(ANSWERED).text(name(answered.refusal())).bytes(answered.value());
+      writer.u8(answered.code() == null ? ANSWERED : REFUSED_WITH_CODE);
+      writer.text(name(answered.refusal())).bytes(answered.value());
+      if (answered.code() != null) {
+        writer.text(answered.code());
+      }
     } else {
       Txn txn = (Txn) result;
       writer.u8(TXN).bool(txn.succeeded()).varint(txn.results().size());
@@ -120,8 +133,18 @@ public final class OpResultCodec {
       case DELETED -> new Deleted(reader.varint(), decodeItems(reader));
       case TXN -> decodeTxn(reader, depth + 1);
       case ANSWERED -> new OpResult.Answered(refusal(reader.text()), reader.bytes());
+      case REFUSED_WITH_CODE -> decodeRefusedWithCode(reader);
       default -> throw new MalformedException("result: unknown kind " + kind);
     };
+  }
+
+  private static OpResult.Answered decodeRefusedWithCode(ByteReader reader)
+      throws MalformedException {
+    Refusal refusal = refusal(reader.text());
+    if (refusal == null) {
+      throw new MalformedException("result: a code without a refusal");
+    }
+    return new OpResult.Answered(refusal, reader.bytes(), reader.text());
   }
 
   private static String name(Refusal refusal) {

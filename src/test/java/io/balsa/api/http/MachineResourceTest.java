@@ -183,7 +183,7 @@ class MachineResourceTest {
           """
           nothing/commands     | 1           | 404 | the cluster has no machine nothing
           stock/commands       | not json    | 422 | Unrecognized token 'not'
-          stock/commands       | {"Sell":{}} | 422 | found 'Sell', expected an object with one of [Available
+          stock/commands       | {"Sell":{}} | 422 | found 'Sell', expected an object with one of [
           stock/queries        | ``          | 422 | JSON: empty
           a%20b/commands       | 1           | 400 | machine: found 'a b', expected 1 to 128 characters
           a%2Fb/queries        | 1           | 400 | machine: found 'a/b'

@@ -21,6 +21,7 @@ import io.balsa.examples.Tally;
 import io.balsa.kit.Await;
 import io.balsa.kit.Echo;
 import io.balsa.kit.FaultyProxy;
+import io.balsa.kit.Shelf;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
@@ -104,6 +105,7 @@ class MachineClientTest {
             TestMember.small(directory.resolve("shared"))
                 .addMachine(new Tally())
                 .addMachine(new Stock())
+                .addMachine(new Shelf())
                 .addMachine(ECHO)
                 .addMachine(DOTS)
                 .addMachine(REMOVED)
@@ -377,6 +379,141 @@ class MachineClientTest {
     assertThat(sum()).isEqualTo(before + 1);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void decodesAResultAsTheClassThatItsCommandDeclares(Way way) {
+    MachineClient<Shelf.Call, Object> shelf = client(way).machine(Shelf.TYPE);
+
+    Shelf.Receipt receipt = await(shelf.submitTyped(new Shelf.Store("a", "four")));
+    Long length = await(shelf.queryTyped(new Shelf.Length("a")));
+
+    assertThat(receipt).isEqualTo(new Shelf.Receipt("a", 4));
+    assertThat(length).isEqualTo(4L);
+    assertThat(await(shelf.submitTyped(new Shelf.Remove("a")))).isNull();
+  }
+
+  @Test
+  void sendsNoTypedCommandOfAnotherMachineOrWithAGenericResult() {
+    BalsaClient client = through((call, send) -> Future.failedFuture("sent " + call));
+
+    assertThat(refused(client.machine(Stock.TYPE).submitTyped(new Shelf.Remove("a")), "invalid"))
+        .hasMessage(
+            "command: found a io.balsa.kit.Shelf$Remove, but machine stock takes a"
+                + " io.balsa.examples.Stock$Command");
+    assertThat(refused(client.machine(Shelf.TYPE).queryTyped(new Shelf.Lines("a")), "invalid"))
+        .hasMessageStartingWith("query: io.balsa.kit.Shelf$Lines declares Returns<java.util.List<");
+    assertThat(refused(client.machine(Shelf.TYPE).submitTyped(null), "invalid"))
+        .hasMessage("command: found null, expected a Call");
+  }
+
+  @Test
+  void aFakeOfSubmitAndQueryAlsoAnswersTypedCalls() {
+    MachineClient<Shelf.Call, Object> fake =
+        new MachineClient<>() {
+          @Override
+          public Future<Object> submit(Shelf.Call command) {
+            return Future.succeededFuture(1L);
+          }
+
+          @Override
+          public Future<Object> query(Shelf.Call query) {
+            return Future.succeededFuture(2L);
+          }
+        };
+
+    assertThat(await(fake.submitTyped(new Shelf.Length("a")))).isEqualTo(1L);
+    assertThat(await(fake.queryTyped(new Shelf.Length("a")))).isEqualTo(2L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"space-exceeded", "disk-full"})
+  void aFullStoreGetsCommandsWithoutASessionUntilItOpensOne(String kind) {
+    AtomicBoolean isFull = new AtomicBoolean(true);
+    List<Boolean> inSession = new CopyOnWriteArrayList<>();
+    StandardClient client =
+        (StandardClient)
+            through(
+                (call, send) -> {
+                  if (call.kind() == RequestKind.COMMAND) {
+                    inSession.add(call.once() != null);
+                  }
+                  return call.kind() == RequestKind.LEASE_GRANT && isFull.get()
+                      ? full(kind)
+                      : send.get();
+                });
+    long before = sum();
+
+    assertThat(await(client.machine(Tally.TYPE).submit(1L))).isEqualTo(before + 1);
+    refused(client.inSessions(30).put("k", "v"), kind);
+    isFull.set(false);
+    assertThat(await(client.machine(Tally.TYPE).submit(1L))).isEqualTo(before + 2);
+
+    assertThat(inSession).containsExactly(false, true);
+  }
+
+  @Test
+  void aCommandWithoutASessionIsNotRepeatedAfterAnUnknownOutcome() {
+    BalsaClient client =
+        through(
+            (call, send) ->
+                call.kind() == RequestKind.LEASE_GRANT
+                    ? full("space-exceeded")
+                    : send.get().compose(applied -> lost()));
+    long before = sum();
+
+    failed(client.machine(Tally.TYPE).submit(1L), OutcomeUnknownException.class, "timeout");
+
+    assertThat(sum()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void aCommandThatIsRefusedForSpaceInItsSessionIsNotSentWithoutOne() {
+    BalsaClient client =
+        through((call, send) -> call.once() == null ? send.get() : full("space-exceeded"));
+
+    refused(client.machine(Tally.TYPE).submit(1L), "space-exceeded");
+  }
+
+  @Test
+  void aNewClientFreesAQuotaThatAMachineHasFilled() {
+    TestMember full =
+        TestMember.start(
+            vertx,
+            TestMember.small(directory.resolve("full"))
+                .setEventBus("off")
+                .setQuotaBackendBytes(1 << 20)
+                .addMachine(new Shelf()));
+    MachineClient<Shelf.Call, Object> filler = full.client().machine(Shelf.TYPE);
+    int stored = 0;
+    for (int length = 1 << 16; length > 0; length /= 4) {
+      while (await(
+              filler
+                  .submitTyped(new Shelf.Store("k" + stored, "x".repeat(length)))
+                  .otherwiseEmpty())
+          != null) {
+        stored++;
+      }
+    }
+    BalsaClient client = http(full.url(), new BalsaClientOptions());
+    refused(client.lease(30), "space-exceeded");
+
+    await(client.machine(Shelf.TYPE).submitTyped(new Shelf.Remove("k0")));
+
+    await(client.lease(30));
+    await(client.close());
+    full.stop();
+  }
+
+  @Test
+  void rxJavaHasTheTypedCalls() {
+    io.balsa.rxjava3.client.MachineClient<Shelf.Call, Object> shelf =
+        io.balsa.rxjava3.client.BalsaClient.newInstance(member.client()).machine(Shelf.TYPE);
+
+    assertThat(shelf.submitTyped(new Shelf.Store("rx", "ab")).blockingGet().length()).isEqualTo(2);
+    assertThat(shelf.queryTyped(new Shelf.Length("rx")).blockingGet()).isEqualTo(2L);
+    assertThat(shelf.submitTyped(new Shelf.Remove("rx")).isEmpty().blockingGet()).isTrue();
+  }
+
   @Test
   void rxJavaHasTheSameCalls() {
     io.balsa.rxjava3.client.MachineClient<Long, Long> tally =
@@ -391,7 +528,7 @@ class MachineClientTest {
     await(member.client().machine(REMOVED.type()).submit(new byte[1]));
     for (Way way : Way.values()) {
       assertThat(await(client(way).admin().machines()))
-          .hasSize(6)
+          .hasSize(7)
           .contains(new MachineInfo("removed", 1, List.of(1), List.of()));
     }
     refused(client(Way.EVENT_BUS).admin().removeMachine("removed"), "not-on-event-bus");
@@ -445,6 +582,10 @@ class MachineClientTest {
 
   private static Future<JsonObject> lost() {
     return Future.failedFuture(new OutcomeUnknownException(504, "timeout", "no response in time"));
+  }
+
+  private static Future<JsonObject> full(String kind) {
+    return Future.failedFuture(new RefusedException(507, kind, "full"));
   }
 
   /** A client that notes the session of each write. */

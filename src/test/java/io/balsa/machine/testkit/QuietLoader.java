@@ -3,6 +3,7 @@ package io.balsa.machine.testkit;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.balsa.sim.Application;
+import io.balsa.sim.SilentLogs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.BiConsumer;
@@ -14,11 +15,13 @@ import java.util.regex.Pattern;
  * logging configuration.
  */
 final class QuietLoader extends ClassLoader {
+  // The start of the names of internal classes, which balsa-shaded relocates together with its kit.
+  private static final String ROOT = Application.class.getPackageName().replaceFirst("sim$", "");
   private static final Pattern COPIED =
-      Pattern.compile("io\\.balsa\\.(data|engine|history|mvcc|raft|restore|sim|storage|wire)\\..*");
-  // Of equal length, so that one replaces the other in a constant pool.
-  private static final String FACTORY = "org/slf4j/LoggerFactory";
-  private static final String SILENT = "io/balsa/sim/SilentLogs";
+      Pattern.compile(
+          Pattern.quote(ROOT) + "(data|engine|history|mvcc|raft|restore|sim|storage|wire)\\..*");
+  private static final String FACTORY = constant("org.slf4j.LoggerFactory");
+  private static final String SILENT = constant(SilentLogs.class.getName());
   private static final QuietLoader INSTANCE = new QuietLoader();
 
   private QuietLoader() {
@@ -28,13 +31,15 @@ final class QuietLoader extends ClassLoader {
   /** The copy's {@link io.balsa.sim.Trial}. */
   @SuppressWarnings("unchecked")
   static BiConsumer<Application, long[]> trial() {
-    if (INSTANCE.getResource("io/balsa/engine/replica/Replica.class") == null) {
+    if (INSTANCE.getResource(file(ROOT + "engine.replica.Replica")) == null) {
       throw new IllegalStateException(
-          "the test kit needs io.balsa:balsa on the class path; balsa-shaded is not enough");
+          "this test kit needs io.balsa:"
+              + (ROOT.endsWith(".shaded.") ? "balsa-shaded" : "balsa")
+              + " on the class path: use the classifier testkit of the artifact that you depend on");
     }
     try {
       return (BiConsumer<Application, long[]>)
-          INSTANCE.loadClass("io.balsa.sim.Trial").getConstructor().newInstance();
+          INSTANCE.loadClass(ROOT + "sim.Trial").getConstructor().newInstance();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("the simulator cannot be loaded", e);
     }
@@ -51,7 +56,7 @@ final class QuietLoader extends ClassLoader {
   }
 
   private Class<?> copy(String name) throws ClassNotFoundException {
-    try (InputStream file = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+    try (InputStream file = getParent().getResourceAsStream(file(name))) {
       if (file == null) {
         throw new ClassNotFoundException(name);
       }
@@ -61,5 +66,14 @@ final class QuietLoader extends ClassLoader {
     } catch (IOException e) {
       throw new ClassNotFoundException(name, e);
     }
+  }
+
+  private static String file(String className) {
+    return className.replace('.', '/') + ".class";
+  }
+
+  /** The constant pool's entry for an ASCII name of fewer than 256 characters (JVMS 4.4.7). */
+  private static String constant(String className) {
+    return "\1\0" + (char) className.length() + className.replace('.', '/');
   }
 }

@@ -41,6 +41,7 @@ class OpResultCodecTest {
             new OpResult.Deleted(-1, List.of(item, item)),
             new OpResult.Answered(null, Bytes.utf8("1")),
             OpResult.Answered.refused(Refusal.COMMAND_LIMIT, "too much"),
+            OpResult.Answered.refused(Refusal.COMMAND_REFUSED, "", "x".repeat(128)),
             new OpResult.Ranged(List.of(item), -1, true),
             new OpResult.Txn(true, List.of()))) {
       Bytes bytes = OpResultCodec.encode(result);
@@ -60,6 +61,21 @@ class OpResultCodecTest {
         .isEqualTo("0101ac0201016b017602ac020405");
     assertThat(hex(new OpResult.Txn(true, List.of(new OpResult.Put(2, 1, null)))))
         .isEqualTo("04010102000201");
+  }
+
+  @Test
+  void onlyARefusalWithACodeHasAnotherFormatThanInOldSnapshots() {
+    assertThat(hex(new OpResult.Answered(null, Bytes.utf8("1")))).isEqualTo("05000131");
+    assertThat(hex(OpResult.Answered.refused(Refusal.INVALID, "n", null)))
+        .isEqualTo("0507494e56414c4944016e");
+    assertThat(hex(OpResult.Answered.refused(Refusal.INVALID, "n", "c")))
+        .isEqualTo("0607494e56414c4944016e0163");
+  }
+
+  @Test
+  void aCodeWithoutARefusalIsMalformed() {
+    assertThatThrownBy(() -> OpResultCodec.decode(Bytes.wrap(new byte[] {6, 0, 0, 1, 'c'})))
+        .isInstanceOf(MalformedException.class);
   }
 
   @Test

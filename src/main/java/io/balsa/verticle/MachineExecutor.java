@@ -1,5 +1,6 @@
 package io.balsa.verticle;
 
+import io.balsa.bus.MachineThreads;
 import io.balsa.engine.machine.Host;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.Replica;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The replica's lock guards this object.
  */
-final class MachineThreads implements Host {
+final class MachineExecutor implements Host {
   // Then the replica's event loop gets a turn, and proposes the outcomes.
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -34,14 +35,14 @@ final class MachineThreads implements Host {
    *
    * @param flushLater called on any thread
    */
-  MachineThreads(String name, Replica replica, Runnable flushLater, Handler<Throwable> failed) {
+  MachineExecutor(String name, Replica replica, Runnable flushLater, Handler<Throwable> failed) {
     this.replica = replica;
     this.flushLater = flushLater;
     this.failed = failed;
     this.threads =
         Executors.newCachedThreadPool(
             task -> {
-              Thread created = new Thread(task, "balsa-machine-" + name);
+              Thread created = new Thread(task, MachineThreads.NAME_PREFIX + name);
               created.setDaemon(true);
               return created;
             });

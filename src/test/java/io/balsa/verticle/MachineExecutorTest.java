@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The application's code in a real member: where it runs, and what goes on beside it. */
-class MachineThreadsTest {
+class MachineExecutorTest {
   private static final MachineType<String, String> TYPE =
       MachineType.of("gate", String.class, String.class);
 
