@@ -11,88 +11,78 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What three real members make of each mistake of a {@link FaultyMachine}. */
+/** Each mistake of a {@link FaultyMachine} costs real members no more than that command. */
 @Tag("slow")
 class MachineFaultsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long STOP_SECONDS_MAX = 10;
+  private static final List<String> EXIT_ON_OOM =
+      List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError");
 
   @RegisterExtension final Servers servers = new Servers();
 
   private TestCluster cluster;
 
-  @BeforeEach
-  void start() {
-    cluster = servers.cluster(3, BalsaJar.optionsFor(FaultyMachine.class));
+  private void start(int size, List<String> jvmOptions) {
+    cluster = servers.cluster(size, jvmOptions, BalsaJar.optionsFor(FaultyMachine.class));
     cluster.awaitQuiet();
     assertCounts(1, Mistake.NONE);
   }
 
   @Test
-  void aMemberOnWhichAloneACommandThrowsStopsServing() throws IOException {
-    ServerProcess odd = cluster.leader();
-    List<ServerProcess> others = cluster.followers();
-    Files.createFile(odd.dataDirectory().resolveSibling(FaultyMachine.MARKER));
+  void codeThatIsNotDeterministicLeavesTheMembersEqualAlsoAfterARestart() throws IOException {
+    start(3, List.of());
+    ServerProcess follower = cluster.followers().get(0);
+    Files.createFile(follower.dataDirectory().resolveSibling(FaultyMachine.MARKER));
 
-    assertThat(submit(others.get(0), Mistake.THROWS_ON_A_MARKED_MEMBER).text()).isEqualTo("2");
+    assertThat(submit(follower, Mistake.THROWS_ON_A_MARKED_MEMBER).text()).isEqualTo("2");
+    assertCounts(3, Mistake.READS_THE_CLOCK);
+    assertCounts(4, Mistake.ITERATES_A_SET);
+    String time = ClientPort.kv(FaultyMachine.TYPE.keyPrefix() + "time");
+    String written = cluster.client(0).read(time).text();
 
-    for (ServerProcess member : cluster.members()) {
-      assertThat(awaitWarning(member, "diverged", "the state of")).contains(odd.name());
-    }
-    assertRefused(odd.endpoint().get(ClientPort.kv("plain")), 503, "diverged");
-    assertRefused(submit(odd, Mistake.NONE), 503, "diverged");
-    assertThat(odd.endpoint().get("/readyz").status()).isEqualTo(503);
-    awaitBlame(odd);
-    assertThat(odd.logText()).contains("ArithmeticException: only on this member");
-    until("another member leads", LIMIT, () -> cluster.leader() != odd);
-    assertServePlainKeys(others);
-    assertCounts(3, Mistake.NONE);
+    cluster.members().forEach(ServerProcess::kill);
+    cluster.start();
+    assertAllIsWell();
+    assertThat(cluster.members())
+        .extracting(member -> member.endpoint().get(time).text())
+        .containsOnly(written);
+    assertCounts(5, Mistake.NONE);
   }
 
   @Test
-  void allMembersWarnOfAMachineThatReadsTheClock() {
-    assertAllWarnAndServe(Mistake.READS_THE_CLOCK);
-  }
-
-  @Test
-  void allMembersWarnOfAMachineThatIteratesASet() {
-    assertAllWarnAndServe(Mistake.ITERATES_A_SET);
-  }
-
-  /** Without a majority for one hash, no member knows that it is the wrong one. */
-  private void assertAllWarnAndServe(Mistake mistake) {
-    assertCounts(2, mistake);
+  void errorsAndExceededLimitsAreRefusalsThatLeaveNothing() {
+    start(3, List.of());
+    Map<Mistake, String> reasons =
+        Map.of(
+            Mistake.OVERFLOWS_ITS_STACK, "StackOverflowError",
+            Mistake.EXHAUSTS_THE_HEAP, "OutOfMemoryError",
+            Mistake.READS_TOO_MUCH, "more than 1000 lookups");
 
     for (ServerProcess member : cluster.members()) {
-      awaitWarning(member, "diverged", "no majority");
-      awaitBlame(member);
-    }
-    assertThat(doctor()).contains("diverged", "machine faulty");
-    assertServePlainKeys(cluster.members());
-  }
-
-  @Test
-  void aCommandThatReadsTooMuchIsRefusedAndLeavesNothing() {
-    for (ServerProcess member : cluster.members()) {
-      Answer answer = submit(member, Mistake.READS_TOO_MUCH);
-      assertRefused(answer, 422, "command-limit");
-      assertThat(answer.text()).contains("machine faulty", "more than 1000 lookups");
+      reasons.forEach(
+          (mistake, reason) -> {
+            Answer answer = submit(member, mistake);
+            assertThat(answer.status()).as(answer.toString()).isEqualTo(422);
+            assertThat(answer.text()).contains(reason);
+          });
     }
 
     assertCounts(2, Mistake.NONE);
     assertAllIsWell();
-    cluster.members().forEach(member -> assertThat(member.alarms()).isEmpty());
   }
 
   @Test
   void slowCommandsCostNoElection() {
+    start(3, List.of());
     long term = cluster.awaitAgreement().term();
 
     for (int count = 2; count <= 4; count++) {
@@ -106,56 +96,93 @@ class MachineFaultsTest {
   }
 
   @Test
-  void aCommandThatNeverReturnsIsNamedUntilAllMembersSkipIt() {
+  void aCommandThatLoopsForEverHoldsUpNoWriteAndCostsNoLease() {
+    start(3, List.of());
     assertServePlainKeys(cluster.members());
     long term = cluster.awaitAgreement().term();
     ServerProcess leader = cluster.leader();
-    ServerProcess restarted = cluster.followers().get(0);
+    ClientPort other = cluster.followers().get(0).endpoint();
+    String lease = other.post("/v1/leases", "{\"ttlSeconds\":3}").json().getString("id");
 
-    assertThat(submit(leader, Mistake.NEVER_RETURNS).outcome()).isEqualTo(Outcome.UNKNOWN);
-
-    String id =
-        awaitWarning(leader, "machine-stuck", "of machine faulty")
-            .replaceFirst(".*--skip-commands (\\p{XDigit}{16}).*", "$1");
-    for (ServerProcess member : cluster.members()) {
-      awaitWarning(member, "machine-stuck", id);
-      until(member + " logs the command", LIMIT, () -> stuckLines(member, id) > 0);
-      assertThat(member.logText()).contains("NEVER_RETURNS", "FaultyMachine.spin");
-      assertThat(member.endpoint().get("/livez").status()).isEqualTo(200);
-      assertThat(member.endpoint().get("/readyz").status()).isEqualTo(503);
-      assertThat(member.status().orElseThrow().term()).as("term of %s", member).isEqualTo(term);
+    CompletableFuture<Answer> looping =
+        CompletableFuture.supplyAsync(() -> submit(leader, Mistake.NEVER_RETURNS));
+    long slowestMillis = 0;
+    while (!looping.isDone()) {
+      long start = System.nanoTime();
+      assertThat(other.put("plain", "value").isApplied()).isTrue();
+      slowestMillis = Math.max(slowestMillis, (System.nanoTime() - start) / 1_000_000);
+      assertThat(other.post("/v1/leases/" + lease + "/keepalive", "").status()).isEqualTo(200);
     }
-    assertThat(doctor()).contains("machine-stuck", id);
 
-    stop(restarted);
-    long logged = stuckLines(restarted, id);
-    restarted.start();
-    awaitWarning(restarted, "machine-stuck", id);
-    until("it logs the command again", LIMIT, () -> stuckLines(restarted, id) > logged);
-    assertThat(restarted.endpoint().get("/livez").status()).isEqualTo(200);
-
-    for (ServerProcess member : cluster.members()) {
-      stop(member);
-      member.addOption("--skip-commands=" + id);
-    }
-    cluster.start();
+    System.out.printf("the slowest write beside the loop took %d ms%n", slowestMillis);
+    assertThat(slowestMillis).isLessThanOrEqualTo(TimeLimits.of(1_000));
+    assertRefused(looping.join(), 422, "command-limit");
     assertCounts(2, Mistake.NONE);
+    assertThat(cluster.awaitAgreement().term()).isEqualTo(term);
+    awaitWarning(leader, "machine-stuck", "faulty");
+    assertThat(leader.logText()).contains("NEVER_RETURNS", "FaultyMachine.spin");
+    assertThat(leader.endpoint().get("/readyz").status()).isEqualTo(200);
+    assertThat(doctor()).contains("machine-stuck", leader.name());
+
+    stop(leader);
+    cluster.start();
     assertAllIsWell();
   }
 
   @Test
-  void aMemberWithoutTheMachineExitsWithTheReason() {
+  void aCommandThatEndsItsProcessDoesNotRunAgainAtTheNextStart() {
+    start(1, EXIT_ON_OOM);
+    ServerProcess member = cluster.leader();
+
+    assertThat(submit(member, Mistake.EXHAUSTS_THE_HEAP).outcome()).isEqualTo(Outcome.UNKNOWN);
+
+    assertThat(member.awaitExit()).isNotZero();
+    cluster.start();
+    assertCounts(2, Mistake.NONE);
+  }
+
+  @Test
+  void aTimerThatEndsItsProcessIsParkedAfterAFewStarts() {
+    start(1, EXIT_ON_OOM);
+    ServerProcess member = cluster.leader();
+    assertCounts(2, Mistake.EXHAUSTS_THE_HEAP_IN_A_TIMER);
+
+    for (int attempt = 1; attempt <= 4; attempt++) {
+      assertThat(member.awaitExit()).isNotZero();
+      member.start();
+    }
+
+    awaitWarning(member, "timers-parked", "faulty");
+    assertCounts(3, Mistake.NONE);
+  }
+
+  @Test
+  void aThousandTimersWhoseHistoryExceedsTheHeapAllFire() {
+    start(1, EXIT_ON_OOM);
+    ClientPort member = cluster.leader().endpoint();
+
+    for (int i = 0; i < 4; i++) {
+      assertThat(submit(cluster.leader(), Mistake.SCHEDULES_250_REWRITES).status()).isEqualTo(200);
+    }
+
+    until(
+        "all have fired",
+        LIMIT.multipliedBy(3),
+        () -> member.post("/v1/machines/faulty/queries", "\"NONE\"").text().equals("1005"));
+    assertServePlainKeys(cluster.members());
+  }
+
+  @Test
+  void aMemberWithoutTheMachineWarnsAndForwardsItsCommands() {
+    start(3, List.of());
     ServerProcess member = cluster.followers().get(0);
-    List<ServerProcess> others = cluster.members().stream().filter(each -> each != member).toList();
     stop(member);
 
     member.start(List.of(), word -> word.equals(FaultyMachine.class.getName()) ? "" : word);
 
-    assertThat(member.awaitExit()).isNotZero();
-    assertThat(member.lastLine()).contains("version 1 of machine faulty", "not installed");
-    assertCounts(2, Mistake.NONE);
-    assertServePlainKeys(others);
-    cluster.start();
+    awaitWarning(member, "machine-missing", "faulty");
+    assertServePlainKeys(cluster.members());
+    assertThat(submit(member, Mistake.NONE).text()).isEqualTo("2");
     assertAllIsWell();
   }
 
@@ -215,21 +242,6 @@ class MachineFaultsTest {
                 .map(warning -> warning.getString("detail"))
                 .filter(found -> found.contains(text))
                 .findAny());
-  }
-
-  /** Waits until both its status and its log name the machine as the cause of a divergence. */
-  private static void awaitBlame(ServerProcess member) {
-    String blame = "machine faulty may not be deterministic";
-    awaitWarning(member, "diverged", blame);
-    until(member + " logs the cause", LIMIT, () -> member.logText().contains(blame));
-  }
-
-  private static long stuckLines(ServerProcess member, String id) {
-    return member
-        .logText()
-        .lines()
-        .filter(line -> line.contains("machine is stuck") && line.contains(id))
-        .count();
   }
 
   private String doctor() {

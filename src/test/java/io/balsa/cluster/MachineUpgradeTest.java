@@ -4,13 +4,13 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cluster.MachineClients.Call;
-import io.balsa.cluster.ResumingWatch.Change;
 import io.balsa.examples.Bank;
 import io.balsa.examples.BankWithFees;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
 import io.balsa.mvcc.command.MachineKeys;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@link Bank} becomes {@link BankWithFees} by rolling restarts, while clients transfer money. */
+/** Rolling restarts change the code of {@link Bank}, or Balsa, while clients transfer money. */
 @Tag("slow")
 class MachineUpgradeTest {
   private static final String OLD = Bank.class.getName();
@@ -36,37 +36,31 @@ class MachineUpgradeTest {
   @TempVertx private Vertx vertx;
   private final Random random = Seed.random(getClass());
 
+  private TestCluster cluster;
+  private ResumingWatch watch;
+  private MachineClients<Bank.Command> clients;
+
+  /** Version 1 again, with other behaviour. */
+  public static class UnversionedFees extends BankWithFees {
+    @Override
+    public int version() {
+      return 1;
+    }
+  }
+
   @Test
   void theSumStaysAndFeesBeginAtOneRevision() {
-    TestCluster cluster = servers.cluster(3, BalsaJar.optionsFor(Bank.class));
-    long start = cluster.awaitAgreement().revision();
-    ResumingWatch watch =
-        servers.closeLater(
-            new ResumingWatch(cluster.endpoints(), start, new Random(random.nextLong()), 0, 1));
-    watch.start();
-    Answer deposited = cluster.client(0).submit(Bank.TYPE, new Bank.Deposit("a0", SUM));
-    assertThat(deposited.status()).as(deposited.toString()).isEqualTo(200);
-    MachineClients<Bank.Command> clients =
-        servers.closeLater(
-            new MachineClients<>(
-                vertx, cluster, Bank.TYPE, MachineUpgradeTest::transfer, new Bank.Sum(""), random));
-    clients.awaitProgress(100);
+    cluster = servers.cluster(3, BalsaJar.optionsFor(Bank.class));
+    startClients();
 
     for (ServerProcess member : cluster.members()) {
-      assertThat(exists(cluster, VERSION_2)).as("active before %s has it", member).isFalse();
+      assertThat(exists(VERSION_2)).as("active before %s has it", member).isFalse();
       restart(member, OLD + "," + NEW);
-      clients.awaitProgress(100);
     }
-    until("version 2 is active", LIMIT, () -> exists(cluster, VERSION_2));
-    for (ServerProcess member : cluster.members()) {
-      restart(member, NEW);
-      clients.awaitProgress(100);
-    }
+    until("version 2 is active", LIMIT, () -> exists(VERSION_2));
+    cluster.members().forEach(member -> restart(member, NEW));
 
-    clients.finish();
-    watch.awaitRevision(cluster.awaitAgreement().revision(), LIMIT);
-    List<Change> changes = watch.changes();
-    SortedMap<Long, List<String>> written = Balances.assertSumStays(changes, KEYS, SUM);
+    SortedMap<Long, List<String>> written = finish();
     long upgrade = cluster.client(0).read(ClientPort.kv(VERSION_2)).modRevision();
     System.out.printf(
         "%d transfers without a fee, %d with one from revision %d on%n",
@@ -75,12 +69,71 @@ class MachineUpgradeTest {
     assertThat(written.tailMap(upgrade).values())
         .isNotEmpty()
         .allMatch(keys -> keys.contains(FEES));
+  }
+
+  @Test
+  void newCodeAloneIsDeployedAndRolledBack() {
+    cluster = servers.cluster(3, BalsaJar.optionsFor(Bank.class));
+    startClients();
+
+    cluster.members().forEach(member -> restart(member, UnversionedFees.class.getName()));
+    assertThat(exists(FEES)).isTrue();
+    cluster.members().forEach(member -> restart(member, OLD));
+
+    SortedMap<Long, List<String>> written = finish();
+    assertThat(written.get(written.lastKey())).doesNotContain(FEES);
+  }
+
+  @Test
+  @Tag("upgrade")
+  void aClusterOfTheReleaseThatLoggedCommandsIsUpgradedAndThenStartsWithoutCode() {
+    Path released = Release.V0_3_0.jar();
+    List<String> options = List.of(BalsaJar.optionsFor(Bank.class));
+    cluster = servers.closeLater(TestCluster.prepare(3, servers.directory(), List.of(), options));
+    cluster.members().forEach(member -> member.start(released));
+    cluster.members().forEach(ServerProcess::awaitReady);
+    startClients();
+
+    cluster.members().forEach(member -> restart(member, OLD));
+    for (ServerProcess member : cluster.members()) {
+      until(
+          member + " is at cluster version 4",
+          LIMIT,
+          () -> member.endpoint().get("/v1/status").json().getInteger("clusterVersion") == 4);
+    }
+    clients.awaitProgress(100);
+
+    restart(cluster.followers().get(0), "");
+    finish();
+  }
+
+  private void startClients() {
+    long start = cluster.awaitAgreement().revision();
+    watch =
+        servers.closeLater(
+            new ResumingWatch(cluster.endpoints(), start, new Random(random.nextLong()), 0, 1));
+    watch.start();
+    Answer deposited = cluster.client(0).submit(Bank.TYPE, new Bank.Deposit("a0", SUM));
+    assertThat(deposited.status()).as(deposited.toString()).isEqualTo(200);
+    clients =
+        servers.closeLater(
+            new MachineClients<>(
+                vertx, cluster, Bank.TYPE, MachineUpgradeTest::transfer, new Bank.Sum(""), random));
+    clients.awaitProgress(100);
+  }
+
+  /** Checks that each transfer took effect once, and returns the keys of each revision. */
+  private SortedMap<Long, List<String>> finish() {
+    clients.finish();
+    watch.awaitRevision(cluster.awaitAgreement().revision(), LIMIT);
+    SortedMap<Long, List<String>> written = Balances.assertSumStays(watch.changes(), KEYS, SUM);
     assertThat(clients.commands(Outcome.UNKNOWN)).isEmpty();
     assertThat(written.size())
         .as("the deposit, and one revision for each acknowledged transfer")
         .isEqualTo(1 + clients.commands(Outcome.APPLIED).size());
     assertThat(clients.answeredQueries()).extracting(Call::result).containsOnly(SUM);
     cluster.members().forEach(member -> assertThat(member.alarms()).isEmpty());
+    return written;
   }
 
   private static Bank.Command transfer(Random own) {
@@ -88,13 +141,14 @@ class MachineUpgradeTest {
         "a" + own.nextInt(ACCOUNTS), "a" + own.nextInt(ACCOUNTS), 1 + own.nextLong(SUM / 10));
   }
 
-  private static boolean exists(TestCluster cluster, String key) {
+  private boolean exists(String key) {
     return cluster.client(0).read(ClientPort.kv(key)).status() == 200;
   }
 
-  private static void restart(ServerProcess member, String machines) {
+  private void restart(ServerProcess member, String machines) {
     assertThat(member.terminate()).as(member.logTail()).isZero();
     member.start(List.of(), word -> word.equals(OLD) ? machines : word);
     member.awaitReady();
+    clients.awaitProgress(100);
   }
 }

@@ -22,8 +22,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the commands tell an operator while a machine's command does not return. */
+/**
+ * What the commands tell an operator while a machine's command does not return at cluster version
+ * 3, where every member runs it. The first member stays on 0.3.0, and so keeps that version.
+ */
 @Tag("slow")
+@Tag("upgrade")
 class StuckCommandTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String TALLY = "/v1/machines/tally";
@@ -34,7 +38,7 @@ class StuckCommandTest {
 
   @RegisterExtension final Servers servers = new Servers();
   private TestCluster cluster;
-  private ServerProcess first;
+  private ServerProcess second;
 
   /** Hangs for a negative number, and for any while its working directory has the file hang. */
   public static class Hanging extends Tally {
@@ -51,8 +55,13 @@ class StuckCommandTest {
 
   @BeforeEach
   void start() {
-    cluster = servers.cluster(3, MACHINE);
-    first = cluster.members().get(0);
+    Path released = Release.V0_3_0.jar();
+    cluster =
+        servers.closeLater(
+            TestCluster.prepare(3, servers.directory(), List.of(), List.of(MACHINE)));
+    cluster.members().get(0).start(released);
+    cluster.start();
+    second = cluster.members().get(1);
     until("an active machine", LIMIT, () -> submit("1", null) == 200);
   }
 
@@ -71,7 +80,7 @@ class StuckCommandTest {
         .contains("but n1 and n2 are past it", "1. Restart n3")
         .hasLineCount(3);
     assertThat(ask("status").out()).contains("n3: command " + id);
-    assertThat(first.logText()).contains("machine installed name=tally versions=[1]");
+    assertThat(second.logText()).contains("machine installed name=tally versions=[1]");
     assertThat(third.endpoint().get("/metrics").text())
         .contains("balsa_warning{warning=\"machine-stuck\"} 1");
 
@@ -84,17 +93,17 @@ class StuckCommandTest {
 
   @Test
   void doctorFindsTheCauseThoughNobodyCanLogIn() {
-    submit("-1", new TestUsers(url(first)).enable().token("root"));
+    submit("-1", new TestUsers(url(second)).enable().token("root"));
     cluster.members().forEach(member -> stuckId(member.log()));
 
     for (Output doctor : List.of(ask("doctor"), ask("doctor", "--user", "root:rootpw"))) {
       assertThat(doctor.exitCode()).isEqualTo(5);
       assertThat(doctor.out())
-          .startsWith("critical: " + url(first) + ": a machine's command does not return")
+          .startsWith("critical: " + url(second) + ": a machine's command does not return")
           .hasLineCount(5);
     }
 
-    String id = stuckId(first.log());
+    String id = stuckId(second.log());
     cluster.members().forEach(member -> assertThat(member.terminate()).isZero());
     cluster.members().forEach(member -> member.addOption("--skip-commands=" + id));
     cluster.start();
@@ -102,12 +111,14 @@ class StuckCommandTest {
   }
 
   @Test
-  void recoverNamesTheCommandAndCanSkipIt() throws InterruptedException {
+  void recoverNeedsTheCodeNamesTheCommandAndCanSkipIt() throws InterruptedException {
     submit("-1", null);
-    String id = stuckId(first.log());
+    String id = stuckId(second.log());
     cluster.members().forEach(ServerProcess::kill);
-    List<String> recover =
-        List.of("recover", first.dataDirectory().toString(), "--yes", MACHINE[0], MACHINE[1]);
+    String data = second.dataDirectory().toString();
+    assertThat(run(List.of("recover", data, "--yes")).err())
+        .contains("the log has commands for version 1 of machine tally", "nothing was changed");
+    List<String> recover = List.of("recover", data, "--yes", MACHINE[0], MACHINE[1]);
     Path log = servers.directory().resolve("recover.log");
 
     Process hanging = BalsaJar.start(servers.directory(), log, List.of(), recover);
@@ -117,13 +128,13 @@ class StuckCommandTest {
     hanging.waitFor();
 
     assertThat(run(recover, "--skip-commands", id).ok()).contains("recovered ");
-    first.start();
-    first.awaitReady();
-    assertThat(first.endpoint().post(TALLY + "/queries", "0").text()).isEqualTo("1");
+    second.start();
+    second.awaitReady();
+    assertThat(second.endpoint().post(TALLY + "/queries", "0").text()).isEqualTo("1");
   }
 
   private int submit(String command, String token) {
-    String url = url(first) + TALLY + "/commands";
+    String url = url(second) + TALLY + "/commands";
     return Http.send("POST", url, command, "Authorization", token).statusCode();
   }
 
@@ -147,7 +158,7 @@ class StuckCommandTest {
   }
 
   private Output ask(String command, String... more) {
-    return run(List.of(command, "--endpoints", url(first)), more);
+    return run(List.of(command, "--endpoints", url(second)), more);
   }
 
   private Output run(List<String> words, String... more) {

@@ -71,10 +71,10 @@ class UpgradeTest {
       }
     }
     until(
-        "the cluster version is 3",
+        "the cluster version is 4",
         LIMIT,
         () ->
-            members.stream().allMatch(member -> Integer.valueOf(3).equals(clusterVersion(member))));
+            members.stream().allMatch(member -> Integer.valueOf(4).equals(clusterVersion(member))));
     callAndCompare("all upgraded");
     restartUnderCalls(members.get(0));
     callAndCompare("one restarted");
