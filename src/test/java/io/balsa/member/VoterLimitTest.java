@@ -96,7 +96,10 @@ class VoterLimitTest {
       if (client == null) {
         LocalLink link =
             await(LocalLink.open(vertx, started.result().addresses(), 20_000, 1 << 20));
-        client = StandardClient.over(vertx, link);
+        StandardClient opened = StandardClient.over(vertx, link);
+        // Or its close would wait out a timeout for each call to the member that has ended.
+        started.result().ended().onComplete(how -> opened.abort(name + " has ended"));
+        client = opened;
       }
       return client;
     }
