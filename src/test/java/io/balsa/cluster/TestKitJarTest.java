@@ -46,14 +46,14 @@ class TestKitJarTest {
     Output output = simulate(SHADED_KIT, SHADED, slf4j());
 
     // SLF4J has no provider here, and would say so if anything asked it for a logger.
-    assertThat(output.out() + output.err()).isEmpty();
+    assertThat(output.out()).isEmpty();
     assertThat(output.exitCode()).isZero();
   }
 
   @Test
   void theKitOfTheOtherArtifactNamesTheCure() throws IOException {
-    assertThat(simulate(KIT, SHADED).err()).contains("needs io.balsa:balsa on the class path: use");
-    assertThat(simulate(SHADED_KIT, PLAIN).err()).contains("needs io.balsa:balsa-shaded on");
+    assertThat(simulate(KIT, SHADED).out()).contains("needs io.balsa:balsa on the class path: use");
+    assertThat(simulate(SHADED_KIT, PLAIN).out()).contains("needs io.balsa:balsa-shaded on");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.balsa.sim.Application;
 import io.balsa.sim.SilentLogs;
+import io.balsa.sim.Trial;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.BiConsumer;
@@ -28,7 +29,7 @@ final class QuietLoader extends ClassLoader {
     super(QuietLoader.class.getClassLoader());
   }
 
-  /** The copy's {@link io.balsa.sim.Trial}. */
+  /** The copy's {@link Trial}. */
   @SuppressWarnings("unchecked")
   static BiConsumer<Application, long[]> trial() {
     if (INSTANCE.getResource(file(ROOT + "engine.replica.Replica")) == null) {
@@ -39,7 +40,7 @@ final class QuietLoader extends ClassLoader {
     }
     try {
       return (BiConsumer<Application, long[]>)
-          INSTANCE.loadClass(ROOT + "sim.Trial").getConstructor().newInstance();
+          INSTANCE.loadClass(Trial.class.getName()).getConstructor().newInstance();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("the simulator cannot be loaded", e);
     }
