@@ -416,9 +416,10 @@ class LayeringTest {
   }
 
   @Test
-  void onePackageUsesTheImplementationOfVertx() {
+  void fewClassesUseTheImplementationOfVertx() {
     // Vert.x generates the classes of rxjava3 itself.
-    assertThat(usesOfVertx("impl", List.of("port.netty", "rxjava3.."))).isEmpty();
+    assertThat(usesOfVertx("impl", List.of("port.netty", "bus.QuietConsumer", "rxjava3..")))
+        .isEmpty();
   }
 
   @Test

@@ -79,7 +79,7 @@ public final class ReplicaClient {
     this.replica = addresses.replica();
     this.peerStatus = addresses.peerStatus();
     this.answers = addresses.answers(NUMBERS.incrementAndGet());
-    this.consumer = vertx.eventBus().localConsumer(answers, message -> take(message.body()));
+    this.consumer = QuietConsumer.of(vertx, answers, this::take);
   }
 
   /**

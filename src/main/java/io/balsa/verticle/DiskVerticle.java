@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.storage.file.StorageException;
@@ -35,7 +36,7 @@ final class DiskVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     preparer = vertx.createSharedWorkerExecutor(addresses.prefix() + ".prepare", 1);
-    consumer = vertx.eventBus().localConsumer(addresses.disk(), message -> handle(message.body()));
+    consumer = QuietConsumer.of(vertx, addresses.disk(), this::handle);
     timer = vertx.setPeriodic(LOOK_MILLIS, none -> prepare());
     return Future.succeededFuture();
   }

@@ -2,6 +2,7 @@ package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
+import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.joining.JoinGrants;
 import io.balsa.verticle.peer.PeerOptions;
@@ -49,9 +50,7 @@ public final class PeerVerticle extends VerticleBase {
   public Future<?> start() {
     PassThroughCodec.register(vertx);
     transport = new PeerTransport(vertx, options, addresses, grants, traces);
-    vertx
-        .eventBus()
-        .<PeerInput>localConsumer(addresses.peer(), message -> transport.handle(message.body()));
+    QuietConsumer.<PeerInput>of(vertx, addresses.peer(), transport::handle);
     vertx
         .eventBus()
         .<String>localConsumer(

@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.raft.message.Message;
@@ -29,10 +30,8 @@ final class RaftVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     turns = new Turns(context, raft::flush, failed, System::nanoTime);
-    vertx
-        .eventBus()
-        .<RaftInput>localConsumer(
-            addresses.raft(), message -> turns.take(() -> raft.handle(message.body())));
+    QuietConsumer.<RaftInput>of(
+        vertx, addresses.raft(), input -> turns.take(() -> raft.handle(input)));
     turns.again();
     tickLater();
     return Future.succeededFuture();

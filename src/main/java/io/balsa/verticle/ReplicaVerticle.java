@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.replica.Replica;
 import io.vertx.core.Future;
@@ -37,9 +38,7 @@ final class ReplicaVerticle extends VerticleBase {
             replica,
             () -> context.runOnContext(none -> turns.again()),
             this::fail);
-    vertx
-        .eventBus()
-        .<ReplicaInput>localConsumer(addresses.replica(), message -> take(message.body()));
+    QuietConsumer.of(vertx, addresses.replica(), this::take);
     vertx.setPeriodic(tickMillis, timer -> take(new ReplicaInput.Tick()));
     turns.again();
     return Future.succeededFuture();

@@ -1,6 +1,7 @@
 package io.balsa.verticle;
 
 import io.balsa.bus.Addresses;
+import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.disk.ValueKeeper;
 import io.balsa.storage.file.StorageException;
@@ -37,10 +38,7 @@ final class ValueVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     consumer =
-        vertx
-            .eventBus()
-            .localConsumer(
-                addresses.values(), message -> attempt(() -> keeper.handle(message.body())));
+        QuietConsumer.of(vertx, addresses.values(), input -> attempt(() -> keeper.handle(input)));
     timer = vertx.setPeriodic(TRY_AGAIN_MILLIS, none -> attempt(keeper::tryAgain));
     return Future.succeededFuture();
   }
