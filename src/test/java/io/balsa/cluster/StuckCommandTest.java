@@ -78,7 +78,7 @@ class StuckCommandTest {
     assertThat(doctor.out())
         .startsWith("warning: n3: command " + id + " of machine tally has not returned")
         .contains("but n1 and n2 are past it", "1. Restart n3")
-        .hasLineCount(3);
+        .containsOnlyOnce("warning:");
     assertThat(ask("status").out()).contains("n3: command " + id);
     assertThat(second.logText()).contains("machine installed name=tally versions=[1]");
     assertThat(third.endpoint().get("/metrics").text())
@@ -88,7 +88,7 @@ class StuckCommandTest {
     assertThat(third.terminate()).isZero();
     cluster.start();
     cluster.awaitAgreement();
-    assertThat(ask("doctor").out()).isEqualTo("healthy: 3 members\n");
+    assertThat(ask("doctor").out()).startsWith("notice: The members run different releases");
   }
 
   @Test

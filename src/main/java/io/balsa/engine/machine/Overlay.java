@@ -27,6 +27,7 @@ public final class Overlay {
   }
 
   /** The store has these writes now. Keys that later outcomes have written again stay. */
+  @SuppressWarnings("ReferenceEquality") // A later outcome may have equal writes.
   public void remove(StagedWrites applied) {
     for (Bytes key : applied.all().keySet()) {
       writes.computeIfPresent(key, (same, write) -> write.of() == applied ? null : write);
