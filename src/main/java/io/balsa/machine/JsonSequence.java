@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 
 /** A collection or an array. */
 final class JsonSequence extends JsonType {
+  @SuppressWarnings("JdkObsolete")
   private static final Map<Class<?>, Supplier<Collection<Object>>> FACTORIES =
       Map.ofEntries(
           entry(Collection.class, ArrayList::new),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -133,7 +134,7 @@ class JsonTypesTest {
 
   @Test
   void anUnsupportedClassIsNeverEncoded() {
-    for (Object value : List.of(new Object(), new AtomicLong(), new StringBuilder())) {
+    for (Object value : List.of(new Object(), new AtomicLong(), new StringWriter())) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> codec.encode(new Job(Map.of("a", value))))
           .withMessageStartingWith("JSON at Job.payload: " + value.getClass().getName());

@@ -23,7 +23,7 @@ class JsonUpgradeTest {
 
     sealed interface Command {}
 
-    record Expire(String id, Map<Level, Level> levels) implements Command {}
+    record Expire(String id, Map<Old.Level, Old.Level> levels) implements Old.Command {}
   }
 
   interface New {
@@ -37,7 +37,8 @@ class JsonUpgradeTest {
     sealed interface Command {}
 
     @EncodedAs("Expire")
-    record TimeOut(@EncodedAs("id") String job, Map<Level, Level> levels) implements Command {}
+    record TimeOut(@EncodedAs("id") String job, Map<New.Level, New.Level> levels)
+        implements New.Command {}
   }
 
   record Swapped(@EncodedAs("b") int a, @EncodedAs("a") int b) {}

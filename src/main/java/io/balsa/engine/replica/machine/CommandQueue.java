@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The requests for one machine that the leader of one term has taken and not run, in order. */
 final class CommandQueue {
-  private static final int JOB_BYTES = 200; // Beside its input.
+  private static final long JOB_BYTES = 200; // Beside its input.
 
   /** A client's request. */
   record Job(MachineEntry.Ticket ticket, MachineEntry.Submission submission, long sinceNanos) {
