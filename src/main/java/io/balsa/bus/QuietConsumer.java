@@ -11,13 +11,19 @@ import io.vertx.core.eventbus.impl.MessageConsumerImpl;
  * log a warning.
  */
 public final class QuietConsumer {
+  // False on the module path, where the warning is not worth another --add-exports.
+  private static final boolean IS_EXPORTED =
+      Vertx.class
+          .getModule()
+          .isExported("io.vertx.core.eventbus.impl", QuietConsumer.class.getModule());
+
   private QuietConsumer() {}
 
   /** A local consumer of message bodies. It must not be paused: an overflow would be silent too. */
   public static <T> MessageConsumer<T> of(Vertx vertx, String address, Handler<T> handler) {
     MessageConsumer<T> consumer =
         vertx.eventBus().localConsumer(address, message -> handler.handle(message.body()));
-    if (consumer instanceof MessageConsumerImpl<T> known) {
+    if (IS_EXPORTED && consumer instanceof MessageConsumerImpl<T> known) {
       known.discardHandler(late -> {});
     }
     return consumer;
