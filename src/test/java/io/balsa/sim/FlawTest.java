@@ -51,10 +51,12 @@ class FlawTest {
   /** The seeds before it find nothing and take seconds each. */
   private static long firstSeed(Flaw flaw) {
     return switch (flaw) {
-      case VOTES_FOR_SHORTER_LOGS, NEVER_HEARS_THE_END_OF_A_SNAPSHOT -> 2;
       case VALUE_SEGMENTS_ARE_FORCED_ONCE -> 3;
-      case EMPTIED_MEMBER_KEEPS_ITS_ID -> 4;
-      case DOES_NOT_CHECK_THE_PREVIOUS_ENTRY -> 5;
+      case EMPTIED_MEMBER_KEEPS_ITS_ID, SNAPSHOT_DOES_NOT_WAIT_FOR_VALUES -> 4;
+      case DOES_NOT_CHECK_THE_PREVIOUS_ENTRY,
+          VOTES_FOR_SHORTER_LOGS,
+          NEVER_HEARS_THE_END_OF_A_SNAPSHOT ->
+          5;
       case FAILED_SYNC_IS_TRIED_AGAIN -> 7;
       case TWO_CHANGES_AT_A_TIME -> 8;
       case VOTES_TWICE, DISK_STAYS_FULL -> 9;
