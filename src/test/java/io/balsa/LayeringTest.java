@@ -247,6 +247,7 @@ class LayeringTest {
           "client.recipe",
           "clustering.BalsaClusterManager",
           "load",
+          "net.ListenAddresses",
           "verticle.Turns",
           "verticle.trace.Traces",
           "verticle.peer.Frames");

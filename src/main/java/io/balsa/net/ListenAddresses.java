@@ -2,9 +2,12 @@ package io.balsa.net;
 
 import io.balsa.data.Endpoint;
 import io.balsa.data.Text;
+import io.netty.channel.EventLoop;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.BindException;
@@ -13,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The addresses on which one member listens, for itself alone. Vert.x lets all servers of one
@@ -96,6 +100,7 @@ public final class ListenAddresses implements AutoCloseable {
       Vertx vertx, HttpServer server, String host, int port, String sharing) {
     return vertx
         .executeBlocking(() -> privately(InetAddress.getByName(host), host, port, sharing), false)
+        .compose(address -> closedPortsAreReleased(vertx).map(address))
         .compose(server::listen)
         .recover(
             failure ->
@@ -108,6 +113,22 @@ public final class ListenAddresses implements AutoCloseable {
                             + ": "
                             + reason(failure),
                         failure)));
+  }
+
+  /**
+   * The JDK releases the port of a closed server only at the acceptor's next select, which may come
+   * after the close has completed. Unlike a task, a timer runs only after that select.
+   */
+  private static Future<Void> closedPortsAreReleased(Vertx vertx) {
+    Promise<Void> selected = ((VertxInternal) vertx).promise();
+    EventLoop acceptor = ((VertxInternal) vertx).acceptorEventLoopGroup().next();
+    // From another thread, a timer that is already due would run as a task.
+    acceptor.execute(
+        () ->
+            acceptor
+                .schedule(() -> {}, 0, TimeUnit.NANOSECONDS)
+                .addListener(ranOrCancelled -> selected.complete()));
+    return selected.future();
   }
 
   /**
