@@ -196,6 +196,27 @@ class MachineTimersTest {
   }
 
   @Test
+  void aTimerThatALeaderWithAFastClockHasTriedIsNotEarlyAtTheNext() throws StorageException {
+    cluster.start();
+    AtomicInteger runs = new AtomicInteger();
+    cluster.define("kill", state -> runs.incrementAndGet());
+    cluster.schedule("killer", 50, "kill");
+    for (int death = 1; death <= 2; death++) { // The second attempt is in the log.
+      int before = runs.get();
+      engines.members.values().forEach(member -> member.clockAheadMillis = 60_000);
+      engines.until("it runs", () -> runs.get() > before);
+      cluster.restart(engines.leader().id);
+    }
+
+    engines.members.values().forEach(member -> member.clockAheadMillis = 0);
+    engines.ticks(100);
+    assertThat(runs).hasValue(2);
+
+    engines.members.values().forEach(member -> member.clockAheadMillis = 60_000);
+    engines.until("it runs when it is due", () -> runs.get() == 3);
+  }
+
+  @Test
   void timersWithoutRoomStayDueAndLetALaterOneFreeTheSpace() throws StorageException {
     engines.quotaBytes = 200_000;
     cluster.start();

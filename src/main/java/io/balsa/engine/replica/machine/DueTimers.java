@@ -87,11 +87,13 @@ final class DueTimers {
   }
 
   private Bytes find(Overlay overlay) {
-    if (suspect != null && state.store().contains(suspect) && !overlay.touches(suspect)) {
+    if (suspect != null && (!state.store().contains(suspect) || overlay.touches(suspect))) {
+      suspect = null;
+    }
+    KeyRange all = keys.dueBy(state.clockMillis());
+    if (suspect != null && all.contains(suspect)) { // The last leader's clock may have been ahead.
       return suspect;
     }
-    suspect = null;
-    KeyRange all = keys.dueBy(state.clockMillis());
     while (walked.append(0).compareTo(all.end()) < 0) {
       KeyRange rest = walked.isEmpty() ? all : new KeyRange(walked.append(0), all.end());
       List<PinnedReader.Found> first = PinnedReader.first(state.store(), rest, 1);
