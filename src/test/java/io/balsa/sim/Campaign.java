@@ -78,6 +78,8 @@ final class Campaign {
     return cause(simulation)
         .map(
             cause -> {
+              // At once: the shortening may outlast the test's timeout.
+              System.out.printf("seed %d failed: %s%n", seed, cause);
               Shortening shortening =
                   new Shortening(
                       faults -> cause(simulation(seed, faults)).isPresent(), SHORTENING_TRIES_MAX);
