@@ -910,6 +910,7 @@
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
             <test.fork>${surefire.forkNumber}</test.fork>
+            <noisy>true</noisy> <!-- Two classes run at a time: see TimeLimits. -->
             <balsa.jar>${test.jar}</balsa.jar>
             <balsa.version>${project.version}</balsa.version>
             <maven.repository>${settings.localRepository}</maven.repository>

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Log lines of a server that show a defect. */
@@ -20,6 +21,11 @@ final class Alarms {
               + "|^Caused by: "
               + "|LEAK: "); // Netty's buffer-leak detector
 
+  private static final Pattern BLOCKED = Pattern.compile("has been blocked for (\\d+) ms");
+
+  // A host that stalls a whole JVM for some hundred milliseconds leaves no trace in its guest.
+  private static final long STALL_MILLIS_MAX = 2_000;
+
   private Alarms() {}
 
   static boolean isAlarm(String line) {
@@ -27,6 +33,12 @@ final class Alarms {
   }
 
   static boolean isBlockedLoop(String line) {
-    return line.contains("has been blocked for");
+    return BLOCKED.matcher(line).find();
+  }
+
+  /** Whether the line tells of an event loop that a noisy machine alone may have blocked. */
+  static boolean isShortStall(String line) {
+    Matcher blocked = BLOCKED.matcher(line);
+    return blocked.find() && Long.parseLong(blocked.group(1)) <= STALL_MILLIS_MAX;
   }
 }

@@ -23,6 +23,13 @@ class CpuWaitsTest {
   }
 
   @Test
+  void noisyMachineExcusesOnlyShortStalls() {
+    assertThat(Alarms.isShortStall(BLOCKED.replace("3457", "227"))).isTrue();
+    assertThat(Alarms.isShortStall(BLOCKED)).isFalse();
+    assertThat(Alarms.isShortStall("ERROR Member stops")).isFalse();
+  }
+
+  @Test
   void stopAtAnotherTimeExcusesNothing() {
     waits.stopped(NOON - 9_000, NOON - 5_000);
     waits.stopped(NOON + 1_000, NOON + 5_000);

@@ -320,14 +320,15 @@ public final class ServerProcess implements AutoCloseable {
 
   /**
    * Lines that no fault outside the process excuses: errors, stack traces, a blocked event loop.
-   * One that had no CPU, or ran on a noisy machine, is excused; how many were is printed.
+   * One that had no CPU, or stalled briefly on a noisy machine, is excused; their number is
+   * printed.
    */
   List<String> alarms() {
     String log = logText();
     List<String> alarms = log.lines().filter(Alarms::isAlarm).toList();
     List<String> ours =
         alarms.stream()
-            .filter(line -> TimeLimits.APPLY || !Alarms.isBlockedLoop(line))
+            .filter(line -> TimeLimits.APPLY || !Alarms.isShortStall(line))
             .filter(line -> !cpuWaits.explain(line, log))
             .toList();
     if (ours.size() < alarms.size()) {

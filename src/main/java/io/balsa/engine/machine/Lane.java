@@ -15,7 +15,7 @@ public final class Lane {
   public static final int ABANDONED_MAX = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
-  // A longer time between two ticks was a pause of the whole process, and is not the code's fault.
+  // A longer gap between two ticks was a GC pause or a frozen process, and not the code's fault.
   private static final long TICK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private final long timeoutNanos;
