@@ -1358,7 +1358,8 @@
         </property>
       </activation>
       <properties>
-        <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
+        <!-- With C1 alone the code cache has 48 MB. A fork can fill that, which turns its JIT off. -->
+        <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm>
         <unit.forks>3</unit.forks>
         <cluster.forks>2</cluster.forks>
         <!-- Seconds until a JVM is killed whose test ignores the interrupt of JUnit's timeout. -->
