@@ -42,6 +42,11 @@ public final class PinnedReader implements AutoCloseable {
     return revision;
   }
 
+  /** Whether it keeps history that was compacted since its creation. */
+  public boolean isCompacted() {
+    return !isClosed && store.compactRevision() > compactRevision;
+  }
+
   /** The first keys of a range in a store as it is now. */
   public static List<Found> first(Store store, KeyRange keys, int limit) {
     Search search = new Search(store, store.revision(), keys, limit);

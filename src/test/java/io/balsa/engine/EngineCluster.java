@@ -51,6 +51,7 @@ final class EngineCluster {
   long replayEntries = 1_000_000;
   long leaseCheckpointMillis = 300_000;
   WalOptions walOptions = new WalOptions(64 << 10, 0);
+  MemoryBudget budget; // Null for the default.
   ValueOptions valueOptions = ValueOptions.of(0);
   BiConsumer<String, Answers> clients = this::record;
   private final List<MemberInfo> founders = new ArrayList<>();
@@ -104,6 +105,9 @@ final class EngineCluster {
 
   ReplicaOptions options(MemberInfo self) {
     ReplicaOptions options = ReplicaOptions.of(CLUSTER, self);
+    if (budget != null) {
+      options = options.withBudget(budget);
+    }
     options.replayEntries = replayEntries;
     options.release = releases.getOrDefault(self.id(), ClusterVersion.LATEST);
     return options

@@ -7,12 +7,15 @@ import static io.balsa.engine.MachineCluster.command;
 import static io.balsa.engine.MachineCluster.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.engine.replica.SoloReplica;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Command;
+import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.Op;
 import io.balsa.raft.message.Message;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.wal.WalOptions;
@@ -199,6 +202,37 @@ class MachinePipelineTest {
 
     assertThat(cluster.count()).isEqualTo("1");
     assertThat(cluster.status(member).ready()).isEmpty();
+  }
+
+  @Test
+  void slowCodeGivesUpCompactedHistoryWhenTheIndexIsFull() throws StorageException {
+    engines.budget = new MemoryBudget(2 << 20, 16 << 10);
+    for (long id = 1; id <= 3; id++) {
+      cluster.restart(id);
+    }
+    engines.ticks(50);
+    leader = engines.leader();
+    EngineMember writer = engines.follower();
+    leader.hangs = true;
+    long command = ask(leader, command("add", null));
+    long query = ask(leader, cluster.query(view -> 0));
+    leader.hangs = false;
+
+    // Fewer ticks than the deadline has. The writer's own index has room.
+    for (int tick = 0; tick < 40 && engines.reply(command) == null; tick++) {
+      for (int i = 0; i < 20; i++) {
+        String key = tick + "/" + i + "k".repeat(2_000);
+        ask(writer, SoloReplica.write(key, "v"));
+        ask(writer, new Request.Write(new Op.DeleteRange(KeyRange.of(Bytes.utf8(key)), false)));
+      }
+      engines.ticks(1);
+    }
+
+    assertRefused(engines.reply(command), Refusal.TOO_MANY_REQUESTS, "compacted history");
+    assertRefused(engines.reply(query), Refusal.TOO_MANY_REQUESTS, "compacted history");
+    List.copyOf(leader.hanging).forEach(run -> run.execute(leader));
+    engines.ticks(5);
+    assertThat(result(cluster.call(command("add", null)))).isEqualTo("2");
   }
 
   @Test

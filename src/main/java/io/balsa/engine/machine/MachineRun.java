@@ -125,6 +125,11 @@ public final class MachineRun {
     return reader.revision();
   }
 
+  /** As {@link PinnedReader#isCompacted}. */
+  public boolean isCompacted() {
+    return reader.isCompacted();
+  }
+
   /** Releases the store. Code that is still running ends at its next use of the state. */
   public void close() {
     isOver = true;

@@ -98,7 +98,8 @@ final class ReplicaParts implements ReplicaPart {
     this.tokens = new Tokens(state);
     this.admission = new Admission(state, quota, index, proposals, keptBytes, random);
     this.machines =
-        new MachineDesk(state, answers, slow, admission, reader, proposals, random, this::serves);
+        new MachineDesk(
+            state, answers, slow, admission, index, reader, proposals, random, this::serves);
     this.files = new StateFiles(state, values, installed);
     this.hashes = new Hashes(answers);
     this.backups = new Backups(state, index);

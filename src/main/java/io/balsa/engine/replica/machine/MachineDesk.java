@@ -23,6 +23,7 @@ import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.store.Admission;
 import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.ClientRequest;
+import io.balsa.engine.replica.store.IndexQuota;
 import io.balsa.engine.replica.store.Proposer;
 import io.balsa.engine.replica.store.SlowRequests;
 import io.balsa.engine.replica.store.StateReader;
@@ -63,6 +64,7 @@ public final class MachineDesk implements ReplicaPart {
   private final AnswerBatches answers;
   private final SlowRequests slow;
   private final Admission admission;
+  private final IndexQuota index;
   private final StateReader reader;
   private final Proposals proposals;
   private final RandomGenerator random;
@@ -84,6 +86,7 @@ public final class MachineDesk implements ReplicaPart {
       AnswerBatches answers,
       SlowRequests slow,
       Admission admission,
+      IndexQuota index,
       StateReader reader,
       Proposals proposals,
       RandomGenerator random,
@@ -92,6 +95,7 @@ public final class MachineDesk implements ReplicaPart {
     this.answers = answers;
     this.slow = slow;
     this.admission = admission;
+    this.index = index;
     this.reader = reader;
     this.proposals = proposals;
     this.random = random;
@@ -423,6 +427,9 @@ public final class MachineDesk implements ReplicaPart {
   public void tick() {
     active().forEach(this::served); // A leader fires timers without any request.
     served.values().forEach(ServedMachine::tick);
+    if (index.isHistoryFull()) {
+      served.values().forEach(ServedMachine::releaseHistory);
+    }
     state.machines().legacy().tick(state.nowNanos());
     List<ClientRequest> waiting = List.copyOf(early);
     early.clear();

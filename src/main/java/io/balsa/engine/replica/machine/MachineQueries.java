@@ -101,6 +101,13 @@ final class MachineQueries {
     run = null;
   }
 
+  /** Ends a query that keeps compacted history, unless it has its answer. */
+  void releaseHistory(Reply.Refused refused) {
+    if (run != null && run.isCompacted() && !run.isOver()) {
+      finish(refused);
+    }
+  }
+
   /** The store was replaced: the query under way begins again. */
   void restart() {
     if (asked != null) {

@@ -235,6 +235,7 @@ final class Pipeline {
 
   /** Proposes the outcome, refuses it, or leaves it to wait for earlier writes or a compaction. */
   private void admit(MachineRun.Outcome outcome) {
+    run.close(); // It must not keep the history whose compaction it may wait for.
     Overlay overlay = inFlight.overlay();
     StagedWrites writes = outcome.writes();
     Footprint growth = writes.growth(key -> overlay.valueLength(key, state.store()));
@@ -266,6 +267,13 @@ final class Pipeline {
     long freedBytes = puts.bytes() - growth.bytes();
     return puts.bytes() > 0
         && (growth.bytes() >= 0 || puts.bytes() > Math.max(SMALL_PUTS_BYTES, freedBytes / 2));
+  }
+
+  /** Ends a run that keeps compacted history, unless it has its outcome. */
+  void releaseHistory(Reply.Refused refused) {
+    if (run != null && run.isCompacted() && !run.isOver()) {
+      giveUp(refused);
+    }
   }
 
   /** Ends the run without an outcome. */

@@ -120,6 +120,20 @@ final class ServedMachine implements ReplicaPart {
     return pipeline == null ? null : pipeline.run();
   }
 
+  /** The index is full, and slow code must not keep it from shrinking while others write. */
+  void releaseHistory() {
+    Reply.Refused refused =
+        new Reply.Refused(
+            Refusal.TOO_MANY_REQUESTS,
+            "the index is nearly full, and machine "
+                + name
+                + " was still reading compacted history");
+    queries.releaseHistory(refused);
+    if (pipeline != null) {
+      pipeline.releaseHistory(refused);
+    }
+  }
+
   // ---- Life cycle
 
   @Override

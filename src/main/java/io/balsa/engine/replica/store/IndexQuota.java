@@ -125,7 +125,7 @@ public final class IndexQuota {
   }
 
   /** Whether readers must give up the compacted history that they keep. */
-  boolean isHistoryFull() {
+  public boolean isHistoryFull() {
     return store().historyIndexBytes() > historyBytesMax() / 8 * 7;
   }
 
