@@ -38,6 +38,8 @@ final class Cluster implements AutoCloseable {
   private static final long REQUEST_MILLIS = 10_000;
   // A suspended process accepts connections but never answers.
   private static final long MEMBER_MILLIS = 3_000;
+  // The first handshake of a JVM loads its TLS code, which takes seconds on a busy machine.
+  private static final long TLS_MEMBER_MILLIS = REQUEST_MILLIS;
   // Learners take requests too, though they fail the whole of /readyz.
   private static final String READY = "/readyz/linearizable_read";
   private static final int UNAUTHORIZED = 401;
@@ -132,12 +134,16 @@ final class Cluster implements AutoCloseable {
 
   /** Sends a GET request to one member, as the user. On the event loop. */
   Future<HttpAnswer> get(Endpoint member, String path) {
-    return link.token(member).compose(token -> link.get(member, path, token, MEMBER_MILLIS));
+    return link.token(member).compose(token -> link.get(member, path, token, patience(member)));
   }
 
   /** Asks one member whether it is ready, without a user. On the event loop. */
   Future<HttpAnswer> readiness(Endpoint member) {
-    return link.get(member, "/readyz", null, MEMBER_MILLIS);
+    return link.get(member, "/readyz", null, patience(member));
+  }
+
+  private static long patience(Endpoint member) {
+    return member.tls() ? TLS_MEMBER_MILLIS : MEMBER_MILLIS;
   }
 
   /** The body of an answer; empty if it is no JSON object. */
@@ -207,7 +213,7 @@ final class Cluster implements AutoCloseable {
     return first(
         endpoints(),
         member ->
-            link.get(member, READY, null, MEMBER_MILLIS)
+            link.get(member, READY, null, patience(member))
                 .compose(
                     answer ->
                         mustBeReady && !answer.isOk()
