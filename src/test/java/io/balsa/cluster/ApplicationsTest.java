@@ -79,7 +79,7 @@ class ApplicationsTest {
             plain.start(java25, "-cp", plain.classPath(), plain.file("VirtualThreads.java")));
 
     // Vert.x reports a blocked thread whenever the machine is busy; that is not the JVM.
-    assertThat(output.lines().filter(line -> !line.contains(" has been blocked for ")))
+    assertThat(output.lines().filter(line -> !Alarms.isBlockedLoop(line)))
         .noneMatch(line -> line.toLowerCase(Locale.ROOT).contains("warning"));
   }
 

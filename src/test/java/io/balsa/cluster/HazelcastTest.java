@@ -478,9 +478,7 @@ class HazelcastTest {
    * other tests look for that.
    */
   private static void assertNoAlarms(ServerProcess process) {
-    assertThat(process.alarms())
-        .as("log of %s", process)
-        .allMatch(line -> line.contains("has been blocked for"));
+    assertThat(process.alarms()).as("log of %s", process).allMatch(Alarms::isBlockedLoop);
   }
 
   private static String clusterId(ServerProcess process) {

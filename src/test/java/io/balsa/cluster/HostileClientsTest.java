@@ -86,8 +86,7 @@ class HostileClientsTest {
     assertThat(failures).isEmpty();
     assertThat(server.isRunning()).isTrue();
     // An event loop may have much to do: how long that takes the good client tells.
-    assertThat(server.alarms().stream().filter(line -> !line.contains("has been blocked for")))
-        .isEmpty();
+    assertThat(server.alarms().stream().filter(line -> !Alarms.isBlockedLoop(line))).isEmpty();
     assertThat(server.logText()).doesNotContain("OutOfMemoryError");
     assertThat(logLines).isLessThanOrEqualTo(LOG_LINES_MAX);
     assertThat(server.residentMib("VmHWM")).isLessThan(RESIDENT_MIB_MAX);
@@ -422,7 +421,7 @@ class HostileClientsTest {
     return server
         .logText()
         .lines()
-        .filter(line -> !line.contains(" GC(") && !line.contains("has been blocked for"))
+        .filter(line -> !line.contains(" GC(") && !Alarms.isBlockedLoop(line))
         .count();
   }
 

@@ -125,9 +125,9 @@ public final class MachineRun {
     return reader.revision();
   }
 
-  /** As {@link PinnedReader#isCompacted}. */
-  public boolean isCompacted() {
-    return reader.isCompacted();
+  /** Whether it has no outcome yet, and reads history that only it keeps from being freed. */
+  public boolean keepsCompactedHistory() {
+    return reader.isCompacted() && !isOver;
   }
 
   /** Releases the store. Code that is still running ends at its next use of the state. */

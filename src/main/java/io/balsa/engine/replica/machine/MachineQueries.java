@@ -103,7 +103,7 @@ final class MachineQueries {
 
   /** Ends a query that keeps compacted history, unless it has its answer. */
   void releaseHistory(Reply.Refused refused) {
-    if (run != null && run.isCompacted() && !run.isOver()) {
+    if (run != null && run.keepsCompactedHistory()) {
       finish(refused);
     }
   }

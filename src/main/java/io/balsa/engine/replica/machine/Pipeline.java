@@ -271,7 +271,7 @@ final class Pipeline {
 
   /** Ends a run that keeps compacted history, unless it has its outcome. */
   void releaseHistory(Reply.Refused refused) {
-    if (run != null && run.isCompacted() && !run.isOver()) {
+    if (run != null && run.keepsCompactedHistory()) {
       giveUp(refused);
     }
   }
