@@ -8,6 +8,7 @@ import io.balsa.storage.Identity;
 import io.balsa.storage.WalInspector;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.LocalFileSystem;
+import io.balsa.storage.file.OtherFormatException;
 import io.balsa.storage.file.StorageException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -97,10 +98,10 @@ final class DirectoryReader {
         lastIndex = OptionalLong.of(report.log().last().index());
       } catch (DamagedException e) {
         damage.add(e.getMessage());
+      } catch (OtherFormatException e) {
+        otherVersion = Optional.of(e.getMessage());
       } catch (StorageException e) {
-        if (e.getMessage().contains("format version")) {
-          otherVersion = Optional.of(e.getMessage());
-        } else if (wrongFile.isEmpty()) {
+        if (wrongFile.isEmpty()) {
           throw e;
         }
       }

@@ -4,6 +4,7 @@ import io.balsa.data.OtherVersionException;
 import io.balsa.data.Text;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.FileSystem;
+import io.balsa.storage.file.OtherFormatException;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
@@ -103,7 +104,7 @@ public final class NoteFile {
   }
 
   static StorageException otherVersion(Path path, int found, int read) {
-    return new StorageException(
+    return new OtherFormatException(
         Text.format("storage: %s: %s", path, OtherVersionException.text(found, read)));
   }
 

@@ -12,6 +12,7 @@ import io.balsa.storage.WalInspector.Report;
 import io.balsa.storage.WalInspector.SnapshotInfo;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.FileSystem;
+import io.balsa.storage.file.OtherFormatException;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.snapshot.SnapshotReader;
 import io.balsa.storage.snapshot.SnapshotStore;
@@ -97,7 +98,7 @@ public final class ValueInspector {
     try (SnapshotReader snapshot = snapshots.read(last)) {
       read(snapshot);
     } catch (OtherVersionException e) {
-      throw new StorageException(
+      throw new OtherFormatException(
           Text.format("snapshot: %s: %s", SnapshotStore.nameOf(last), e.getMessage()));
     } catch (MalformedException e) {
       return List.of(

@@ -7,6 +7,7 @@ import io.balsa.data.Text;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.OtherFormatException;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import java.io.IOException;
@@ -75,7 +76,7 @@ public final class SnapshotReader implements AutoCloseable {
               "format version %d before a foot of version %d", found, SnapshotFormat.VERSION),
           8);
     }
-    return new StorageException(
+    return new OtherFormatException(
         Text.format(
             "snapshot: %s: %s", name, OtherVersionException.text(found, SnapshotFormat.VERSION)));
   }

@@ -6,6 +6,7 @@ import io.balsa.data.Text;
 import io.balsa.raft.message.Entry;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.FileSystem;
+import io.balsa.storage.file.OtherFormatException;
 import io.balsa.storage.file.StorageException;
 import io.balsa.storage.file.StoreFile;
 import io.balsa.storage.wal.SegmentReader.Problem;
@@ -167,7 +168,7 @@ final class WalReader {
     try {
       return reader.record(frame);
     } catch (OtherVersionException e) {
-      throw new StorageException(Text.format("wal: %s: %s", name, e.getMessage()));
+      throw new OtherFormatException(Text.format("wal: %s: %s", name, e.getMessage()));
     } catch (MalformedException e) {
       throw damaged(new Problem("unreadable record", e.getMessage()), name, at);
     }

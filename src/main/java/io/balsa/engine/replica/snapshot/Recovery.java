@@ -27,6 +27,7 @@ import io.balsa.storage.MemberStore;
 import io.balsa.storage.Recovered;
 import io.balsa.storage.SnapshotPart;
 import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.OtherFormatException;
 import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +101,7 @@ public record Recovery(
   private static StorageException unreadable(Snapshot snapshot, MalformedException e) {
     long index = snapshot.last().index();
     return e instanceof OtherVersionException
-        ? new StorageException(
+        ? new OtherFormatException(
             Text.format("storage: snapshot at index %d: %s", index, e.getMessage()))
         : new DamagedException(
             Text.format("storage: snapshot at index %d cannot be read: %s", index, e.getMessage()),
