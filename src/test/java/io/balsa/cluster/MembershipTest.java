@@ -148,6 +148,7 @@ class MembershipTest {
   private static void awaitMembers(TestCluster cluster, Set<String> voters, Set<String> learners) {
     until(
         "all members list the voters " + voters + " and the learners " + learners,
+        Duration.ofMinutes(2), // A new member starts, and receives a snapshot of 60 MB.
         () -> {
           List<Answer> answers =
               cluster.running().stream()
