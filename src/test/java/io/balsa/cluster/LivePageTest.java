@@ -267,7 +267,7 @@ class LivePageTest {
   }
 
   @Test
-  void showsWhoHoldsALockOnAnyScreen() {
+  void showsWhoHoldsALockOnAnyScreenAndBreaksIt() {
     ClientPort member = cluster.members().get(0).endpoint();
     for (String holder : List.of("web-1 pid 4711", "web-2 pid 815")) {
       String lease = grant(member);
@@ -280,8 +280,16 @@ class LivePageTest {
 
     browser.await("web-1 pid 4711"); // The leases, with their keys, are shown before the locks.
     assertThat(browser.texts("[data-title='Held by'], [data-title=Waiting]"))
-        .containsExactly("web-1 pid 4711", "1");
+        .containsExactly("web-1 pid 4711", "web-2 pid 815");
     assertKeysTakeOneLine();
+    assertThat(browser.text()).doesNotContain("Break");
+
+    browser.go(cluster.members().get(1).endpoint().base() + "/#/leases");
+    browser.script("window.confirm = () => true");
+    browser.click("Break");
+    browser.await("balsa/lock/nightly was taken from web-1 pid 4711.");
+    browser.await("nobody");
+    assertThat(browser.texts("[data-title='Held by']")).containsExactly("web-2 pid 815");
   }
 
   @Test

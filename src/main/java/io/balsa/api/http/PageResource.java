@@ -31,6 +31,7 @@ final class PageResource {
           "charts.js",
           "keys.js",
           "listing.js",
+          "locks.js",
           "nodes.js",
           "value.js",
           "watch.js",
