@@ -49,7 +49,7 @@
     <shaded.kit.file>${shaded.name}-testkit.jar</shaded.kit.file>
     <shaded.kit.classifier>testkit</shaded.kit.classifier>
     <shaded.kit.type>jar</shaded.kit.type>
-    <shaded.api>io/balsa/jdk/*.java,io/balsa/machine/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java</shaded.api>
+    <shaded.api>io/balsa/jdk/*.java,io/balsa/machine/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java,io/balsa/client/ErrorKinds.java</shaded.api>
     <!-- The repository that mvn deploy writes both artifacts to, and its id in settings.xml. -->
     <deploy.url>${project.baseUri}target/repository</deploy.url>
     <deploy.id>balsa</deploy.id>
@@ -319,7 +319,7 @@
     </dependency>
 
     <dependency>
-      <!-- For its backend in io.balsa.client.recipe; its users have it. The repository does not have
+      <!-- For its backend in io.balsa.client.spi; its users have it. The repository does not have
            the version of the stack. -->
       <groupId>io.vertx</groupId>
       <artifactId>vertx-service-discovery</artifactId>
@@ -964,6 +964,7 @@
                 <exclude>**/*Test$*.class</exclude>
                 <exclude>**/Campaign*.class</exclude>
                 <exclude>**/Churn*.class</exclude>
+                <exclude>io/balsa/sim/Client*.class</exclude>
                 <exclude>**/Shortening.class</exclude>
                 <exclude>**/BruteForce*.class</exclude>
                 <exclude>**/RandomHistory*.class</exclude>

@@ -3,7 +3,7 @@ package io.balsa;
 import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.link.LocalLink;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.config.MemberConfig;
 import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.member.Member;
@@ -26,13 +26,13 @@ final class StartedMember implements Balsa {
 
   private final VertxInternal vertx;
   private final Member member;
-  private final StandardClient client;
+  private final InternalClient client;
   private final Supplier<Future<Void>> afterStop;
   private final Promise<Void> ended = Promise.promise();
   private final Closeable hook = done -> stop().onComplete(done);
 
   private StartedMember(
-      VertxInternal vertx, Member member, StandardClient client, Supplier<Future<Void>> afterStop) {
+      VertxInternal vertx, Member member, InternalClient client, Supplier<Future<Void>> afterStop) {
     this.vertx = vertx;
     this.member = member;
     this.client = client;
@@ -95,7 +95,7 @@ final class StartedMember implements Balsa {
         .<Balsa>map(
             link -> {
               StartedMember started =
-                  new StartedMember(vertx, member, StandardClient.over(vertx, link), afterStop);
+                  new StartedMember(vertx, member, InternalClient.over(vertx, link), afterStop);
               if (!vertx.closeFuture().add(started.hook)) {
                 throw Member.vertxClosed(config);
               }

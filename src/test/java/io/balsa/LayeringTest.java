@@ -15,12 +15,16 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.balsa.client.BalsaException;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.Timer;
 import java.util.UUID;
@@ -59,7 +63,10 @@ class LayeringTest {
                   "data.Libraries",
                   "bus.MachineThreads",
                   "machine",
-                  "client..",
+                  "client",
+                  "client.core",
+                  "client.recipe.TypedMachine",
+                  "client.spi",
                   "Balsa",
                   "BalsaOptions",
                   "config.BadSettingException")),
@@ -72,6 +79,7 @@ class LayeringTest {
                   "machine",
                   "jdk",
                   "client.BalsaException",
+                  "client.ErrorKinds",
                   "client.RefusedException",
                   "client.OutcomeUnknownException")),
           entry(
@@ -81,7 +89,9 @@ class LayeringTest {
                   "net.ForeignText",
                   "protocol.NodeListing",
                   "client",
-                  "client.recipe",
+                  "client.core",
+                  "client.lock.StandingLease",
+                  "client.spi",
                   "Balsa",
                   "BalsaOptions")),
           entry("data", List.of()),
@@ -147,18 +157,19 @@ class LayeringTest {
           entry("api.etcd.transport", callsAnd("api.etcd.proto..", "port.netty.ShortAnswers")),
           entry("api.etcd.service", callsAnd("api", "api.etcd.proto..", "api.etcd.transport")),
           entry("api.etcd", callsAnd("api.etcd..", "port.netty.ShortAnswers")),
-          entry("client.recipe.DiscoveryBackend", List.of("port.netty.DefaultDiscovery")),
+          entry("client.spi.DiscoveryBackend", List.of("port.netty.DefaultDiscovery")),
+          entry("client", client("link", "spi")),
+          entry("client.core", client()),
           entry(
-              "client..",
-              List.of(
-                  "data",
-                  "net",
-                  "bus",
-                  "engine.request",
-                  "mvcc.command",
-                  "protocol",
-                  "machine",
-                  "client..")),
+              "client.link.Connections",
+              Stream.concat(client("core", "link").stream(), Stream.of("port.netty.Http2Channel"))
+                  .toList()),
+          entry("client.link", client("core")),
+          entry("client.lease", client("core", "link")),
+          entry("client.watch", client("core", "link")),
+          entry("client.lock", client("core", "link", "lease", "watch")),
+          entry("client.recipe", client("core", "link", "lease", "watch")),
+          entry("client.spi", client("core", "link", "lease", "watch", "lock", "recipe")),
           entry(
               "verticle..",
               List.of(
@@ -216,7 +227,10 @@ class LayeringTest {
               "cli",
               List.of(
                   "cli.server",
-                  "client..",
+                  "client",
+                  "client.core",
+                  "client.spi",
+                  "client.watch.PageReader",
                   "protocol.NodeListing",
                   "protocol.RequestKind",
                   "restore",
@@ -243,8 +257,9 @@ class LayeringTest {
           "StartedMember",
           "member.Member",
           "bus",
+          "client.core.VertxScheduler",
           "client.link",
-          "client.recipe",
+          "client.spi",
           "clustering.BalsaClusterManager",
           "load",
           "net.ListenAddresses",
@@ -331,6 +346,56 @@ class LayeringTest {
         .dependOnClassesThat()
         .belongToAnyOf(Random.class, SplittableRandom.class, ThreadLocalRandom.class, Timer.class)
         .allowEmptyShould(true)
+        .check(BALSA);
+  }
+
+  @Test
+  void theProtocolsOfTheClientGetTimeAndRandomnessFromTheirScheduler() {
+    Set<String> sources =
+        Set.of(
+            "nanoTime",
+            "currentTimeMillis",
+            "setTimer",
+            "setPeriodic",
+            "timer",
+            "timeout",
+            "schedule");
+    List<String> exempt =
+        List.of("client.core.VertxScheduler", "client.link", "client.spi.Ownership");
+    assertThat(
+            BALSA.stream()
+                .filter(type -> matches(type, "client.."))
+                .filter(type -> exempt.stream().noneMatch(each -> matches(type, each)))
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> !call.getTargetOwner().getName().startsWith(ROOT))
+                .filter(
+                    call ->
+                        sources.contains(call.getName())
+                            || call.getTargetOwner().isAssignableTo(Random.class))
+                .map(call -> call.getDescription()))
+        .isEmpty();
+  }
+
+  @Test
+  void oneClassMakesTheErrorsOfTheClient() {
+    assertThat(
+            BALSA.stream()
+                .filter(type -> !type.isAssignableTo(BalsaException.class))
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(call -> call.getName().equals("<init>"))
+                .filter(call -> call.getTargetOwner().isAssignableTo(BalsaException.class))
+                .map(call -> call.getOriginOwner().getSimpleName()))
+        .containsOnly("ClientErrors");
+  }
+
+  @Test
+  void callsInThisProcessAreNeitherJsonNorBase64() {
+    noClasses()
+        .that()
+        .haveNameMatching(".*client\\.link\\.Local(Fields|Results).*")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(JsonObject.class, Base64.class)
         .check(BALSA);
   }
 
@@ -530,6 +595,21 @@ class LayeringTest {
             "machine",
             "engine.request");
     return Stream.concat(below, Stream.of(folders).map(name -> "engine.replica." + name)).toList();
+  }
+
+  /** What a part of the client may import: its public types, and these of its folders. */
+  private static List<String> client(String... folders) {
+    Stream<String> below =
+        Stream.of(
+            "data",
+            "net",
+            "bus",
+            "engine.request",
+            "mvcc.command",
+            "protocol",
+            "machine",
+            "client");
+    return Stream.concat(below, Stream.of(folders).map(name -> "client." + name)).toList();
   }
 
   /** What every way in for clients needs, and more. */

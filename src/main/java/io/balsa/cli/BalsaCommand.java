@@ -184,6 +184,7 @@ public final class BalsaCommand {
     group.put("doctor", () -> command(environment, DoctorCommand::new));
     group.put(
         "member", () -> subcommands(environment, options -> new MemberCommand(options, streams)));
+    group.put("lock", () -> subcommands(environment, options -> new LockCommand(options, streams)));
     group.put(
         "machine", () -> subcommands(environment, options -> new MachineCommand(options, streams)));
     group.put("bench", () -> command(environment, BenchCommand::new));

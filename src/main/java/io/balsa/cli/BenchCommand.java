@@ -156,7 +156,7 @@ final class BenchCommand implements Callable<Integer> {
             seconds);
     String token;
     try (Cluster cluster = new Cluster(connection)) {
-      token = cluster.await(() -> cluster.link().token(connection.endpoints().get(0)));
+      token = cluster.await(() -> cluster.commands().token(connection.endpoints().get(0)));
     }
     ClientTls tls = connection.tls();
     Vertx vertx = Vertx.vertx();

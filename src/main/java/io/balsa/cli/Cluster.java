@@ -3,10 +3,10 @@ package io.balsa.cli;
 import io.balsa.cli.ClusterOptions.Connection;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.OutcomeUnknownException;
-import io.balsa.client.link.CommandLink;
-import io.balsa.client.link.HttpAnswer;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.CommandClient;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Endpoint;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -45,15 +45,18 @@ final class Cluster implements AutoCloseable {
   private static final int UNAUTHORIZED = 401;
   private static final int ITEMS_AHEAD = 16;
   private static final Set<String> UNMET =
-      Set.of("precondition-failed", "compacted", "future-revision");
+      Set.of(ErrorKinds.PRECONDITION_FAILED, ErrorKinds.COMPACTED, ErrorKinds.FUTURE_REVISION);
   private static final Set<String> UNANSWERED =
-      Set.of("unreachable", "connection-lost", "bad-answer", "login-refused");
+      Set.of(
+          ErrorKinds.UNREACHABLE,
+          ErrorKinds.CONNECTION_LOST,
+          ErrorKinds.BAD_ANSWER,
+          ErrorKinds.LOGIN_REFUSED);
 
   private final Connection connection;
   private final Vertx vertx;
   private final Context context;
-  private final CommandLink link;
-  private final StandardClient client;
+  private final CommandClient commands;
   private boolean hasMember;
 
   /** Connects when it is used. */
@@ -72,20 +75,19 @@ final class Cluster implements AutoCloseable {
         new BalsaClientOptions(connection.login())
             .setEndpoints(endpoints().stream().map(Endpoint::toString).toList())
             .setRequestTimeoutMillis(REQUEST_MILLIS);
-    link = new CommandLink(vertx, options, connection.tls().keys(), connection.tls().trust());
-    client = StandardClient.over(vertx, link);
+    commands = new CommandClient(vertx, options, connection.tls().keys(), connection.tls().trust());
   }
 
   List<Endpoint> endpoints() {
     return connection.endpoints();
   }
 
-  StandardClient client() {
-    return client;
+  InternalClient client() {
+    return commands.client();
   }
 
-  CommandLink link() {
-    return link;
+  CommandClient commands() {
+    return commands;
   }
 
   /** Makes a request of the client that changes nothing. */
@@ -133,13 +135,15 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Sends a GET request to one member, as the user. On the event loop. */
-  Future<HttpAnswer> get(Endpoint member, String path) {
-    return link.token(member).compose(token -> link.get(member, path, token, patience(member)));
+  Future<CommandClient.Answer> get(Endpoint member, String path) {
+    return commands
+        .token(member)
+        .compose(token -> commands.get(member, path, token, patience(member)));
   }
 
   /** Asks one member whether it is ready, without a user. On the event loop. */
-  Future<HttpAnswer> readiness(Endpoint member) {
-    return link.get(member, "/readyz", null, patience(member));
+  Future<CommandClient.Answer> readiness(Endpoint member) {
+    return commands.get(member, "/readyz", null, patience(member));
   }
 
   private static long patience(Endpoint member) {
@@ -147,7 +151,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** The body of an answer; empty if it is no JSON object. */
-  static Optional<JsonObject> json(HttpAnswer answer) {
+  static Optional<JsonObject> json(CommandClient.Answer answer) {
     try {
       return Optional.of(new JsonObject(answer.body()));
     } catch (DecodeException e) {
@@ -156,7 +160,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** The reason for an answer whose status is an error. */
-  static String status(String url, HttpAnswer answer) {
+  static String status(String url, CommandClient.Answer answer) {
     return url
         + " answers "
         + answer.status()
@@ -202,10 +206,10 @@ final class Cluster implements AutoCloseable {
       return;
     }
     try {
-      link.prefer(await(() -> probe(true).recover(none -> probe(false))));
+      commands.prefer(await(() -> probe(true).recover(none -> probe(false))));
       hasMember = true;
     } catch (CommandException e) {
-      throw isWrite ? CommandException.refused(e.getMessage(), "unreachable") : e;
+      throw isWrite ? CommandException.refused(e.getMessage(), ErrorKinds.UNREACHABLE) : e;
     }
   }
 
@@ -213,7 +217,8 @@ final class Cluster implements AutoCloseable {
     return first(
         endpoints(),
         member ->
-            link.get(member, READY, null, patience(member))
+            commands
+                .get(member, READY, null, patience(member))
                 .compose(
                     answer ->
                         mustBeReady && !answer.isOk()

@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import io.balsa.client.BalsaException;
+import io.balsa.client.ErrorKinds;
 import io.balsa.data.Endpoint;
 import io.balsa.doctor.ClusterFacts;
 import io.balsa.doctor.ClusterFacts.Hashes;
@@ -96,7 +98,7 @@ final class ClusterReader {
       Future<Answer> answer = asked.get(url);
       if (answer.succeeded()) {
         answers.put(url, answer.result());
-      } else if (isAboutUser(url, answer.cause().getMessage())) {
+      } else if (isAboutUser(answer.cause())) {
         throw new CommandException(answer.cause().getMessage());
       } else {
         silences.put(url, answer.cause().getMessage().replace(url + " ", ""));
@@ -105,8 +107,10 @@ final class ClusterReader {
   }
 
   /** Whether the member answers, and wants another user or password. */
-  private static boolean isAboutUser(String url, String reason) {
-    return reason.endsWith(Cluster.LOGIN_HINT) || reason.startsWith(url + ": user ");
+  private static boolean isAboutUser(Throwable failure) {
+    return failure instanceof CommandException own
+        ? own.is(ErrorKinds.NO_CREDENTIALS)
+        : failure instanceof BalsaException refusal && refusal.status() == UNAUTHORIZED;
   }
 
   private Future<Answer> answer(Endpoint url) {
@@ -146,7 +150,9 @@ final class ClusterReader {
         .compose(
             answer ->
                 answer.status() == UNAUTHORIZED
-                    ? Cluster.failed(Cluster.status(url + path, answer))
+                    ? Future.failedFuture(
+                        new CommandException(
+                            Cluster.status(url + path, answer), ErrorKinds.NO_CREDENTIALS))
                     : Cluster.json(answer)
                         .map(Future::succeededFuture)
                         .orElseGet(() -> Cluster.failed(Cluster.notBalsa(url))));

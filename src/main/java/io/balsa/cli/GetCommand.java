@@ -5,7 +5,7 @@ import io.balsa.client.GetOptions;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
-import io.balsa.client.recipe.PageReader;
+import io.balsa.client.watch.PageReader;
 import io.balsa.config.BadSettingException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -121,7 +121,7 @@ final class GetCommand implements Callable<Integer> {
           .map(items -> new RangeResult(0, items.size(), items, null));
     }
     return cluster
-        .link()
+        .commands()
         .range(
             key.length() == 0 ? Buffer.buffer(FIRST_KEY) : key,
             isPrefix ? endOfPrefix(key) : end,

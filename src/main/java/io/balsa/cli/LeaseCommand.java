@@ -1,16 +1,13 @@
 package io.balsa.cli;
 
-import io.balsa.client.link.Effect;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Setting;
 import io.balsa.data.Text;
 import io.balsa.protocol.RequestKind;
-import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -42,7 +39,7 @@ final class LeaseCommand {
 
   @Command(description = "List all leases.")
   int list(@Option(names = JSON, description = JSON_HELP) boolean json) throws Exception {
-    JsonObject leases = call(RequestKind.LEASES, new JsonObject(), Effect.READ);
+    JsonObject leases = read(RequestKind.LEASES, new JsonObject());
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(leases.encode());
@@ -70,8 +67,7 @@ final class LeaseCommand {
           String ttl,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    JsonObject lease =
-        call(RequestKind.LEASE_GRANT, JsonObject.of("ttlSeconds", seconds(ttl)), Effect.WRITE);
+    JsonObject lease = write(RequestKind.LEASE_GRANT, JsonObject.of("ttlSeconds", seconds(ttl)));
     Outcomes.print(spec, json, lease, text(lease));
     return BalsaCommand.OK;
   }
@@ -81,7 +77,7 @@ final class LeaseCommand {
       @Parameters(paramLabel = ID, description = ID_HELP) String id,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    JsonObject lease = call(RequestKind.LEASE_GET, JsonObject.of("id", id), Effect.READ);
+    JsonObject lease = read(RequestKind.LEASE_GET, JsonObject.of("id", id));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(lease.encode());
@@ -125,7 +121,7 @@ final class LeaseCommand {
       @Parameters(paramLabel = ID, description = ID_HELP) String id,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
-    JsonObject revoked = call(RequestKind.LEASE_REVOKE, JsonObject.of("id", id), Effect.WRITE);
+    JsonObject revoked = write(RequestKind.LEASE_REVOKE, JsonObject.of("id", id));
     Outcomes.print(spec, json, revoked, Text.format("lease %s revoked", SafeText.line(id)));
     return BalsaCommand.OK;
   }
@@ -149,11 +145,16 @@ final class LeaseCommand {
     }
   }
 
-  /** Below the client, whose leases end with it: these outlive the command. */
-  private JsonObject call(RequestKind kind, JsonObject request, Effect effect) throws Exception {
+  private JsonObject read(RequestKind kind, JsonObject request) throws Exception {
     try (Cluster cluster = options.open(spec)) {
-      Supplier<Future<JsonObject>> call = () -> cluster.link().call(kind, request, effect, null);
-      return effect == Effect.READ ? cluster.read(call) : cluster.write(call);
+      return cluster.read(() -> cluster.commands().read(kind, request));
+    }
+  }
+
+  /** Below the client, whose leases end with it: these outlive the command. */
+  private JsonObject write(RequestKind kind, JsonObject request) throws Exception {
+    try (Cluster cluster = options.open(spec)) {
+      return cluster.write(() -> cluster.commands().write(kind, request));
     }
   }
 

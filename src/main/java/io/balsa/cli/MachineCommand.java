@@ -1,7 +1,6 @@
 package io.balsa.cli;
 
 import io.balsa.client.DeleteResult;
-import io.balsa.client.link.Effect;
 import io.balsa.config.BadSettingException;
 import io.balsa.data.Bytes;
 import io.balsa.data.Names;
@@ -79,8 +78,7 @@ final class MachineCommand {
   int list(@Option(names = JSON, description = JSON_HELP) boolean json) throws Exception {
     try (Cluster cluster = options.open(spec)) {
       JsonObject listed =
-          cluster.read(
-              () -> cluster.link().call(RequestKind.MACHINES, new JsonObject(), Effect.READ, null));
+          cluster.read(() -> cluster.commands().read(RequestKind.MACHINES, new JsonObject()));
       List<String> lines =
           json ? List.of(listed.encode()) : MachineTable.lines(listed.getJsonArray("machines"));
       lines.forEach(out()::println);
@@ -158,7 +156,7 @@ final class MachineCommand {
     checkName(machine);
     byte[] input = Bytes.utf8(command).toArray();
     try (Cluster cluster = options.open(spec)) {
-      return print(cluster.write(() -> cluster.link().submit(machine, input, null)));
+      return print(cluster.write(() -> cluster.commands().submit(machine, input)));
     }
   }
 
@@ -170,7 +168,7 @@ final class MachineCommand {
     checkName(machine);
     byte[] input = Bytes.utf8(query).toArray();
     try (Cluster cluster = options.open(spec)) {
-      return print(cluster.read(() -> cluster.link().query(machine, input)));
+      return print(cluster.read(() -> cluster.commands().query(machine, input)));
     }
   }
 
@@ -187,8 +185,7 @@ final class MachineCommand {
       for (String timer : timers) {
         JsonObject request = JsonObject.of("machine", selection.machine, "timer", timer);
         try {
-          JsonObject done =
-              cluster.write(() -> cluster.link().call(kind, request, Effect.WRITE, null));
+          JsonObject done = cluster.write(() -> cluster.commands().write(kind, request));
           String what = "timer " + SafeText.line(timer) + " " + outcome;
           Outcomes.print(spec, selection.json, done.put("timer", timer), what);
         } catch (CommandException e) {

@@ -3,7 +3,7 @@ package io.balsa.cli;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
-import io.balsa.client.recipe.PageReader;
+import io.balsa.client.watch.PageReader;
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.command.MachineKeys;
 import io.vertx.core.buffer.Buffer;

@@ -1,6 +1,6 @@
 package io.balsa.cli;
 
-import io.balsa.client.link.Link.Backup;
+import io.balsa.client.core.Backup;
 import io.balsa.config.Setting;
 import io.balsa.data.Endpoint;
 import io.balsa.restore.Restoration;
@@ -106,7 +106,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         write(
             cluster,
             cluster.await(
-                () -> cluster.link().backup(source.member(), source.hasLeader(), idleMillis)),
+                () -> cluster.commands().backup(source.member(), source.hasLeader(), idleMillis)),
             path);
         return source;
       } catch (CommandException e) {

@@ -2,7 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.link.EventBusLink;
 import io.balsa.client.link.HttpLink;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Libraries;
 import io.balsa.machine.MachineType;
 import io.vertx.codegen.annotations.GenIgnore;
@@ -49,7 +49,7 @@ public interface BalsaClient {
    */
   static BalsaClient create(Vertx vertx, BalsaClientOptions options) {
     Libraries.checkForClient();
-    return StandardClient.ofCaller(vertx, () -> new HttpLink(vertx, options));
+    return InternalClient.ofCaller(vertx, () -> new HttpLink(vertx, options));
   }
 
   /**
@@ -61,7 +61,7 @@ public interface BalsaClient {
    */
   static BalsaClient onEventBus(Vertx vertx, long requestTimeoutMillis) {
     Libraries.checkForClient();
-    return StandardClient.ofCaller(vertx, () -> new EventBusLink(vertx, requestTimeoutMillis));
+    return InternalClient.ofCaller(vertx, () -> new EventBusLink(vertx, requestTimeoutMillis));
   }
 
   /** Writes a key. Done when a quorum has it on disk. */
@@ -201,9 +201,9 @@ public interface BalsaClient {
   }
 
   /**
-   * Waits for a lock that one holder has at a time, first come, first served. A holder that stops
-   * responding loses it when its lease ends: see {@link BalsaLock} for what that asks of the code
-   * under the lock.
+   * Waits for a lock that one holder has at a time. Clients take turns, and the requests of one
+   * client are served in order. A holder that stops responding loses it when its lease ends: see
+   * {@link BalsaLock} for what that asks of the code under the lock.
    *
    * <p>Refused as {@code lock-timeout} if it was not had in time, and as {@code lock-lost} if the
    * place in the queue was lost, as when the cluster did not answer for the whole time to live; in

@@ -31,7 +31,7 @@ public abstract class BalsaException extends RuntimeException {
     return status;
   }
 
-  /** A stable name for programs, such as {@code compacted} or {@code no-leader}. */
+  /** A stable name for programs: one of {@link ErrorKinds}. */
   public final String kind() {
     return kind;
   }

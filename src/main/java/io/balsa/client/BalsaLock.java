@@ -28,8 +28,9 @@ public interface BalsaLock {
   Condition held();
 
   /**
-   * Completes when the lock is lost or may be, as {@link Lease#ended} of its lease: succeeds after
-   * {@link #unlock}, fails when the lease was not renewed in time.
+   * Succeeds after {@link #unlock}. Fails within a second if the lock's key or lease is gone or the
+   * cluster was restored, and at the latest when {@code unlock} finds that. If the cluster cannot
+   * be reached, fails a tenth of the time to live before anybody else can get the lock.
    */
   Future<Void> ended();
 

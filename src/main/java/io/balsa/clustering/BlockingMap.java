@@ -1,5 +1,6 @@
 package io.balsa.clustering;
 
+import io.balsa.client.core.ClientErrors;
 import io.vertx.core.Future;
 import io.vertx.core.shareddata.AsyncMap;
 import java.util.AbstractMap;
@@ -78,10 +79,10 @@ final class BlockingMap<K, V> extends AbstractMap<K, V> {
           ? failure
           : new IllegalStateException(e.getCause());
     } catch (TimeoutException e) {
-      throw ClusterErrors.unanswered("no response within " + WAIT_SECONDS_MAX + " s");
+      throw ClientErrors.unanswered("no response within " + WAIT_SECONDS_MAX + " s");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ClusterErrors.unanswered("interrupted while waiting for the cluster");
+      throw ClientErrors.unanswered("interrupted while waiting for the cluster");
     }
   }
 }

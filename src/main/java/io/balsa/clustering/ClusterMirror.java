@@ -2,8 +2,11 @@ package io.balsa.clustering;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Change;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.MirrorStream;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientErrors;
 import io.vertx.core.buffer.Buffer;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,7 +20,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterMirror {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMirror.class);
-  private static final long PAUSE_MILLIS_MAX = 1_000;
 
   interface Reader {
     /** Of a deleted key, the value is null and the revision 0. */
@@ -25,6 +27,7 @@ final class ClusterMirror {
   }
 
   private final PrivateLoop loop;
+  private final Backoff backoff = Backoff.ofFailures();
   private final BalsaClient client;
   private final ClusterKeys keys;
   private final Reader reader;
@@ -72,13 +75,14 @@ final class ClusterMirror {
   }
 
   private void failed(Throwable failure) {
-    if (loop.isClosing() || ClusterErrors.is(failure, "client-closed")) {
+    if (loop.isClosing() || ClientErrors.is(failure, ErrorKinds.CLIENT_CLOSED)) {
       return;
     }
     if (!isBroken) {
       isBroken = true;
+      backoff.reset();
       LOG.warn("the node cannot follow the cluster, retrying reason=\"{}\"", failure.getMessage());
     }
-    loop.pause(PAUSE_MILLIS_MAX).onSuccess(none -> start());
+    loop.scheduler().pause(backoff).onSuccess(none -> start());
   }
 }

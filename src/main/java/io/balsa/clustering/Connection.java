@@ -4,7 +4,7 @@ import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param member null if the node is only a client
  */
-record Connection(StandardClient client, Balsa member) {
+record Connection(InternalClient client, Balsa member) {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   // Long enough for an election. A lease that is not revoked in time expires.
@@ -25,13 +25,13 @@ record Connection(StandardClient client, Balsa member) {
 
   static Future<Connection> ofClient(Vertx vertx, BalsaClientOptions options) {
     return Future.succeededFuture(
-        new Connection((StandardClient) BalsaClient.create(vertx, options), null));
+        new Connection(InternalClient.of(BalsaClient.create(vertx, options)), null));
   }
 
   static Future<Connection> ofMember(Vertx vertx, BalsaOptions options) {
     return Balsa.start(vertx, options)
         .onSuccess(member -> member.ended().onComplete(Connection::logEnd))
-        .map(member -> new Connection((StandardClient) member.client(), member));
+        .map(member -> new Connection(InternalClient.of(member.client()), member));
   }
 
   private static void logEnd(AsyncResult<Void> how) {

@@ -1,7 +1,7 @@
 package io.balsa.clustering;
 
 import io.balsa.client.LeaseInfo;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -25,11 +25,11 @@ final class ExpiryLeases {
     }
   }
 
-  private final StandardClient client;
+  private final InternalClient client;
   // By the earliest time at which each can end, in milliseconds of the monotonic clock.
   private final TreeMap<Long, Shared> byEnd = new TreeMap<>();
 
-  ExpiryLeases(StandardClient client) {
+  ExpiryLeases(InternalClient client) {
     this.client = client;
   }
 

@@ -2,12 +2,13 @@ package io.balsa.clustering;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.Condition;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.Operation;
-import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
-import io.balsa.client.recipe.ClientErrors;
-import io.balsa.client.recipe.StandingLease;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.lock.StandingLease;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -37,12 +38,12 @@ final class LeasedKeys {
   private static final int TXN_KEYS_MAX = 8;
   private static final int TXN_BYTES_MAX = 32 << 10;
   private static final long STALL_MILLIS = 7_000;
-  private static final long PAUSE_MILLIS_MAX = 500;
   private static final int TIMEOUT = 504;
 
   private record Waiter(long change, Promise<Void> promise) {}
 
   private final PrivateLoop loop;
+  private final Backoff backoff = Backoff.ofRounds();
   private final Function<Txn, Future<TxnResult>> sender;
   private final NodeLease lease;
   private final String mark;
@@ -154,7 +155,7 @@ final class LeasedKeys {
       bytes += value == null ? 0 : value.length();
     }
     lastFailure = "no response";
-    attempt(loop.after(STALL_MILLIS, () -> stall(TIMEOUT, "timeout")));
+    attempt(loop.after(STALL_MILLIS, () -> stall(TIMEOUT, ErrorKinds.TIMEOUT)));
   }
 
   private void attempt(long stallTimer) {
@@ -164,6 +165,7 @@ final class LeasedKeys {
         .onSuccess(
             none -> {
               loop.cancel(stallTimer);
+              backoff.reset();
               if (stall != null) {
                 stall = null;
                 LOG.info("the node's registrations are written again");
@@ -180,7 +182,7 @@ final class LeasedKeys {
                   && !ClusterErrors.isTemporary(refusal)) {
                 stall(refusal.status(), refusal.kind());
               }
-              loop.pause(PAUSE_MILLIS_MAX).onSuccess(none -> attempt(stallTimer));
+              loop.scheduler().pause(backoff).onSuccess(none -> attempt(stallTimer));
             });
   }
 
@@ -205,14 +207,14 @@ final class LeasedKeys {
             done ->
                 done.succeeded()
                     ? Future.failedFuture(
-                        ClusterErrors.unavailable(mark + " was overwritten: delete it"))
+                        ClientErrors.unavailable(mark + " was overwritten: delete it"))
                     : Future.succeededFuture());
   }
 
   /** The outcome is unknown even after a refusal, because the write is repeated. */
   private void stall(int status, String kind) {
     BalsaException why =
-        new OutcomeUnknownException(
+        ClientErrors.unknown(
             status,
             kind,
             "the node's registrations are not written yet, it keeps trying: " + lastFailure);

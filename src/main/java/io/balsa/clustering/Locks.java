@@ -1,8 +1,9 @@
 package io.balsa.clustering;
 
 import io.balsa.client.BalsaLock;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
-import io.balsa.client.recipe.ClientErrors;
+import io.balsa.client.core.ClientErrors;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -36,7 +37,10 @@ final class Locks {
     long limitMillis = Math.min(timeoutMillis, Long.MAX_VALUE - GRACE_MILLIS) + GRACE_MILLIS;
     Promise<Lock> acquired = Promise.promise();
     Promise<Void> timedOut = Promise.promise();
-    long timeout = loop.after(timeoutMillis, timedOut::complete);
+    long timeout = loop.after(timeoutMillis, timedOut::tryComplete);
+    if (timeoutMillis <= 0) {
+      timedOut.complete();
+    }
     long limit = loop.after(limitMillis, () -> acquired.tryFail(unanswered(name, limitMillis)));
     // A caller cannot wait for its release, and must not find its own key in the way.
     releases
@@ -53,7 +57,7 @@ final class Locks {
         .onFailure(
             failure ->
                 acquired.tryFail(
-                    ClusterErrors.is(failure, "lock-timeout")
+                    ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
                         ? ClusterErrors.lockTimeout(name, timeoutMillis)
                         : ClusterErrors.asRefused(failure)));
     return acquired
@@ -67,7 +71,7 @@ final class Locks {
   }
 
   private static RefusedException unanswered(String name, long millis) {
-    return ClusterErrors.unavailable(
+    return ClientErrors.unavailable(
         Text.format(
             "lock %s: no majority of the members has responded within %d ms", name, millis));
   }

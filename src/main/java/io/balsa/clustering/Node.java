@@ -2,12 +2,14 @@ package io.balsa.clustering;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.Condition;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
-import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
-import io.balsa.client.recipe.ProcessName;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.ProcessName;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Text;
 import io.balsa.protocol.NodeListing;
 import io.vertx.core.Future;
@@ -34,7 +36,6 @@ final class Node {
   private static final long SESSION_TTL_SECONDS = 10;
   // Time for another node to find its lease gone and to register again.
   private static final long HOLD_MILLIS_MIN = 3_000;
-  private static final long JOIN_PAUSE_MILLIS_MAX = 500;
 
   private final PrivateLoop loop;
   private final BalsaClusterOptions options;
@@ -47,7 +48,7 @@ final class Node {
   private String process;
   private NodeInfo info; // Null until the event bus has started.
   private Connection connection; // It and what follows are null until the store is reached.
-  private StandardClient data;
+  private InternalClient data;
   private NodeLease lease;
   private LeasedKeys own;
   private ConsumerGroups consumers;
@@ -69,11 +70,11 @@ final class Node {
   /** Completes when this node sees itself in the cluster. After a failure, it must leave. */
   Future<Void> join(Function<Vertx, Future<Connection>> connect) {
     long timer = loop.after(options.getJoinTimeoutMillis(), this::giveUp);
-    ProcessName.get()
+    ProcessName.get(loop.scheduler())
         .onSuccess(name -> process = name)
         .compose(name -> onLoop(connect.apply(loop.vertx())))
         .onSuccess(this::assemble)
-        .compose(none -> reachMajority())
+        .compose(none -> reachMajority(Backoff.ofRounds()))
         .compose(none -> register())
         .onFailure(joined::tryFail);
     return joined
@@ -93,7 +94,7 @@ final class Node {
 
   private void giveUp() {
     joined.tryFail(
-        ClusterErrors.unavailable(
+        ClientErrors.unavailable(
             Text.format(
                 "cannot join cluster %s within %d ms: %s",
                 keys.cluster(), options.getJoinTimeoutMillis(), whyNotJoined)));
@@ -101,7 +102,7 @@ final class Node {
 
   private void assemble(Connection opened) {
     connection = opened;
-    StandardClient client = opened.client();
+    InternalClient client = opened.client();
     data = client.inSessions(SESSION_TTL_SECONDS);
     lease = new NodeLease(client, options.getTtlSeconds(), () -> own.rewrite());
     own = new LeasedKeys(loop, client::idempotentTxn, lease, keys.mark(id), keys.version());
@@ -112,10 +113,10 @@ final class Node {
     others = new HeldDeletions(loop, lease::isOverdue, holdMillis, this::otherChanged);
     locks = new Locks(loop, lease);
     expiry = new ExpiryLeases(client);
-    mapQueue = new MapQueue();
+    mapQueue = new MapQueue(loop.scheduler());
   }
 
-  private Future<Void> reachMajority() {
+  private Future<Void> reachMajority(Backoff backoff) {
     return clearSyncMapsIfFirst()
         .recover(
             failure -> {
@@ -127,7 +128,7 @@ final class Node {
                 LOG.warn("cannot join yet, retrying reason=\"{}\"", reason);
               }
               whyNotJoined = reason;
-              return loop.pause(JOIN_PAUSE_MILLIS_MAX).compose(none -> reachMajority());
+              return loop.scheduler().pause(backoff).compose(none -> reachMajority(backoff));
             });
   }
 
@@ -166,9 +167,9 @@ final class Node {
     return publish(null)
         .recover(
             failure ->
-                failure instanceof BalsaException stall && !stall.kind().equals("timeout")
+                failure instanceof BalsaException stall && !stall.kind().equals(ErrorKinds.TIMEOUT)
                     ? Future.failedFuture(
-                        new RefusedException(
+                        ClientErrors.refused(
                             stall.status(),
                             stall.kind(),
                             "cannot join cluster " + keys.cluster() + ": " + own.lastFailure()))
@@ -270,12 +271,12 @@ final class Node {
 
   /** Any thread, once it has joined. */
   StoredMap map(String name) {
-    return new StoredMap(loop, data, mapQueue, expiry, keys.map(name));
+    return new StoredMap(loop.scheduler(), data, mapQueue, expiry, keys.map(name));
   }
 
   /** Any thread, once it has joined. */
   StoredMap syncMap(String name) {
-    return new StoredMap(loop, data, mapQueue, expiry, keys.syncMap(name));
+    return new StoredMap(loop.scheduler(), data, mapQueue, expiry, keys.syncMap(name));
   }
 
   /** Any thread, once it has joined. */

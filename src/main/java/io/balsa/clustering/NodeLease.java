@@ -1,7 +1,7 @@
 package io.balsa.clustering;
 
-import io.balsa.client.recipe.StandardClient;
-import io.balsa.client.recipe.StandingLease;
+import io.balsa.client.lock.StandingLease;
+import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,13 +10,13 @@ import org.slf4j.LoggerFactory;
 final class NodeLease {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLease.class);
 
-  private final StandardClient client;
+  private final InternalClient client;
   private final long ttlSeconds;
   private final Runnable onLoss;
   private Future<StandingLease> current; // Null while there is none.
   private volatile StandingLease last; // Null before the first.
 
-  NodeLease(StandardClient client, long ttlSeconds, Runnable onLoss) {
+  NodeLease(InternalClient client, long ttlSeconds, Runnable onLoss) {
     this.client = client;
     this.ttlSeconds = ttlSeconds;
     this.onLoss = onLoss;

@@ -1,5 +1,7 @@
 package io.balsa.clustering;
 
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VertxScheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -9,7 +11,6 @@ import io.vertx.core.file.FileSystemOptions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -46,6 +47,10 @@ final class PrivateLoop implements Caller {
 
   Vertx vertx() {
     return context.owner();
+  }
+
+  Scheduler scheduler() {
+    return new VertxScheduler(context);
   }
 
   /** Completes on the loop, so a caller may block for it. */
@@ -88,11 +93,6 @@ final class PrivateLoop implements Caller {
 
   void cancel(long timer) {
     vertx().cancelTimer(timer);
-  }
-
-  /** Waits for a random time up to a limit, so that nodes do not retry together. On the loop. */
-  Future<Void> pause(long millisMax) {
-    return vertx().timer(ThreadLocalRandom.current().nextLong(millisMax) + 1).mapEmpty();
   }
 
   /** True from the beginning of {@link #close}. */

@@ -1,6 +1,7 @@
 package io.balsa.clustering;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.core.Backoff;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
@@ -15,9 +16,9 @@ import io.vertx.core.Promise;
 final class ReadBarrier {
   private static final long WAIT_MILLIS_MAX = 1_000;
   private static final long ROUND_MILLIS_MAX = 10_000;
-  private static final long PAUSE_MILLIS_MAX = 1_000;
 
   private final PrivateLoop loop;
+  private final Backoff backoff = Backoff.ofFailures();
   private final BalsaClient client;
   private final String versionKey;
   private long reached;
@@ -69,10 +70,11 @@ final class ReadBarrier {
               caughtUp = null;
               if (outcome.failed()) {
                 cutOff(round);
-                loop.pause(PAUSE_MILLIS_MAX).onSuccess(none -> read());
+                loop.scheduler().pause(backoff).onSuccess(none -> read());
                 return;
               }
               isCutOff = false;
+              backoff.reset();
               round.tryComplete();
               isReading = false;
               if (next != null) {

@@ -1,13 +1,17 @@
 package io.balsa.clustering;
 
-import io.balsa.client.BalsaClient;
 import io.balsa.client.DeleteOptions;
-import io.balsa.client.GetOptions;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.RangeOptions;
-import io.balsa.client.recipe.ClientErrors;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.spi.InternalClient;
+import io.balsa.client.spi.TimedKeys;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -33,7 +37,6 @@ final class StoredMap {
   private static final long TTL_MILLIS_MAX = TimeUnit.DAYS.toMillis(100 * 365);
   private static final String EXPIRES = "expires:";
   private static final int DIGITS_MAX = 18;
-  private static final int PAUSE_DOUBLINGS_MAX = 6;
 
   /**
    * What a conditional operation does with an entry.
@@ -50,15 +53,19 @@ final class StoredMap {
     }
   }
 
-  private final PrivateLoop loop;
-  private final BalsaClient client;
+  private final Scheduler scheduler;
+  private final InternalClient client;
   private final MapQueue queue;
   private final ExpiryLeases expiry;
   private final Buffer prefix;
 
   StoredMap(
-      PrivateLoop loop, BalsaClient client, MapQueue queue, ExpiryLeases expiry, String prefix) {
-    this.loop = loop;
+      Scheduler scheduler,
+      InternalClient client,
+      MapQueue queue,
+      ExpiryLeases expiry,
+      String prefix) {
+    this.scheduler = scheduler;
     this.client = client;
     this.queue = queue;
     this.expiry = expiry;
@@ -68,12 +75,17 @@ final class StoredMap {
   /** Completes with null if there is none. */
   Future<Buffer> get(Buffer name) {
     Buffer key = key(name);
-    return queue.read(key, () -> client.get(key, new GetOptions()).map(StoredMap::unexpired));
+    return queue.read(
+        prefix, key, deadline -> client.until(deadline).get(key).map(StoredMap::unexpired));
   }
 
   Future<Void> put(Buffer name, Buffer value, long ttlMillis) {
     Buffer key = key(name);
-    return queue.write(key, () -> write(key, value, ttlMillis, new PutOptions()).mapEmpty());
+    return queue.write(
+        prefix,
+        key,
+        deadline ->
+            write(client.until(deadline), key, value, ttlMillis, new PutOptions()).mapEmpty());
   }
 
   /**
@@ -83,25 +95,26 @@ final class StoredMap {
    */
   <T> Future<T> update(Buffer name, long ttlMillis, Function<Buffer, Decision<T>> rule) {
     Buffer key = key(name);
-    return queue.write(key, () -> update(key, ttlMillis, rule, System.nanoTime(), 0));
+    return queue.write(
+        prefix, key, deadline -> update(key, ttlMillis, rule, deadline, Backoff.ofConflicts()));
   }
 
   private <T> Future<T> update(
       Buffer key,
       long ttlMillis,
       Function<Buffer, Decision<T>> rule,
-      long sinceNanos,
-      int conflicts) {
-    if (System.nanoTime() - sinceNanos > TimeUnit.MILLISECONDS.toNanos(MapQueue.WAIT_MILLIS_MAX)) {
-      return Future.failedFuture(
-          ClusterErrors.timeout("other nodes changed the entry first, " + conflicts + " times"));
+      Deadline deadline,
+      Backoff backoff) {
+    if (MapQueue.isLate(deadline)) {
+      return Future.failedFuture(ClientErrors.timeout("other nodes kept changing the entry"));
     }
     Supplier<Future<T>> again =
         () ->
-            loop.pause(1L << Math.min(conflicts, PAUSE_DOUBLINGS_MAX))
-                .compose(none -> update(key, ttlMillis, rule, sinceNanos, conflicts + 1));
-    return client
-        .get(key, new GetOptions())
+            scheduler
+                .pause(backoff)
+                .compose(none -> update(key, ttlMillis, rule, deadline, backoff));
+    TimedKeys keys = client.until(deadline);
+    return keys.get(key)
         .compose(
             item -> {
               Decision<T> decision = rule.apply(unexpired(item));
@@ -111,8 +124,9 @@ final class StoredMap {
               long seen = item == null ? 0 : item.modRevision();
               Future<?> written =
                   decision.value() == null
-                      ? client.delete(key, new DeleteOptions().setIfModRevision(seen))
+                      ? keys.delete(key, new DeleteOptions().setIfModRevision(seen))
                       : write(
+                          keys,
                           key,
                           decision.value(),
                           ttlMillis,
@@ -121,35 +135,35 @@ final class StoredMap {
                   .map(done -> decision.result())
                   .recover(
                       failure ->
-                          ClusterErrors.is(failure, "precondition-failed")
+                          ClientErrors.is(failure, ErrorKinds.PRECONDITION_FAILED)
                               ? again.get()
                               : Future.failedFuture(failure));
             });
   }
 
-  private Future<PutResult> write(Buffer key, Buffer value, long ttlMillis, PutOptions options) {
+  private Future<PutResult> write(
+      TimedKeys keys, Buffer key, Buffer value, long ttlMillis, PutOptions options) {
     if (ttlMillis > TTL_MILLIS_MAX) {
-      return client.put(key, value, options);
+      return keys.put(key, value, options);
     }
     // Once more if the lease is gone, as after a pause or a restore.
-    return writeExpiring(key, value, ttlMillis, options)
+    return writeExpiring(keys, key, value, ttlMillis, options)
         .recover(
             failure ->
                 ClientErrors.isLeaseNotFound(failure)
-                    ? writeExpiring(key, value, ttlMillis, options)
+                    ? writeExpiring(keys, key, value, ttlMillis, options)
                     : Future.failedFuture(failure));
   }
 
   private Future<PutResult> writeExpiring(
-      Buffer key, Buffer value, long ttlMillis, PutOptions options) {
+      TimedKeys keys, Buffer key, Buffer value, long ttlMillis, PutOptions options) {
     Buffer expiring =
         Buffer.buffer(EXPIRES + (System.currentTimeMillis() + ttlMillis) + ":").appendBuffer(value);
     return expiry
         .covering(ttlMillis)
         .compose(
             lease ->
-                client
-                    .put(key, expiring, new PutOptions(options).setLeaseId(lease))
+                keys.put(key, expiring, new PutOptions(options).setLeaseId(lease))
                     .onFailure(
                         failure -> {
                           if (ClientErrors.isLeaseNotFound(failure)) {
@@ -159,17 +173,28 @@ final class StoredMap {
   }
 
   Future<Void> clear() {
-    return queue.write(prefix, () -> client.deletePrefix(prefix).mapEmpty());
+    return queue.writeAll(
+        prefix, deadline -> client.until(deadline).deletePrefix(prefix).mapEmpty());
   }
 
   /** Passes the name and value of each entry, all of one revision. What it throws ends that. */
   Future<Void> forEach(BiConsumer<Buffer, Buffer> reader) {
-    return queue.read(prefix, () -> Future.future(done -> scan(reader, done)));
+    return queue.readAll(prefix, deadline -> Future.future(done -> scan(reader, deadline, done)));
   }
 
-  private void scan(BiConsumer<Buffer, Buffer> reader, Promise<Void> done) {
+  private void scan(BiConsumer<Buffer, Buffer> reader, Deadline deadline, Promise<Void> done) {
     ReadStream<KeyValue> items =
         client.scan(new RangeOptions().setPrefix(prefix).setLimit(RangeOptions.LIMIT_MAX));
+    Scheduler.Pending timer =
+        scheduler.after(
+            deadline.remainingMillis(),
+            () -> {
+              done.tryFail(
+                  ClientErrors.timeout(
+                      "the map was not read within " + MapQueue.DEADLINE_MILLIS + " ms"));
+              items.handler(null);
+            });
+    done.future().onComplete(none -> timer.cancel());
     items
         .exceptionHandler(done::tryFail)
         .endHandler(done::tryComplete)

@@ -96,7 +96,11 @@ public enum Refusal {
   /** The deadline passed after the request had reached a log, or may have. */
   TIMEOUT("request timed out"),
   /** The member is stopping, or has failed. */
-  STOPPING("server stopped");
+  STOPPING("server stopped"),
+  /** The key of an addition has another value than a number. */
+  NOT_A_NUMBER(null),
+  /** The sum of an addition does not fit in 64 bits. */
+  COUNTER_OVERFLOW(null);
 
   private final String etcdText;
 

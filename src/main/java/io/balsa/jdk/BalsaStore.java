@@ -11,7 +11,7 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -46,16 +46,14 @@ public class BalsaStore implements AutoCloseable {
   static final String CLOSE_REASON = "the client is closed";
 
   private final Loop loop;
-  private final StandardClient client;
+  private final InternalClient client;
   private final Supplier<CompletableFuture<Void>> closer;
   private final ThreadHolds holds = new ThreadHolds();
-  private final LocalQueues queues;
 
   BalsaStore(Loop loop, BalsaClient client, Supplier<CompletableFuture<Void>> closer) {
     this.loop = loop;
-    this.client = (StandardClient) client;
+    this.client = InternalClient.of(client);
     this.closer = closer;
-    this.queues = new LocalQueues(loop);
   }
 
   /**
@@ -272,7 +270,7 @@ public class BalsaStore implements AutoCloseable {
                     (ReadStream<WatchEvent> stream) ->
                         Delivery.start(loop, stream, event -> listener.accept(Event.of(event))))
                 .map(Subscription::new),
-        Subscription::close);
+        Subscription::releaser);
   }
 
   /** Copies all keys with a prefix into memory, and keeps the copy up to date. */
@@ -312,8 +310,13 @@ public class BalsaStore implements AutoCloseable {
 
   private Call<Lease> grant(long ttlSeconds) {
     return loop.open(
-        abandoned -> client.lease(ttlSeconds).map(lease -> new Lease(loop, lease)),
-        Lease::closeAsync);
+        abandoned ->
+            client
+                .lease(ttlSeconds)
+                .map(
+                    lease ->
+                        new Lease(lease, new Tenure(loop, client.givenUp(lease), lease::revoke))),
+        lease -> lease.tenure()::releaseAsync);
   }
 
   /** Returns the lock with this name and a TTL of 10 s, without acquiring it. */
@@ -328,7 +331,7 @@ public class BalsaStore implements AutoCloseable {
    *     election timeouts
    */
   public FencedLock lock(String name, Duration ttl) {
-    return new FencedLock(loop, client, holds, queues, name, Ttl.seconds(ttl));
+    return new FencedLock(loop, client, holds, name, Ttl.seconds(ttl));
   }
 
   /** Returns the election with this name, in which candidates have a TTL of 10 s. */
@@ -402,7 +405,7 @@ public class BalsaStore implements AutoCloseable {
             client
                 .exactlyOnce(ttlSeconds)
                 .map(session -> new BalsaStore(loop, session, () -> loop.release(session::close))),
-        BalsaStore::closeAsync);
+        session -> session.closer::get);
   }
 
   // ---- The cluster

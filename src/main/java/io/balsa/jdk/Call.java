@@ -2,49 +2,54 @@ package io.balsa.jdk;
 
 import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaException;
-import io.balsa.client.OutcomeUnknownException;
-import io.balsa.client.RefusedException;
-import io.balsa.client.recipe.CallSite;
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.core.CallSite;
+import io.balsa.client.core.ClientErrors;
 import io.balsa.config.BadSettingException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A call of the Vert.x client that is not sent yet, and the ways to send it and to wait for it. */
 final class Call<T> {
-  private static final String INTERRUPTED = "interrupted";
   private static final int CLIENT_CLOSED_REQUEST = 499;
 
   private final Loop loop;
   private final boolean isWrite;
   private final Function<Future<?>, Future<T>> work;
-  private final Consumer<T> release;
+  private final Function<T, Runnable> releaser; // Null if the result needs no release.
 
-  Call(Loop loop, boolean isWrite, Function<Future<?>, Future<T>> work, Consumer<T> release) {
+  Call(
+      Loop loop,
+      boolean isWrite,
+      Function<Future<?>, Future<T>> work,
+      Function<T, Runnable> releaser) {
     this.loop = loop;
     this.isWrite = isWrite;
     this.work = work;
-    this.release = release;
+    this.releaser = releaser;
   }
 
   /** Blocks; an interrupt is a {@link BalsaException}, and its status is kept. */
   T get() {
     EventLoops.refuseToBlock();
     if (Thread.currentThread().isInterrupted()) {
-      throw unchecked(givenUp(false, INTERRUPTED, "the thread was interrupted"), new Throwable());
+      throw unchecked(
+          givenUp(false, ErrorKinds.INTERRUPTED, "the thread was interrupted"), new Throwable());
     }
     try {
       return await(send());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw unchecked(givenUp(isWrite, INTERRUPTED, "the thread was interrupted"), e);
+      throw unchecked(givenUp(isWrite, ErrorKinds.INTERRUPTED, "the thread was interrupted"), e);
     }
   }
 
@@ -58,7 +63,12 @@ final class Call<T> {
 
   T getUninterruptibly() {
     EventLoops.refuseToBlock();
-    return join(send());
+    CompletableFuture<T> outcome = send();
+    try {
+      return join(outcome);
+    } finally {
+      outcome.cancel(false); // Abandons the call after an error such as a stack overflow.
+    }
   }
 
   /** A stage whose completion by the caller, as by a cancellation, abandons the call. */
@@ -69,24 +79,51 @@ final class Call<T> {
     return send(loop.threads()::complete, EventLoops.isCurrent() ? null : new Throwable());
   }
 
+  /** Abandons the call on every abnormal exit. */
   private T await(CompletableFuture<T> outcome) throws InterruptedException {
     try {
-      return outcome.get();
-    } catch (ExecutionException e) {
-      throw unchecked(e.getCause(), new Throwable());
+      whenDone(outcome).await();
     } catch (InterruptedException e) {
       if (outcome.cancel(false)) {
         throw e;
       }
       Thread.currentThread().interrupt(); // The outcome came first.
-      return join(outcome);
+    } finally {
+      outcome.cancel(false);
     }
+    return result(outcome);
   }
 
   /** Blocks, and keeps the interrupt status. */
   static <T> T join(CompletableFuture<T> outcome) {
+    CountDownLatch done = whenDone(outcome);
+    boolean isInterrupted = false;
+    while (done.getCount() > 0) {
+      try {
+        done.await();
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return result(outcome);
+  }
+
+  /**
+   * A latch only parks its thread. In a fork-join pool, a future runs other tasks on the thread
+   * that waits for it, and those would share the thread's locks and transaction.
+   */
+  private static CountDownLatch whenDone(CompletableFuture<?> outcome) {
+    CountDownLatch done = new CountDownLatch(1);
+    outcome.whenComplete((result, failure) -> done.countDown());
+    return done;
+  }
+
+  private static <T> T result(CompletableFuture<T> complete) {
     try {
-      return outcome.join();
+      return complete.join();
     } catch (CompletionException e) {
       throw unchecked(e.getCause(), new Throwable());
     }
@@ -99,7 +136,7 @@ final class Call<T> {
 
   /** Without a site, a failure stays as it is. */
   private CompletableFuture<T> send(Executor completer, Throwable site) {
-    CompletableFuture<T> outcome = new CompletableFuture<>();
+    CallStage<T> outcome = new CallStage<>();
     Consumer<Throwable> fail =
         failure ->
             completer.execute(
@@ -111,10 +148,12 @@ final class Call<T> {
       return outcome;
     }
     Runnable onClose =
-        () -> fail.accept(givenUp(isWrite, Loop.CLOSED, loop.closedError().getMessage()));
+        () ->
+            fail.accept(
+                givenUp(isWrite, ErrorKinds.CLIENT_CLOSED, loop.closedError().getMessage()));
     loop.addCloseHook(onClose);
     Promise<Void> abandoned = Promise.promise();
-    outcome.whenComplete((result, failure) -> abandoned.tryComplete());
+    outcome.onCompletion(abandoned::tryComplete);
     loop.run(
         () ->
             Future.succeededFuture()
@@ -123,7 +162,7 @@ final class Call<T> {
                     answer -> {
                       loop.removeCloseHook(onClose);
                       if (answer.succeeded()) {
-                        completer.execute(() -> succeed(outcome, answer.result()));
+                        completer.execute(() -> succeed(outcome, answer.result(), site));
                       } else {
                         fail.accept(answer.cause());
                       }
@@ -131,17 +170,24 @@ final class Call<T> {
     return outcome;
   }
 
-  private void succeed(CompletableFuture<T> outcome, T result) {
+  private void succeed(CallStage<T> outcome, T result, Throwable site) {
+    Object value = result instanceof Optional<?> optional ? optional.orElse(null) : result;
+    boolean needsRelease = releaser != null && value != null;
+    boolean isSkipped = needsRelease && outcome.isSkipped();
     if (!outcome.complete(result)) {
-      release.accept(result);
+      if (needsRelease) {
+        releaser.apply(result).run();
+      }
+    } else if (isSkipped) {
+      Unclaimed.releaseWhenUnreachable(loop, value, releaser.apply(result), site);
     }
   }
 
   private static BalsaException givenUp(boolean mayApply, String kind, String reason) {
     return mayApply
-        ? new OutcomeUnknownException(
+        ? ClientErrors.unknown(
             CLIENT_CLOSED_REQUEST, kind, reason + "; the write may still be applied")
-        : new RefusedException(CLIENT_CLOSED_REQUEST, kind, reason);
+        : ClientErrors.refused(CLIENT_CLOSED_REQUEST, kind, reason);
   }
 
   /** A failure as the application gets it: unchecked, and with the stack trace of the site. */

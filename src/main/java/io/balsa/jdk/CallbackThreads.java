@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -15,19 +14,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The daemon threads that run the application's code, which may block. */
 final class CallbackThreads {
-  private static final int STAGE_THREADS_MIN = 8;
   private static final long IDLE_SECONDS = 30;
   private static final AtomicInteger NUMBERS = new AtomicInteger();
 
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
-
-  // A few threads for many short tasks; the pool adds one while a callback joins another stage.
-  private final ExecutorService stages =
-      new ForkJoinPool(
-          Math.max(STAGE_THREADS_MIN, Runtime.getRuntime().availableProcessors()),
-          pool -> prepared(new ForkJoinWorkerThread(pool) {}, "balsa-callback-"),
-          null,
-          true);
 
   // At most one thread for each subscription and hold, so a slow listener delays no loss notice.
   private final ExecutorService listeners =
@@ -39,7 +29,10 @@ final class CallbackThreads {
           new SynchronousQueue<>(),
           task -> prepared(new Thread(task), "balsa-listener-"));
 
-  private <T extends Thread> T prepared(T thread, String prefix) {
+  private final StagePool stages =
+      new StagePool(task -> prepared(new Thread(task), "balsa-callback-"), this::deliver);
+
+  private Thread prepared(Thread thread, String prefix) {
     thread.setName(prefix + NUMBERS.incrementAndGet());
     thread.setDaemon(true);
     thread.setContextClassLoader(loader);

@@ -1,7 +1,7 @@
 package io.balsa.jdk;
 
 import io.balsa.client.LockOptions;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 /** A leader election: candidates lead one at a time, in the order of their campaigns. */
 public class Election {
   private final Loop loop;
-  private final StandardClient client;
+  private final InternalClient client;
   private final String name;
   private final io.balsa.client.Election election;
   private final LockOptions options;
 
-  Election(Loop loop, StandardClient client, String name, long ttlSeconds) {
+  Election(Loop loop, InternalClient client, String name, long ttlSeconds) {
     this.loop = loop;
     this.client = client;
     this.name = name;
@@ -44,6 +44,7 @@ public class Election {
   private Call<Leadership> candidate(Buffer value) {
     return new Contender<>(
             loop,
+            name,
             giveUp ->
                 client.campaign(name, value, options, giveUp).map(won -> new Leadership(loop, won)))
         .acquire();
@@ -84,6 +85,6 @@ public class Election {
                 new Subscription(
                     Delivery.start(
                         loop, client.leaders(name), item -> listener.accept(new Item(item))))),
-        Subscription::close);
+        Subscription::releaser);
   }
 }

@@ -3,7 +3,7 @@ package io.balsa.jdk;
 import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.LockOptions;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,32 +32,23 @@ import java.util.concurrent.locks.Lock;
  * {@link #lost} for the notice. Once the loss is known, reentering and the last {@link #unlock}
  * throw {@link LockLostException}; after that unlock, the thread can lock again.
  *
- * <p>If the cluster is unavailable, acquiring throws a {@link BalsaException} after at most the
- * request timeout plus the TTL, and the lock is not held. A waiting time limits only the wait
- * behind other holders.
+ * <p>If the cluster is unavailable, acquiring throws a {@link BalsaException}, and the lock is not
+ * held. {@code tryLock} ends within its waiting time plus the request timeout.
+ *
+ * <p>If a thread ends while it holds the lock, the client logs where it was taken, and releases it.
  */
 public class FencedLock implements Lock {
   private final ThreadHolds holds;
   private final String name;
   private final Contender<Hold> contender;
 
-  FencedLock(
-      Loop loop,
-      StandardClient client,
-      ThreadHolds holds,
-      LocalQueues queues,
-      String name,
-      long ttlSeconds) {
+  FencedLock(Loop loop, InternalClient client, ThreadHolds holds, String name, long ttlSeconds) {
     this.holds = holds;
     this.name = Objects.requireNonNull(name, "name");
     LockOptions options = new LockOptions().setTtlSeconds(ttlSeconds);
     this.contender =
         new Contender<>(
-            loop,
-            giveUp ->
-                queues
-                    .inTurn(name, giveUp, () -> client.lock(name, options, giveUp))
-                    .map(lock -> hold(loop, lock)));
+            loop, name, giveUp -> client.lock(name, options, giveUp).map(lock -> hold(loop, lock)));
   }
 
   private static Hold hold(Loop loop, BalsaLock lock) {
@@ -187,6 +178,7 @@ public class FencedLock implements Lock {
 
   private Hold enter(Hold hold) {
     holds.set(name, hold, 1);
+    hold.tenure().bindTo(Thread.currentThread(), holds.forgetting(name));
     return hold;
   }
 

@@ -9,6 +9,9 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>A holder that pauses for longer than the TTL loses its hold before it can notice. So guard the
  * protected resource: with {@link #held} in a transaction, or with the {@link #fencingToken}.
+ *
+ * <p>Keep a reference to it. Nobody can release an unreachable hold, so the client logs where it
+ * was taken.
  */
 public class Hold implements AutoCloseable {
   private final long fencingToken;
@@ -53,6 +56,10 @@ public class Hold implements AutoCloseable {
   /** The non-blocking twin of {@link #close}. */
   public CompletionStage<Void> closeAsync() {
     return tenure.releaseAsync();
+  }
+
+  Tenure tenure() {
+    return tenure;
   }
 
   Optional<BalsaException> loss() {

@@ -9,9 +9,9 @@ public class Lease implements AutoCloseable {
   private final io.balsa.client.Lease lease;
   private final Tenure tenure;
 
-  Lease(Loop loop, io.balsa.client.Lease lease) {
+  Lease(io.balsa.client.Lease lease, Tenure tenure) {
     this.lease = lease;
-    this.tenure = new Tenure(loop, lease.ended(), lease::revoke);
+    this.tenure = tenure;
   }
 
   /** The ID, in lower-case hexadecimal. */
@@ -42,5 +42,9 @@ public class Lease implements AutoCloseable {
   /** The non-blocking twin of {@link #close}. */
   public CompletionStage<Void> closeAsync() {
     return tenure.releaseAsync();
+  }
+
+  Tenure tenure() {
+    return tenure;
   }
 }

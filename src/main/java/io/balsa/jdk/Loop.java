@@ -1,6 +1,10 @@
 package io.balsa.jdk;
 
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VertxScheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -12,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -21,7 +24,6 @@ import java.util.function.Supplier;
  * On the caller's own context, a blocked worker would wait for a result that is queued behind it.
  */
 final class Loop {
-  static final String CLOSED = "client-closed";
   private static final int CONFLICT = 409;
 
   private final Vertx vertx;
@@ -52,26 +54,31 @@ final class Loop {
     return vertx;
   }
 
+  Scheduler scheduler() {
+    return new VertxScheduler(context);
+  }
+
   CallbackThreads threads() {
     return threads;
   }
 
   /** A call that leaves nothing behind if its caller stops waiting. */
   <T> Call<T> read(Supplier<Future<T>> work) {
-    return new Call<>(this, false, abandoned -> work.get(), result -> {});
+    return new Call<>(this, false, abandoned -> work.get(), null);
   }
 
   <T> Call<T> write(Supplier<Future<T>> work) {
-    return new Call<>(this, true, abandoned -> work.get(), result -> {});
+    return new Call<>(this, true, abandoned -> work.get(), null);
   }
 
   /**
    * A call whose result is released if its caller has stopped waiting.
    *
    * @param work gets a future that completes when the caller stops waiting
+   * @param releaser gives the action that releases a result, which must not refer to that result
    */
-  <T> Call<T> open(Function<Future<?>, Future<T>> work, Consumer<T> release) {
-    return new Call<>(this, false, work, release);
+  <T> Call<T> open(Function<Future<?>, Future<T>> work, Function<T, Runnable> releaser) {
+    return new Call<>(this, false, work, releaser);
   }
 
   /** Releases something. Succeeds if this is closed meanwhile, which releases everything. */
@@ -113,8 +120,10 @@ final class Loop {
   }
 
   RefusedException closedError() {
-    return new RefusedException(
-        CONFLICT, CLOSED, Objects.toString(closeReason.get(), BalsaStore.CLOSE_REASON));
+    return ClientErrors.refused(
+        CONFLICT,
+        ErrorKinds.CLIENT_CLOSED,
+        Objects.toString(closeReason.get(), BalsaStore.CLOSE_REASON));
   }
 
   /** Refuses further calls, runs the last work, and stops Vert.x. Only the first call counts. */

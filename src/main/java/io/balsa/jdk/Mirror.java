@@ -41,7 +41,7 @@ public class Mirror extends Subscription {
             client
                 .range(probe)
                 .compose(none -> load(loop, client.mirror(options), listener, abandoned)),
-        Mirror::close);
+        Mirror::releaser);
   }
 
   private static Future<Mirror> load(

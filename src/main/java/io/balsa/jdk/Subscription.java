@@ -27,4 +27,8 @@ public class Subscription implements AutoCloseable {
   public void close() {
     delivery.close();
   }
+
+  Runnable releaser() {
+    return delivery::close;
+  }
 }

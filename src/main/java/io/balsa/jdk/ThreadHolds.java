@@ -3,7 +3,10 @@ package io.balsa.jdk;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The locks that threads hold through one client. Only a hold's own thread uses its entry. */
+/**
+ * The locks that threads hold through one client. Only a hold's own thread uses its entry while it
+ * lives.
+ */
 final class ThreadHolds {
   private record Owner(Thread thread, String lock) {}
 
@@ -15,6 +18,12 @@ final class ThreadHolds {
   /** The current thread's hold; null for none. */
   Counted get(String lock) {
     return holds.get(new Owner(Thread.currentThread(), lock));
+  }
+
+  /** An action that removes the current thread's hold, for when the thread has ended. */
+  Runnable forgetting(String lock) {
+    Owner owner = new Owner(Thread.currentThread(), lock);
+    return () -> holds.remove(owner);
   }
 
   /** A count of 0 removes the current thread's hold. */

@@ -1,6 +1,7 @@
 package io.balsa.mvcc;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Decimals;
 import io.balsa.mvcc.command.Op;
 import java.util.List;
 import java.util.function.Predicate;
@@ -17,7 +18,8 @@ public final class Growth {
       return Math.max(of(txn.then()), of(txn.otherwise()));
     }
     return op instanceof Op.Put put
-        ? Version.bytes(put.value().length()) + Version.heapBytes(put.key().length())
+        ? Version.bytes(put.adds() ? Decimals.BYTES_MAX : put.value().length())
+            + Version.heapBytes(put.key().length())
         : 0;
   }
 

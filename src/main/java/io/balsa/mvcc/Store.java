@@ -407,6 +407,9 @@ public final class Store {
   }
 
   private Applying write(Op op, Once once, WorkLimits limits) {
+    if (op instanceof Op.Put put && put.adds()) {
+      return new Addition(this, put, once);
+    }
     Refused refused = Execution.check(op);
     return refused != null ? effort -> refused : new Execution(this, op, once, limits);
   }

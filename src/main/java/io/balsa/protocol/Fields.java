@@ -194,7 +194,7 @@ public class Fields {
   }
 
   /** Any JSON value, as JSON text. */
-  Bytes json(String name) {
+  protected Bytes json(String name) {
     Object value = take(name);
     try {
       return Bytes.wrap(Json.encodeToBuffer(value).getBytes());

@@ -12,7 +12,7 @@ import java.util.Optional;
  * may be a {@link Buffer}.
  */
 public final class JsonField {
-  static final String BASE64 = "Base64";
+  public static final String BASE64 = "Base64";
 
   private JsonField() {}
 

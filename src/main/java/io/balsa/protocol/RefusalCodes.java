@@ -63,6 +63,9 @@ public record RefusalCodes(int http, String kind, String title, GrpcCode grpc) {
               "answer-lost",
               "applied, but the result is unavailable",
               GrpcCode.FAILED_PRECONDITION);
+      case NOT_A_NUMBER -> codes(409, "not-a-number", "not a number", GrpcCode.FAILED_PRECONDITION);
+      case COUNTER_OVERFLOW ->
+          codes(409, "counter-overflow", "sum too large", GrpcCode.OUT_OF_RANGE);
       case COMPACTED -> codes(410, "compacted", "revision compacted", GrpcCode.OUT_OF_RANGE);
       case PRECONDITION_FAILED ->
           codes(412, "precondition-failed", "precondition failed", GrpcCode.FAILED_PRECONDITION);

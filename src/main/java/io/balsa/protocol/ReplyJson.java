@@ -1,6 +1,7 @@
 package io.balsa.protocol;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Decimals;
 import io.balsa.data.Version;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.KeyValue;
@@ -24,6 +25,20 @@ public final class ReplyJson {
           json.number("revision", put.revision());
           json.number("version", put.version());
         });
+  }
+
+  static List<Consumer<JsonWriter>> added(Reply reply) {
+    return one(
+        json -> {
+          json.number("revision", ((Reply.Done) reply).revision());
+          json.number("previous", previousNumber(reply));
+        });
+  }
+
+  /** The number before an addition. */
+  public static long previousNumber(Reply reply) {
+    return Decimals.parse(((OpResult.Answered) ((Reply.Done) reply).result()).value())
+        .orElseThrow();
   }
 
   static List<Consumer<JsonWriter>> deleted(Reply reply) {
@@ -134,6 +149,7 @@ public final class ReplyJson {
         json -> {
           json.object();
           write(json, lease.lease());
+          json.id("clusterId", lease.clusterId());
           json.array("keys");
         });
     for (Bytes key : lease.keys()) {

@@ -21,6 +21,7 @@ public enum RequestKind {
   DELETE_PREFIX("deletePrefix", "DELETE", "/v1/kv", Body.NONE),
   RANGE("range", "GET", "/v1/kv", Body.NONE),
   TXN("txn", "POST", "/v1/txn", Body.DOCUMENT),
+  ADD("add", "POST", "/v1/add", Body.DOCUMENT),
   COMPACT("compact", "POST", "/v1/compact", Body.DOCUMENT),
   LEASES("leases", "GET", "/v1/leases", Body.NONE),
   LEASE_GRANT("leaseGrant", "POST", "/v1/leases", Body.DOCUMENT),
@@ -99,6 +100,11 @@ public enum RequestKind {
 
   /** Whether it may write keys, so that an idempotency key has an effect. */
   public boolean writesKeys() {
-    return this == PUT || this == DELETE || this == DELETE_PREFIX || this == TXN || this == COMMAND;
+    return this == PUT
+        || this == DELETE
+        || this == DELETE_PREFIX
+        || this == TXN
+        || this == ADD
+        || this == COMMAND;
   }
 }

@@ -100,6 +100,14 @@ public final class Requests {
             Ops.isReadOnly(txn) ? new Request.Read(txn, false) : new Request.Write(txn, once),
             ReplyJson::txn);
       }
+      case ADD -> {
+        Op add =
+            Op.Put.adding(
+                key(fields),
+                fields.number("delta", Long.MIN_VALUE, Long.MAX_VALUE),
+                fields.flag("stopAtZero", false));
+        yield new Asked(new Request.Write(add, once), ReplyJson::added);
+      }
       case COMPACT ->
           change(
               new Command.Compact(fields.number("revision", 1, Long.MAX_VALUE)),

@@ -90,7 +90,7 @@ public final class TxnJson {
   }
 
   private static Compare condition(Fields fields) {
-    Bytes key = Requests.key(fields);
+    KeyRange keys = fields.hasBytes(PREFIX) ? keys(fields) : KeyRange.of(Requests.key(fields));
     String target = fields.choice(TARGET, TARGETS);
     Compare.Operator operator =
         switch (fields.choice(OP, OPERATORS)) {
@@ -101,19 +101,21 @@ public final class TxnJson {
         };
     Compare compare =
         switch (target) {
-          case VALUE -> Compare.value(key, operator, fields.bytes(VALUE));
-          case "version" -> number(key, Compare.Target.VERSION, operator, fields);
-          case "createRevision" -> number(key, Compare.Target.CREATE_REVISION, operator, fields);
-          case "modRevision" -> number(key, Compare.Target.MOD_REVISION, operator, fields);
-          default -> Compare.number(key, Compare.Target.LEASE, operator, leaseOrNone(fields));
+          case VALUE -> new Compare(keys, Compare.Target.VALUE, operator, fields.bytes(VALUE), 0);
+          case "version" -> number(keys, Compare.Target.VERSION, operator, fields);
+          case "createRevision" -> number(keys, Compare.Target.CREATE_REVISION, operator, fields);
+          case "modRevision" -> number(keys, Compare.Target.MOD_REVISION, operator, fields);
+          default ->
+              new Compare(keys, Compare.Target.LEASE, operator, Bytes.EMPTY, leaseOrNone(fields));
         };
     fields.end();
     return compare;
   }
 
   private static Compare number(
-      Bytes key, Compare.Target target, Compare.Operator operator, Fields fields) {
-    return Compare.number(key, target, operator, fields.number(VALUE, 0, Long.MAX_VALUE));
+      KeyRange keys, Compare.Target target, Compare.Operator operator, Fields fields) {
+    return new Compare(
+        keys, target, operator, Bytes.EMPTY, fields.number(VALUE, 0, Long.MAX_VALUE));
   }
 
   /** The id of a lease to compare with; "0" stands for none. */
@@ -250,6 +252,12 @@ public final class TxnJson {
       json.put(VALUE, operand);
     }
     return json;
+  }
+
+  /** Gives a transaction the one condition that no key has this prefix. */
+  public static JsonObject ifNone(String prefix, JsonObject txn) {
+    JsonObject none = JsonObject.of(PREFIX, prefix, TARGET, "version", OP, "=", VALUE, 0);
+    return txn.put(COMPARE, JsonArray.of(none));
   }
 
   /** Reads what {@link #condition} wrote. */

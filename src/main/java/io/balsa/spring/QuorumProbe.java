@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Status;
@@ -66,7 +67,7 @@ final class QuorumProbe {
     } catch (ExecutionException e) {
       // A member checks the permission for a key only after a quorum has confirmed the read.
       if (!(e.getCause() instanceof RefusedException refused
-          && refused.kind().equals("permission-denied"))) {
+          && refused.kind().equals(ErrorKinds.PERMISSION_DENIED))) {
         throw e;
       }
     }

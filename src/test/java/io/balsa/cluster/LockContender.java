@@ -24,6 +24,12 @@ final class LockContender {
   /** Under it each holder writes {@code name token} as often as it can while it holds the lock. */
   static final String RECORD = "record";
 
+  /** With this system property each also increments a counter, outside of the lock. */
+  static final String COUNTS = "counts";
+
+  /** The prefix of a key {@code sum/name} for each increment. */
+  static final String SUMS = "sums/";
+
   private static final int WRITES = 5;
   private static final long PAUSE_MILLIS = 20;
 
@@ -46,9 +52,21 @@ final class LockContender {
       BalsaClient balsa =
           BalsaClient.create(
               vertx, new BalsaClientOptions().setEndpoints(List.of(arguments[3].split(","))));
-      new LockContender(vertx, balsa, arguments[0] + "-" + i, Long.parseLong(arguments[2]))
-          .contend();
+      LockContender contender =
+          new LockContender(vertx, balsa, arguments[0] + "-" + i, Long.parseLong(arguments[2]));
+      contender.contend();
+      if (Boolean.getBoolean(COUNTS)) {
+        contender.count();
+      }
     }
+  }
+
+  private void count() {
+    balsa
+        .counter(COUNTS)
+        .increment()
+        .compose(sum -> balsa.put(SUMS + sum + "/" + name, Buffer.buffer()))
+        .onComplete(done -> vertx.setTimer(5 * PAUSE_MILLIS, timer -> count()));
   }
 
   private void contend() {

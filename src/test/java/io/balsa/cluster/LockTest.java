@@ -18,10 +18,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,6 +44,9 @@ class LockTest {
 
   /** One accepted write under the lock. */
   private record Record(long revision, long nanos, String holder, long token) {}
+
+  /** What one increment returned. */
+  private record Sum(long value, String process) {}
 
   @Test
   @Tag("slow")
@@ -100,7 +105,7 @@ class LockTest {
   @EnumSource
   @Tag("slow")
   @Tag("upgrade")
-  void clientsOfAReleaseAndOfThisBuildTakeTurnsThroughARollingUpgrade(Release release)
+  void clientsOfAReleaseAndOfThisBuildTakeTurnsAndCountThroughARollingUpgrade(Release release)
       throws Exception {
     Path jar = release.jar();
     TestCluster cluster =
@@ -119,7 +124,10 @@ class LockTest {
     Path tests =
         Path.of(LockContender.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     old.command().set(classPath, jar + File.pathSeparator + tests);
-    List<Process> processes = List.of(old.start(), contender("new", 2, endpoints));
+    ProcessBuilder current = contenderCommand("new", 2, endpoints);
+    List.of(old, current)
+        .forEach(each -> each.command().add(1, "-D" + LockContender.COUNTS + "=true"));
+    List<Process> processes = List.of(old.start(), current.start());
     servers.closeLater(() -> processes.forEach(Process::destroyForcibly));
 
     untilBothTakeTurns(records);
@@ -131,6 +139,21 @@ class LockTest {
     }
 
     assertTokensNeverGoBack(records);
+    int counted = sums(client).size();
+    until(
+        "both count in the upgraded cluster",
+        LIMIT,
+        () -> sums(client).stream().skip(counted).map(Sum::process).distinct().count() == 2);
+    assertThat(sums(client)).extracting(Sum::value).doesNotHaveDuplicates();
+  }
+
+  /** In ascending order. */
+  private static List<Sum> sums(BalsaClient client) {
+    return await(client.scan(LockContender.SUMS).collect(Collectors.toList())).stream()
+        .map(item -> item.keyText().split("[/-]"))
+        .map(parts -> new Sum(Long.parseLong(parts[1]), parts[2]))
+        .sorted(Comparator.comparingLong(Sum::value))
+        .toList();
   }
 
   private static void untilBothTakeTurns(List<Record> records) {

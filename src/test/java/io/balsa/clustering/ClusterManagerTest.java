@@ -15,8 +15,11 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.clustering.TestNodes.TestNode;
+import io.balsa.config.Flag;
+import io.balsa.config.RestoreConfig;
+import io.balsa.config.Settings;
 import io.balsa.kit.Await;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Http;
@@ -25,6 +28,7 @@ import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
+import io.balsa.restore.Restoration;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -35,6 +39,7 @@ import io.vertx.core.spi.VertxServiceProvider;
 import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.streams.ReadStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -45,6 +50,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -176,6 +182,37 @@ class ClusterManagerTest {
   }
 
   @Test
+  void aLockThatARestoreBringsBackBecomesFree(@TempDir Path directory) throws Exception {
+    BalsaOptions options = TestMember.small(directory.resolve("before"));
+    TestMember before = TestMember.start(vertx, options);
+    TestNode node = nodes.client(before.url(), nodes.options().setTtlSeconds(6));
+    Lock released = await(node.lock("job", 0));
+    Path backup = directory.resolve("backup.snap");
+    Buffer file = Buffer.buffer();
+    await(before.client().admin().backup().collect(Collectors.toList()))
+        .forEach(file::appendBuffer);
+    Files.write(backup, file.getBytes());
+    released.release();
+    await(node.lock("other", 0));
+    before.stop();
+
+    String after = directory.resolve("after").toString();
+    String peer = before.config().listenPeerUrl().toString();
+    Map<Flag, String> flags =
+        Map.of(
+            Flag.NAME,
+            before.config().name(),
+            Flag.DATA_DIR,
+            after,
+            Flag.INITIAL_ADVERTISE_PEER_URLS,
+            peer);
+    Restoration.restore(backup, RestoreConfig.of(Settings.of(flags, Map.of())));
+    TestMember.start(vertx, options.setDataDir(after));
+
+    await(nodes.client(before.url()).lock("job", 30_000));
+  }
+
+  @Test
   void keepsALockForAsLongAsTheClusterKeepsItsLease() {
     FaultyProxy proxy = FaultyProxy.start(vertx, member.port());
     TestNode holder = nodes.client(proxy.url(), nodes.options().setTtlSeconds(2));
@@ -184,7 +221,7 @@ class ClusterManagerTest {
     String lease = await(member.client().get(nodes.keys().nodes() + holder.id())).leaseId();
     AtomicInteger renewals = new AtomicInteger();
     ReadStream<LeaseInfo> keeper =
-        ((StandardClient) member.client())
+        ((InternalClient) member.client())
             .keepAlive(lease)
             .handler(renewed -> renewals.incrementAndGet());
 

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
@@ -31,13 +32,13 @@ class LeasedKeysTest {
   @BeforeEach
   void start() {
     await(loop.start());
-    StandardClient client =
-        (StandardClient) BalsaClient.create(loop.vertx(), TestNodes.clientOf(member.url()));
+    InternalClient client =
+        (InternalClient) BalsaClient.create(loop.vertx(), TestNodes.clientOf(member.url()));
     Function<Txn, Future<TxnResult>> lossy =
         txn -> {
           sent.add(txn);
           return toLose.getAndDecrement() > 0
-              ? Future.failedFuture(ClusterErrors.unanswered("lost"))
+              ? Future.failedFuture(ClientErrors.unanswered("lost"))
               : client.txn(txn);
         };
     keys =

@@ -124,6 +124,19 @@ class SharedDataTest {
   }
 
   @Test
+  void clearTakesEffectInTheOrderOfTheCalls() {
+    AsyncMap<String, Integer> map = a.map("m");
+    for (int i = 0; i < 10; i++) {
+      map.put("twice", 1);
+      map.put("twice", 2);
+      map.put("expiring", 3, 60_000);
+      map.clear();
+      await(map.put("after", 4));
+      assertThat(await(map.keys())).containsExactly("after");
+    }
+  }
+
+  @Test
   void conditionalWritesOfTwoNodesHaveOneWinner() {
     List<AsyncMap<Integer, Integer>> maps =
         List.of(a.map("m"), nodes.client(member.url()).map("m"));
@@ -218,8 +231,12 @@ class SharedDataTest {
     }
     Lock held = await(a.lock("job", Long.MAX_VALUE));
 
+    long revision = await(member.client().put("before", "")).revision();
     assertThat(failure(a.lock("job", 0)))
         .hasMessage("Timed out waiting to get lock job after 0 ms");
+    assertThat(await(member.client().put("after", "")).revision())
+        .as("no key")
+        .isEqualTo(revision + 1);
     assertThat(failure(b.lock("job", 20)))
         .hasMessage("Timed out waiting to get lock job after 20 ms");
     Future<Lock> waiter = b.lock("job", 30_000);

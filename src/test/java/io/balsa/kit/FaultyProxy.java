@@ -19,6 +19,7 @@ public final class FaultyProxy {
   private boolean frozen;
   private int hangUps;
   private boolean hangsUp;
+  private long bytesUntilCut = Long.MAX_VALUE;
 
   private FaultyProxy(Vertx vertx, int target) {
     this.client = held(vertx.createNetClient());
@@ -49,9 +50,29 @@ public final class FaultyProxy {
     sockets.forEach(NetSocket::pause);
   }
 
+  /** The same for the present connections only, as behind a load balancer. */
+  public synchronized void freezeOpenConnections() {
+    sockets.forEach(NetSocket::pause);
+  }
+
   public synchronized void thaw() {
     frozen = false;
     sockets.forEach(NetSocket::resume);
+  }
+
+  /** Closes all connections once, in place of relaying the byte that comes after so many more. */
+  public synchronized void cutAfter(long bytes) {
+    bytesUntilCut = bytes;
+  }
+
+  private synchronized boolean isCutBy(int bytes) {
+    bytesUntilCut -= bytes;
+    if (bytesUntilCut >= 0) {
+      return false;
+    }
+    bytesUntilCut = Long.MAX_VALUE;
+    cut();
+    return true;
   }
 
   /** Closes all connections; returns how many. */
@@ -111,6 +132,9 @@ public final class FaultyProxy {
     from.closeHandler(none -> closed(from, to));
     from.handler(
         bytes -> {
+          if (isCutBy(bytes.length())) {
+            return;
+          }
           to.write(bytes);
           if (to.writeQueueFull()) {
             from.pause();

@@ -12,6 +12,7 @@ import io.balsa.api.eventbus.RawBus;
 import io.balsa.client.GetOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.LocalLink;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;
@@ -74,10 +75,10 @@ class MemberTest {
       String expected = life == 0 ? null : "life " + (life - 1);
       Buffer key = Buffer.buffer("k");
 
-      var found = await(link.get(key, new GetOptions()));
+      var found = await(link.send(LinkCalls.get(key, new GetOptions())));
       assertThat(found == null ? null : found.text()).isEqualTo(expected);
 
-      await(link.put(key, Buffer.buffer("life " + life), new PutOptions(), null));
+      await(link.send(LinkCalls.put(key, Buffer.buffer("life " + life), new PutOptions())));
       await(link.close());
       await(member.stop());
     }

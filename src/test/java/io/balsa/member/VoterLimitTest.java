@@ -14,7 +14,7 @@ import io.balsa.client.PutOptions;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.client.link.LocalLink;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;
@@ -96,7 +96,7 @@ class VoterLimitTest {
       if (client == null) {
         LocalLink link =
             await(LocalLink.open(vertx, started.result().addresses(), 20_000, 1 << 20));
-        StandardClient opened = StandardClient.over(vertx, link);
+        InternalClient opened = InternalClient.over(vertx, link);
         // Or its close would wait out a timeout for each call to the member that has ended.
         started.result().ended().onComplete(how -> opened.abort(name + " has ended"));
         client = opened;

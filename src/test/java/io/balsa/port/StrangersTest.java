@@ -149,6 +149,7 @@ class StrangersTest {
       Map.ofEntries(
           Map.entry("PUT /v1/kv/{key}", "v"),
           Map.entry("POST /v1/txn", "{\"then\":[{\"put\":{\"key\":\"x\",\"value\":\"v\"}}]}"),
+          Map.entry("POST /v1/add", "{\"key\":\"n\",\"delta\":1}"),
           Map.entry("POST /v1/locks/wait", "{\"key\":\"x/1\",\"createRevision\":1}"),
           Map.entry("POST /v1/batch", "{\"op\":\"put\",\"key\":\"x\",\"value\":\"v\"}"),
           Map.entry("POST /v1/machines/{machine}/commands", "1"),
@@ -166,6 +167,7 @@ class StrangersTest {
           Map.entry("delete", "{\"key\":\"x\"}"),
           Map.entry("deletePrefix", "{\"prefix\":\"y\"}"),
           Map.entry("txn", "{\"then\":[{\"put\":{\"key\":\"x\",\"value\":\"v\"}}]}"),
+          Map.entry("add", "{\"key\":\"n\",\"delta\":1}"),
           Map.entry("compact", "{\"revision\":1}"),
           Map.entry("leaseGrant", "{\"ttlSeconds\":60}"),
           Map.entry("leaseKeepAlive", "{\"id\":\"4d\"}"),

@@ -73,7 +73,7 @@ final class CopyClient extends SimClient {
     }
   }
 
-  private static Backup read(Bytes file) {
+  static Backup read(Bytes file) {
     try {
       return Backup.read(new MemoryFile(file), file.length(), new HeapValues(), Progress.NONE);
     } catch (IOException | MalformedException | StorageException e) {

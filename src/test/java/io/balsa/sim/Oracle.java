@@ -13,7 +13,6 @@ import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.KeyValue;
-import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
@@ -44,6 +43,8 @@ final class Oracle {
 
   private record LeaseTime(long ttlSeconds, long renewedAt) {}
 
+  private static final Bytes RESERVED = Bytes.utf8("balsa/"); // Machines, locks and counters.
+
   private final Simulation world;
   private final EngineInsight.State state;
   private final long firstIndex;
@@ -53,8 +54,7 @@ final class Oracle {
   private final List<Long> committedIn = new ArrayList<>();
   private long[] hashes = new long[1024];
   private final List<ConfState> configurations = new ArrayList<>();
-  // By revision, from 1 on.
-  private final List<List<Change>> changes = new ArrayList<>(List.of(List.of(), List.of()));
+  private final Map<Long, List<Change>> changes = new HashMap<>(); // By revision.
   private final SortedMap<Bytes, List<Change>> byKey = new TreeMap<>();
   // By the id that a client put into the value.
   private final Map<Long, Effect> effects = new HashMap<>();
@@ -63,9 +63,23 @@ final class Oracle {
 
   Oracle(Simulation world, List<MemberInfo> founders) {
     this.world = world;
-    this.state = EngineInsight.genesis(founders);
+    this.state = world.origin.genesis(founders);
     this.firstIndex = lastIndex() + 1;
+    takeRestored();
     remember();
+  }
+
+  private void takeRestored() {
+    for (KeyValue item : allItems(store())) {
+      byKey.put(item.key(), new ArrayList<>(List.of(new Change(false, item, null))));
+    }
+    // A backup has only the time that was left of a lease.
+    store().leases().forEach(lease -> leases.put(lease.id(), new LeaseTime(0, 0)));
+  }
+
+  private static List<KeyValue> allItems(Store store) {
+    Op all = Op.Range.of(KeyRange.ALL, store.revision(), 0, false);
+    return ((OpResult.Ranged) ((Result.Written) Whole.read(store, all)).result()).items();
   }
 
   long lastIndex() {
@@ -91,6 +105,15 @@ final class Oracle {
   /** The state at the last index. */
   long stateHash() {
     return store().stateHash();
+  }
+
+  /** The items of a range now. */
+  List<KeyValue> current(KeyRange range) {
+    return byKey.values().stream()
+        .map(history -> history.get(history.size() - 1))
+        .filter(last -> !last.deletion() && range.contains(last.item().key()))
+        .map(Change::item)
+        .toList();
   }
 
   /** No clock in this run is faster. */
@@ -147,7 +170,8 @@ final class Oracle {
         Envelope.machineEntry(entry) instanceof MachineEntry.Outcome outcome
             ? world.machine.oracle.apply(outcome, () -> state.apply(entry))
             : state.apply(entry);
-    if (revision() > before) {
+    // The first leader of a restored cluster leaves revisions out.
+    if (revision() > before && store().compactRevision() < revision()) {
       Violation.unless(revision() == before + 1, "an entry made two revisions: %s", entry);
       take(before);
     }
@@ -178,7 +202,7 @@ final class Oracle {
       Change change = reader.change(i, true);
       made.add(change);
       byKey.computeIfAbsent(change.item().key(), none -> new ArrayList<>()).add(change);
-      if (!change.deletion() && !change.item().key().startsWith(MachineKeys.PREFIX)) {
+      if (!change.deletion() && !change.item().key().startsWith(RESERVED)) {
         long id = Operations.idOf(change.item().value());
         Effect first = effects.putIfAbsent(id, new Effect(revision(), world.timeline.now()));
         Violation.unless(
@@ -189,7 +213,7 @@ final class Oracle {
             revision());
       }
     }
-    changes.add(made);
+    changes.put(revision(), made);
   }
 
   // ---- Leases
@@ -268,11 +292,9 @@ final class Oracle {
       return; // Of a member that has yet to join.
     }
     long revision = copy.store().revision();
-    Result.Written all =
-        (Result.Written) Whole.read(copy.store(), Op.Range.of(KeyRange.ALL, revision, 0, false));
     Violation.unless(
         (copy.store().stateHash() == hashes[place] || world.divergence.isPlantedIn(of))
-            && ((OpResult.Ranged) all.result()).items().equals(itemsAt(KeyRange.ALL, revision)),
+            && allItems(copy.store()).equals(itemsAt(KeyRange.ALL, revision)),
         "a backup of index %d holds another state",
         copy.appliedIndex());
   }
@@ -344,7 +366,7 @@ final class Oracle {
 
   /** What a revision changed in a range, in order. */
   List<Change> changesAt(long revision, KeyRange range) {
-    return changes.get((int) revision).stream()
+    return changes.getOrDefault(revision, List.of()).stream()
         .filter(change -> range.contains(change.item().key()))
         .toList();
   }

@@ -238,13 +238,12 @@ final class SimMember implements Outbox {
   private void open() throws StorageException {
     FileSystem seen = world.flaw.files(files);
     List<Long> segments = valueSegments();
-    store =
-        MemberStore.open(
-            DataDir.open(seen, DIRECTORY),
-            new Identity(Simulation.CLUSTER, id, self.name()),
-            new WalOptions(
-                SEGMENT_BYTES, RESERVE_BYTES, SPARES, world.options.tailBytes(), salts::nextLong),
-            clock::nanos);
+    store = openStore(seen);
+    if (world.origin.backup() != null && Recovery.isBlank(store) && !founders.isEmpty()) {
+      world.origin.restore(store, founders);
+      store.close();
+      store = openStore(seen);
+    }
     Recovery recovery =
         (Recovery.isBlank(store) && !founders.isEmpty()
                 ? Recovery.found(store, founders, resources.values())
@@ -290,10 +289,21 @@ final class SimMember implements Outbox {
     replica = new Replica(options(), recovery, number, engineRandom, this, clock.nanos());
   }
 
+  private MemberStore openStore(FileSystem seen) throws StorageException {
+    return MemberStore.open(
+        DataDir.open(seen, DIRECTORY),
+        new Identity(world.origin.clusterId(), id, self.name()),
+        new WalOptions(
+            SEGMENT_BYTES, RESERVE_BYTES, SPARES, world.options.tailBytes(), salts::nextLong),
+        clock::nanos);
+  }
+
   private ReplicaOptions options() {
-    return ReplicaOptions.of(Simulation.CLUSTER, self)
+    ReplicaOptions options = ReplicaOptions.of(world.origin.clusterId(), self);
+    options.release = world.origin.release();
+    return options
         .configured(
-            1 << 30,
+            world.origin.quotaBytes(),
             world.options.historyBytes(),
             128,
             world.options.snapshotEntries(),
@@ -446,7 +456,8 @@ final class SimMember implements Outbox {
         clock.really(TICK_NANOS),
         of,
         () -> {
-          if (world.machine != null) {
+          if (world.machine != null
+              || world.origin.backup() != null) { // They need the time of day.
             toReplica(
                 new ReplicaInput.Looked(
                     new Reply.Surroundings(

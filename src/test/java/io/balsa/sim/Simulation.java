@@ -31,7 +31,8 @@ final class Simulation {
   private static final long ACTIVATION_NANOS = 4 * Timeline.SECONDS; // Needs every member.
   private static final int SETTLE_SECONDS_MAX = 120;
 
-  final Timeline timeline = new Timeline();
+  final Origin origin;
+  final Timeline timeline;
   final Coverage coverage = new Coverage();
   final Operations operations = new Operations();
   final Promises promises = new Promises();
@@ -65,31 +66,39 @@ final class Simulation {
    * @param plan the faults; null to draw them from the seed
    */
   Simulation(long seed, Flaw flaw, List<Fault> plan) {
-    this(seed, flaw, plan, null, null, true);
+    this(seed, Origin.fresh(), flaw, plan, null, null, true);
   }
 
   /** With a machine beside all other clients. */
   static Simulation ofAll(long seed, List<Fault> plan, Application application) {
-    return new Simulation(seed, Flaw.NONE, plan, application, new Watchdog(), true);
+    return new Simulation(seed, Origin.fresh(), Flaw.NONE, plan, application, new Watchdog(), true);
   }
 
   /** A brief run that tests an application and not the store: only its machine has clients. */
   static Simulation ofOnly(long seed, Application application, Watchdog watchdog) {
-    return new Simulation(seed, Flaw.NONE, null, application, watchdog, false);
+    return new Simulation(seed, Origin.fresh(), Flaw.NONE, null, application, watchdog, false);
   }
 
   /** The same, to find a flaw in how Balsa runs machines. */
   static Simulation ofOnly(long seed, Flaw flaw, Application application) {
-    return new Simulation(seed, flaw, null, application, new Watchdog(), false);
+    return new Simulation(seed, Origin.fresh(), flaw, null, application, new Watchdog(), false);
+  }
+
+  /** A brief run without clients of its own; the caller {@link #add}s some. */
+  static Simulation ofNoClients(long seed, Origin origin, List<Fault> plan) {
+    return new Simulation(seed, origin, Flaw.NONE, plan, null, null, false);
   }
 
   private Simulation(
       long seed,
+      Origin origin,
       Flaw flaw,
       List<Fault> plan,
       Application application,
       Watchdog watchdog,
       boolean testsStore) {
+    this.origin = origin;
+    this.timeline = origin.timeline();
     this.random = new Random(mix(seed));
     this.variety = new Random(mix(~seed));
     this.flaw = flaw;
@@ -174,11 +183,15 @@ final class Simulation {
 
   // ---- A run
 
-  /** Runs it to the end. */
-  void run() {
+  void startMembers() {
     for (SimMember member : members.values()) {
       timeline.after(random.nextInt(500) * Timeline.MILLIS, member::start);
     }
+  }
+
+  /** Runs it until the faults stop. */
+  void runFaults() {
+    startMembers();
     clients.forEach(SimClient::begin);
     if (machine != null) {
       machine.begin();
@@ -193,6 +206,11 @@ final class Simulation {
     }
     timeline.runUntil(options.faultNanos());
     calm();
+  }
+
+  /** Runs it to the end. */
+  void run() {
+    runFaults();
     timeline.runUntil(timeline.now() + CALM_NANOS);
     over = true;
     settle();
@@ -251,7 +269,8 @@ final class Simulation {
             .formatted(SETTLE_SECONDS_MAX, unsettled(), this));
   }
 
-  private List<String> unsettled() {
+  /** Why the cluster is not well yet. */
+  List<String> unsettled() {
     List<String> reasons = new ArrayList<>();
     if (leader() == null) {
       reasons.add("no leader");
@@ -323,7 +342,8 @@ final class Simulation {
   /** What the next member gets. */
   Resources resources(boolean isFounder) {
     if (!testsStore) {
-      return Resources.draw(variety, options, false);
+      // The smallest resources serve the shipped clients too slowly for their deadlines.
+      return machine == null ? Resources.plain(options) : Resources.draw(variety, options, false);
     }
     return flaw == Flaw.NONE
         ? Resources.draw(variety, options, isFounder)
@@ -392,6 +412,10 @@ final class Simulation {
   }
 
   // ---- Clients
+
+  void add(SimClient client) {
+    clients.add(client);
+  }
 
   void answered(SimMember member, String address, Answers answers) {
     for (SimClient client : clients) {

@@ -86,11 +86,14 @@
  * and the few faults that suffice for it. {@code src/test/run flaws} looks for all flaws, also
  * those that lie deep. Read {@link io.balsa.sim.Simulation} first.
  *
+ * <p>{@link io.balsa.sim.ClientWorld} runs the shipped Java client against such a cluster, with
+ * faults of its own: {@code src/test/run --long client-simulation}.
+ *
  * <p>The test kit, {@link io.balsa.machine.testkit}, runs an application's machine here through
  * {@link io.balsa.sim.Trial}. This package is published with it, so only its tests may use JUnit or
  * AssertJ.
  *
- * <p>Not simulated: the verticles, sockets and the client APIs round the engine; a member that
+ * <p>Not simulated: the verticles, sockets, and the wire formats of the client APIs; a member that
  * joins with too little memory for the keys; a snapshot sent by a member that has diverged and does
  * not know it yet; the removal of a machine; a turn of the replica between two reads of one query.
  */

@@ -16,7 +16,7 @@ final class Relocation {
   private static final String BALSA = "io/balsa/";
   private static final String SHADED = "io/balsa/shaded/";
   private static final Pattern EXCEPTIONS =
-      Pattern.compile("io/balsa/client/(Balsa|Refused|OutcomeUnknown)Exception");
+      Pattern.compile("io/balsa/client/((Balsa|Refused|OutcomeUnknown)Exception|ErrorKinds)");
   // The two libraries that are the application's.
   private static final List<String> SHARED = List.of("org/slf4j/", "com/hazelcast/");
   private static final Pattern JDK = Pattern.compile("(java|jdk|sun|com/sun)/.*");

@@ -57,6 +57,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
 
   private void routeData() {
     router.route(POST, Route.TXN, document(RequestKind.TXN));
+    router.route(POST, Route.ADD, document(RequestKind.ADD));
     router.route(POST, Route.BATCH, exchange -> Batch.serve(exchange, documents));
     router.route(GET, Route.WATCH, SseWatch::serve); // No HEAD: a stream has no length.
     router.route(POST, Route.COMPACT, document(RequestKind.COMPACT));

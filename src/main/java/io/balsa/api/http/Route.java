@@ -14,6 +14,7 @@ enum Route {
   KEY(RequestKind.GET),
   KEYS(RequestKind.RANGE),
   TXN(RequestKind.TXN),
+  ADD(RequestKind.ADD),
   BATCH(BatchJson.PATH),
   WATCH("/v1/watch"),
   COMPACT(RequestKind.COMPACT),
@@ -55,6 +56,7 @@ enum Route {
           RequestKind.DELETE, KEY,
           RequestKind.DELETE_PREFIX, KEYS,
           RequestKind.TXN, TXN,
+          RequestKind.ADD, ADD,
           RequestKind.COMMAND, COMMANDS,
           RequestKind.QUERY, QUERIES);
 
@@ -87,7 +89,7 @@ enum Route {
   /** Whether requests count against the limit: those by which operators look in do not. */
   boolean isAdmitted() {
     return switch (this) {
-      case KEY, KEYS, TXN, COMPACT, LEASES, LEASE, LEASE_KEEPALIVE, WHO_AM_I -> true;
+      case KEY, KEYS, TXN, ADD, COMPACT, LEASES, LEASE, LEASE_KEEPALIVE, WHO_AM_I -> true;
       case BATCH, LOCK_WAIT, MEMBERS, MEMBER, MEMBER_PROMOTE, LEADER -> true;
       case COMMANDS, QUERIES, MACHINES, MACHINE, PARKED, PARKED_RETRY -> true;
       case LIVEZ, LIVEZ_CHECK, READYZ, READYZ_CHECK, HEALTH -> false;

@@ -1,5 +1,7 @@
 package io.balsa.client.link;
 
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VertxScheduler;
 import io.balsa.data.Endpoint;
 import io.balsa.net.TlsFailure;
 import io.vertx.core.AsyncResult;
@@ -9,6 +11,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.StreamResetException;
 import java.util.concurrent.TimeoutException;
@@ -26,7 +29,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   private final Promise<T> outcome = Promise.promise();
   private HttpClientRequest request; // Null as long as nothing was sent.
   private boolean whole; // The answer is there, up to its end.
-  private java.util.concurrent.Future<?> timer;
+  private Scheduler.Pending timer;
   private boolean settled;
   private boolean isPatient;
   private boolean hasReceived; // Some of the body, since the timer was set.
@@ -53,7 +56,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
 
   /** The same with a body that is made only when it is sent. */
   final Attempt<T> startLazily(Future<HttpClientRequest> connected, Supplier<Buffer> body) {
-    timer = CallTimer.after(vertx, limitMillis, this::late);
+    timer = VertxScheduler.current(vertx).after(limitMillis, this::late);
     connected.onComplete(result -> connected(result, body));
     return this;
   }
@@ -72,6 +75,11 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   @Override
   public final String token() {
     return request == null ? null : request.headers().get(HttpHeaders.AUTHORIZATION);
+  }
+
+  @Override
+  public final HttpConnection connection() {
+    return request == null ? null : request.connection();
   }
 
   private void connected(AsyncResult<HttpClientRequest> connected, Supplier<Buffer> content) {
@@ -101,7 +109,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   private void late() {
     if (isPatient && hasReceived) {
       hasReceived = false;
-      timer = CallTimer.after(vertx, limitMillis, this::late);
+      timer = VertxScheduler.current(vertx).after(limitMillis, this::late);
       return;
     }
     fail(late(endpoint, limitMillis, request != null));
@@ -191,7 +199,7 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
       return false;
     }
     settled = true;
-    timer.cancel(false);
+    timer.cancel();
     return true;
   }
 

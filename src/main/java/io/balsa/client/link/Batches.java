@@ -24,7 +24,7 @@ import java.util.function.LongFunction;
 
 /**
  * Gathers the attempts that one turn of an event loop makes at one endpoint, and sends them as a
- * batch. A lone attempt goes as a request of its own, in the same turn.
+ * batch, be it of one.
  *
  * <p>An endpoint gets calls in a batch only after it has answered an empty one. So whatever an old
  * member or a proxy does with the route, no write becomes uncertain by it. Any thread.
@@ -125,8 +125,7 @@ final class Batches {
 
   private void send(Endpoint endpoint, List<CarriedAttempt> calls) {
     calls.removeIf(call -> !call.isWaiting());
-    if (calls.size() < 2) {
-      calls.forEach(CarriedAttempt::sendAlone);
+    if (calls.isEmpty()) {
       return;
     }
     Support support = supports.computeIfAbsent(endpoint, first -> Support.pausedFor(0));

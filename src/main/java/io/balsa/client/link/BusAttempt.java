@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.client.ErrorKinds;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.Problem;
 import io.vertx.core.Future;
@@ -35,7 +36,7 @@ final class BusAttempt implements RepeatedCall.Attempted<JsonObject> {
 
   private static Fault fault(Throwable failure) {
     if (!(failure instanceof ReplyException reply)) { // The event bus cannot take it.
-      return Fault.refused(503, "not-sent", String.valueOf(failure.getMessage()));
+      return Fault.refused(503, ErrorKinds.NOT_SENT, String.valueOf(failure.getMessage()));
     }
     return switch (reply.failureType()) {
       case NO_HANDLERS -> Fault.noMember("no member serves the event bus here");

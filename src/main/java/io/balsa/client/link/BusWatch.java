@@ -2,9 +2,9 @@ package io.balsa.client.link;
 
 import io.balsa.client.Change;
 import io.balsa.client.KeyValue;
-import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.core.ClientErrors;
 import io.balsa.protocol.EventBusNames;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -168,7 +168,7 @@ final class BusWatch implements Link.OpenWatch, RepeatedCall.Attempted<Link.Open
   private void ended(JsonObject body) {
     String reason = body.getString("reason");
     if (body.containsKey("status")) {
-      sink.denied(new RefusedException(body.getInteger("status"), body.getString("kind"), reason));
+      sink.denied(ClientErrors.refused(body.getInteger("status"), body.getString("kind"), reason));
     } else {
       sink.ended(reason);
     }

@@ -1,10 +1,13 @@
 package io.balsa.client.link;
 
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VertxScheduler;
 import io.balsa.data.Endpoint;
 import io.balsa.protocol.BatchJson;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +24,7 @@ final class CarriedAttempt implements RepeatedCall.Attempted<JsonObject> {
   private final long startNanos = System.nanoTime();
   private final LongFunction<Attempt<JsonObject>> startAlone;
   private final Promise<JsonObject> outcome = Promise.promise();
-  private java.util.concurrent.Future<?> timer; // Null unless it was given to a batch.
+  private Scheduler.Pending timer = Scheduler.Pending.NONE; // Set when it is given to a batch.
   private Attempt<?> carrier; // Null as long as nothing was sent; a batch, or its own request.
   private boolean isAlone;
 
@@ -53,6 +56,11 @@ final class CarriedAttempt implements RepeatedCall.Attempted<JsonObject> {
   }
 
   @Override
+  public HttpConnection connection() {
+    return carrier == null ? null : carrier.connection();
+  }
+
+  @Override
   public void close() {
     if (isAlone) {
       carrier.close();
@@ -73,10 +81,8 @@ final class CarriedAttempt implements RepeatedCall.Attempted<JsonObject> {
   /** Starts its time limit, which may be shorter than that of the batch. */
   void awaitBatch(Endpoint endpoint) {
     timer =
-        CallTimer.after(
-            context.owner(),
-            limitMillis,
-            () -> fail(Attempt.late(endpoint, limitMillis, carrier != null)));
+        new VertxScheduler(context)
+            .after(limitMillis, () -> fail(Attempt.late(endpoint, limitMillis, carrier != null)));
   }
 
   /** Adds it to the body of a batch that is being sent. */
@@ -90,7 +96,13 @@ final class CarriedAttempt implements RepeatedCall.Attempted<JsonObject> {
     settle(
         () -> {
           long spentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-          Attempt<JsonObject> alone = startAlone.apply(Math.max(1, limitMillis - spentMillis));
+          Attempt<JsonObject> alone;
+          try {
+            alone = startAlone.apply(Math.max(1, limitMillis - spentMillis));
+          } catch (IllegalArgumentException e) {
+            outcome.fail(new FaultException(Fault.invalid(e.getMessage())));
+            return;
+          }
           carrier = alone;
           isAlone = true;
           alone.outcome().onComplete(outcome);
@@ -108,9 +120,7 @@ final class CarriedAttempt implements RepeatedCall.Attempted<JsonObject> {
   /** The step runs at once, and what the caller's handlers throw does not reach the batch. */
   private void settle(Runnable step) {
     if (isWaiting()) {
-      if (timer != null) {
-        timer.cancel(false);
-      }
+      timer.cancel();
       context.emit(none -> step.run());
     }
   }

@@ -1,9 +1,12 @@
 package io.balsa.client.link;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
 import io.balsa.client.link.Connections.Traffic;
 import io.balsa.data.Endpoint;
 import io.balsa.net.ConnectFailure;
@@ -57,7 +60,7 @@ public final class CommandLink extends HttpLink {
       if (status / 100 == 4
           && !String.valueOf(reply.headers().get(HttpHeaders.CONTENT_TYPE)).contains("json")) {
         throw new FaultException(
-            Fault.refused(status, "foreign-server", member + " answers " + status));
+            Fault.refused(status, ErrorKinds.FOREIGN_SERVER, member + " answers " + status));
       }
       return reader.read(reply);
     };
@@ -105,7 +108,7 @@ public final class CommandLink extends HttpLink {
               fault.cause() == null
                   ? fault.detail()
                   : member + " " + ConnectFailure.phrase(fault.cause(), member.tls());
-          return Future.failedFuture(new RefusedException(fault.status(), fault.kind(), detail));
+          return Future.failedFuture(ClientErrors.refused(fault.status(), fault.kind(), detail));
         });
   }
 
@@ -120,6 +123,7 @@ public final class CommandLink extends HttpLink {
     return send(
         EtcdGateway.range(key, end, page),
         Effect.READ,
+        Deadline.NEVER,
         true,
         reply -> EtcdGateway.page(EtcdGateway.result(reply), page));
   }

@@ -1,6 +1,7 @@
 package io.balsa.client.link;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.core.VertxScheduler;
 import io.balsa.data.Endpoint;
 import io.balsa.net.Certificates;
 import io.balsa.net.HostLookup;
@@ -8,6 +9,7 @@ import io.balsa.net.PemFiles;
 import io.balsa.net.RefusedHandshakes;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
+import io.balsa.port.netty.Http2Channel;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -15,6 +17,7 @@ import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -25,6 +28,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +48,9 @@ final class Connections {
   private static final int HTTP1_CONNECTIONS_PER_ENDPOINT = 2_048; // Each watch takes one.
   // A member closes what was silent for 60 s: a write must not meet that.
   private static final int IDLE_SECONDS_MAX = 30;
+  // A GC pause of the member must not close connections, which makes their writes unknown.
+  private static final long SILENCE_MILLIS_MIN = 2_000;
+  private static final long REPLACEMENT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1); // Between two.
   private static final int STREAM_WINDOW_BYTES = 64 << 10;
   // More than all streams of a connection together may hold: none that is paused stops another.
   private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
@@ -62,6 +70,9 @@ final class Connections {
   private final HostLookup hosts;
   private final EndpointAddresses addresses;
   private final int connectMillis;
+  private final long silenceMillis;
+  private final long requestTimeoutMillis;
+  private final AtomicLong replacedNanos = new AtomicLong(System.nanoTime());
 
   /**
    * Connects when it is used.
@@ -74,6 +85,8 @@ final class Connections {
     connectMillis =
         (int)
             Math.min(base.getConnectTimeout(), Math.max(1, options.getRequestTimeoutMillis() / 2));
+    requestTimeoutMillis = options.getRequestTimeoutMillis();
+    silenceMillis = Math.max(SILENCE_MILLIS_MIN, requestTimeoutMillis / 7 * 2);
     HttpClientOptions http =
         new HttpClientOptions(base)
             .setMaxChunkSize(STREAM_WINDOW_BYTES)
@@ -96,7 +109,7 @@ final class Connections {
     addresses = new EndpointAddresses(hosts::find, System::nanoTime);
   }
 
-  private static HttpClientAgent client(Vertx vertx, HttpClientOptions http, int perEndpoint) {
+  private HttpClientAgent client(Vertx vertx, HttpClientOptions http, int perEndpoint) {
     PoolOptions pool =
         new PoolOptions()
             .setHttp2MaxSize(perEndpoint)
@@ -105,8 +118,23 @@ final class Connections {
         .httpClientBuilder()
         .with(http)
         .with(pool)
-        .withConnectHandler(connection -> connection.exceptionHandler(Connections::broke))
+        .withConnectHandler(
+            connection -> {
+              connection.exceptionHandler(Connections::broke);
+              Http2Channel.of(connection).ifPresent(channel -> check(vertx, connection, channel));
+            })
         .build();
+  }
+
+  private void check(Vertx vertx, HttpConnection connection, Http2Channel channel) {
+    ConnectionCheck.start(
+        VertxScheduler.current(vertx),
+        connection,
+        silenceMillis,
+        () -> {
+          addresses.avoid(connection.remoteAddress());
+          channel.abort();
+        });
   }
 
   /** Attempts learn of a failure from their response. Vert.x would log an error without a text. */
@@ -217,6 +245,23 @@ final class Connections {
               }
               return http1.request(request);
             });
+  }
+
+  /**
+   * Lets later requests take a new connection, which may lead to another member. Those in flight
+   * end as they would have.
+   *
+   * @param connection null for none
+   */
+  void replace(HttpConnection connection) {
+    long last = replacedNanos.get();
+    long now = System.nanoTime();
+    if (connection != null
+        && now - last >= REPLACEMENT_NANOS_MIN
+        && replacedNanos.compareAndSet(last, now)) {
+      addresses.avoid(connection.remoteAddress());
+      connection.shutdown(requestTimeoutMillis, TimeUnit.MILLISECONDS);
+    }
   }
 
   Future<Void> close() {

@@ -30,6 +30,8 @@ final class EndpointAddresses {
   private final Map<Endpoint, Known> known = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger(); // A host may have several addresses.
 
+  private volatile String avoided; // The address that was silent last; null for none.
+
   EndpointAddresses(Lookup lookup, LongSupplier nanoTime) {
     this.lookup = lookup;
     this.nanoTime = nanoTime;
@@ -57,7 +59,9 @@ final class EndpointAddresses {
 
   /** Stays with the address in use where the host still has it: its connection is open. */
   private Known keep(Endpoint endpoint, List<String> found) {
-    String next = found.get(Math.floorMod(turn.getAndIncrement(), found.size()));
+    List<String> others = found.stream().filter(address -> !address.equals(avoided)).toList();
+    List<String> choices = others.isEmpty() ? found : others;
+    String next = choices.get(Math.floorMod(turn.getAndIncrement(), choices.size()));
     return known.compute(
         endpoint,
         (same, last) ->
@@ -66,6 +70,14 @@ final class EndpointAddresses {
                     ? last.address()
                     : SocketAddress.inetSocketAddress(endpoint.port(), next),
                 nanoTime.getAsLong()));
+  }
+
+  /**
+   * Has the endpoints at an address that is silent looked up, and takes another if there is one.
+   */
+  void avoid(SocketAddress silent) {
+    avoided = silent.hostAddress();
+    known.values().removeIf(each -> each.address().host().equals(silent.hostAddress()));
   }
 
   /** Has the endpoint looked up for the next request. */

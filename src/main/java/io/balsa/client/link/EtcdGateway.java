@@ -1,6 +1,7 @@
 package io.balsa.client.link;
 
 import io.balsa.client.Consistency;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.MemberInfo;
 import io.balsa.client.Membership;
@@ -55,7 +56,8 @@ final class EtcdGateway {
           case 7 -> Refusal.PERMISSION_DENIED;
           case 8 -> Refusal.TOO_MANY_REQUESTS;
           case 9 -> message.endsWith("already exists") ? Refusal.MEMBER_EXISTS : Refusal.CONFLICT;
-          case 11 -> message.endsWith("compacted") ? Refusal.COMPACTED : Refusal.FUTURE_REVISION;
+          case 11 ->
+              message.endsWith(ErrorKinds.COMPACTED) ? Refusal.COMPACTED : Refusal.FUTURE_REVISION;
           case 16 -> Refusal.TOKEN_INVALID;
           default -> message.endsWith("no leader") ? Refusal.NO_LEADER : null;
         };

@@ -1,6 +1,8 @@
 package io.balsa.client.link;
 
 import io.balsa.client.WatchOptions;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.VertxScheduler;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.JsonField;
 import io.balsa.protocol.RequestKind;
@@ -20,6 +22,7 @@ public final class EventBusLink extends RemoteLink {
   // As many in flight as a member takes.
   private static final ClientLimits LIMITS = ClientLimits.DEFAULT.withRequests(4_096, 65_536);
 
+  private final Vertx vertx;
   private final Set<BusWatch> watches = ConcurrentHashMap.newKeySet();
 
   /**
@@ -28,22 +31,26 @@ public final class EventBusLink extends RemoteLink {
    * @param requestTimeoutMillis how long a request waits for its outcome, all attempts together
    */
   public EventBusLink(Vertx vertx, long requestTimeoutMillis) {
-    super(vertx, requestTimeoutMillis, LIMITS);
+    super(() -> VertxScheduler.current(vertx), requestTimeoutMillis, LIMITS);
+    this.vertx = vertx;
   }
 
   @Override
-  public Future<JsonObject> call(
-      RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
+  public <T> Future<T> send(LinkCall<T> call) {
+    RequestKind kind = call.kind();
     if (kind.busName() == null) {
       return Future.failedFuture(Fault.notOnEventBus().asRefused());
     }
-    JsonObject body = JsonField.encoded(document);
+    JsonObject body = JsonField.encoded(call.remote().document().get());
     return repeat(
-        effect,
-        MEMBERS,
-        false,
-        limitMillis ->
-            new BusAttempt(vertx, EventBusNames.KV, kind.busName(), body, once, limitMillis));
+            call.effect(),
+            call.deadline(),
+            MEMBERS,
+            false,
+            limitMillis ->
+                new BusAttempt(
+                    vertx, EventBusNames.KV, kind.busName(), body, call.once(), limitMillis))
+        .map(call.remote().result());
   }
 
   @Override
@@ -51,6 +58,7 @@ public final class EventBusLink extends RemoteLink {
     // Each attempt has an address of its own. One that a member opens too late finds nobody there.
     return repeat(
         Effect.READ,
+        Deadline.NEVER,
         MEMBERS,
         false,
         limitMillis -> {

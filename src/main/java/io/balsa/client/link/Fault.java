@@ -1,8 +1,9 @@
 package io.balsa.client.link;
 
 import io.balsa.client.BalsaException;
-import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
 import io.balsa.protocol.Problem;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -16,21 +17,21 @@ import io.vertx.core.json.JsonObject;
  * @param code a machine's code for its refusal; null for none
  * @param cause the failure of the connection; null if there was none
  */
-record Fault(
+public record Fault(
     Certainty certainty, int status, String kind, String detail, String code, Throwable cause) {
+  private static final int INVALID = 400;
   private static final int FORBIDDEN = 403;
   private static final int UNAUTHENTICATED = 401;
+  private static final int CONFLICT = 409;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int INTERNAL_ERROR = 500;
   private static final int BAD_GATEWAY = 502;
   private static final int UNAVAILABLE = 503;
   private static final int TIMEOUT = 504;
-  private static final String LOGIN_REFUSED = "login-refused";
-  private static final String BAD_ANSWER = "bad-answer";
   private static final int SHOWN_CHARS_MAX = 200;
 
   /** What is known of the request. */
-  enum Certainty {
+  public enum Certainty {
     /** There was no connection: nothing was sent. */
     NOT_SENT,
     /** A member says that nothing has happened. */
@@ -51,28 +52,28 @@ record Fault(
   }
 
   /** There was no connection. */
-  static Fault notSent(String detail) {
-    return new Fault(Certainty.NOT_SENT, UNAVAILABLE, "unreachable", detail);
+  public static Fault notSent(String detail) {
+    return new Fault(Certainty.NOT_SENT, UNAVAILABLE, ErrorKinds.UNREACHABLE, detail);
   }
 
   /** Nobody listens: nothing was sent. */
   static Fault noMember(String detail) {
-    return new Fault(Certainty.NOT_SENT, UNAVAILABLE, "no-member", detail);
+    return new Fault(Certainty.NOT_SENT, UNAVAILABLE, ErrorKinds.NO_MEMBER, detail);
   }
 
   /** The connection broke when the request was sent, in part at least. */
-  static Fault lost(String detail) {
-    return new Fault(Certainty.LOST, UNAVAILABLE, "connection-lost", detail);
+  public static Fault lost(String detail) {
+    return new Fault(Certainty.LOST, UNAVAILABLE, ErrorKinds.CONNECTION_LOST, detail);
   }
 
   /** No answer came in time. */
-  static Fault timeout(String detail) {
-    return new Fault(Certainty.LOST, TIMEOUT, "timeout", detail);
+  public static Fault timeout(String detail) {
+    return new Fault(Certainty.LOST, TIMEOUT, ErrorKinds.TIMEOUT, detail);
   }
 
   /** The answer is none that Balsa gives. */
   static Fault badAnswer(String detail) {
-    return new Fault(Certainty.LOST, BAD_GATEWAY, BAD_ANSWER, shortened(detail));
+    return new Fault(Certainty.LOST, BAD_GATEWAY, ErrorKinds.BAD_ANSWER, shortened(detail));
   }
 
   /** A member says that nothing has happened. */
@@ -80,17 +81,22 @@ record Fault(
     return new Fault(Certainty.REFUSED, status, kind, detail);
   }
 
+  /** The call breaks a rule, and was not sent. */
+  static Fault invalid(String detail) {
+    return refused(INVALID, ErrorKinds.INVALID, detail);
+  }
+
   /** The cluster gives the user no token, with this status; now, if it is one that may pass. */
   static Fault loginRefused(int status, String detail) {
-    Fault told = refused(status, LOGIN_REFUSED, detail);
-    return told.isTransient() ? told : refused(UNAUTHENTICATED, LOGIN_REFUSED, detail);
+    Fault told = refused(status, ErrorKinds.LOGIN_REFUSED, detail);
+    return told.isTransient() ? told : refused(UNAUTHENTICATED, ErrorKinds.LOGIN_REFUSED, detail);
   }
 
   /** An administrative request of a client over the event bus. */
   static Fault notOnEventBus() {
     return refused(
         FORBIDDEN,
-        "not-on-event-bus",
+        ErrorKinds.NOT_ON_EVENT_BUS,
         "the event bus does not carry administration: use BalsaClient.create, or the client of an embedded member");
   }
 
@@ -102,23 +108,28 @@ record Fault(
   /** This client has failed with an event, as for lack of memory. */
   static Fault undelivered(Throwable cause) {
     return refused(
-        INTERNAL_ERROR, "internal", shortened("watch: an event could not be delivered: " + cause));
+        INTERNAL_ERROR,
+        ErrorKinds.INTERNAL,
+        shortened("watch: an event could not be delivered: " + cause));
   }
 
   /** The client was closed. */
-  static Fault closed(boolean sent) {
+  public static Fault closed(boolean sent) {
     return new Fault(
-        sent ? Certainty.LOST : Certainty.NOT_SENT, UNAVAILABLE, "closed", "the client is closed");
+        sent ? Certainty.LOST : Certainty.NOT_SENT,
+        CONFLICT,
+        ErrorKinds.CLIENT_CLOSED,
+        "the client is closed");
   }
 
   /** The time was over before there was a turn to be sent. */
   static Fault notSentInTime(String detail) {
-    return new Fault(Certainty.NOT_SENT, TIMEOUT, "timeout", detail);
+    return new Fault(Certainty.NOT_SENT, TIMEOUT, ErrorKinds.TIMEOUT, detail);
   }
 
   /** There is no room for one more request in this client. */
   static Fault tooMany(String detail) {
-    return new Fault(Certainty.NOT_SENT, TOO_MANY_REQUESTS, "too-many-requests", detail);
+    return new Fault(Certainty.NOT_SENT, TOO_MANY_REQUESTS, ErrorKinds.TOO_MANY_REQUESTS, detail);
   }
 
   /** What an answer says that is not the result. */
@@ -138,9 +149,12 @@ record Fault(
   }
 
   /** A member says that nothing has happened, or that something may. */
-  static Fault of(Problem problem) {
+  public static Fault of(Problem problem) {
     return new Fault(
-        problem.unknown() ? Certainty.UNKNOWN : Certainty.REFUSED,
+        // Members before 0.4.0 call a result that is gone a refusal.
+        problem.unknown() || ClientErrors.isResultGone(problem.kind())
+            ? Certainty.UNKNOWN
+            : Certainty.REFUSED,
         problem.status(),
         problem.kind(),
         problem.detail(),
@@ -167,20 +181,25 @@ record Fault(
   }
 
   /** Whether another member should be asked: too many requests can be too many anywhere. */
-  boolean leavesEndpoint() {
-    return isTransient() && status != TOO_MANY_REQUESTS;
+  public boolean leavesEndpoint() {
+    return isTransient() && status != TOO_MANY_REQUESTS && !ClientErrors.isResultGone(kind);
+  }
+
+  /** Whether a member has answered that it cannot serve now, as one without a leader does. */
+  boolean isOfMember() {
+    return leavesEndpoint() && (certainty == Certainty.REFUSED || certainty == Certainty.UNKNOWN);
   }
 
   /** Whether something answered, but not as Balsa does. */
   boolean isBadAnswer() {
-    return kind.equals(BAD_ANSWER);
+    return kind.equals(ErrorKinds.BAD_ANSWER);
   }
 
   /** Whether the request was refused for its token, or for want of one. */
   boolean isOfToken() {
     return certainty == Certainty.REFUSED
         && status == UNAUTHENTICATED
-        && !kind.equals(LOGIN_REFUSED);
+        && !kind.equals(ErrorKinds.LOGIN_REFUSED);
   }
 
   /** What the caller of a request is told. */
@@ -189,11 +208,11 @@ record Fault(
   }
 
   RefusedException asRefused() {
-    return new RefusedException(status, kind, detail, code);
+    return ClientErrors.refused(status, kind, detail, code);
   }
 
   BalsaException asUnknown() {
-    return new OutcomeUnknownException(status, kind, detail);
+    return ClientErrors.unknown(status, kind, detail);
   }
 
   private static String shortened(String text) {

@@ -1,5 +1,8 @@
 package io.balsa.client.link;
 
+import io.balsa.client.core.Backup;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VertxScheduler;
 import io.balsa.data.Endpoint;
 import io.balsa.net.ConnectFailure;
 import io.vertx.core.Future;
@@ -16,7 +19,7 @@ import java.util.Deque;
  * A backup that etcd's gateway streams, on one context. The connection is read only while a part is
  * awaited.
  */
-final class HttpBackup implements Link.Backup {
+final class HttpBackup implements Backup {
   private final Vertx vertx;
   private final Endpoint endpoint;
   private final long idleMillis;
@@ -25,7 +28,7 @@ final class HttpBackup implements Link.Backup {
   private HttpClientResponse response; // Null until its headers have arrived.
   private Future<Part> end; // Null while more can come.
   private Promise<Part> awaited;
-  private java.util.concurrent.Future<?> idleTimer;
+  private Scheduler.Pending idleTimer;
 
   /**
    * Sends the request.
@@ -87,14 +90,14 @@ final class HttpBackup implements Link.Backup {
 
   private void deliver() {
     if (idleTimer != null) {
-      idleTimer.cancel(false);
+      idleTimer.cancel();
     }
     if (awaited != null && (end != null || !parts.isEmpty())) {
       Promise<Part> promise = awaited;
       awaited = null;
       promise.handle(parts.isEmpty() ? end : Future.succeededFuture(parts.remove()));
     } else if (awaited != null) {
-      idleTimer = CallTimer.after(vertx, idleMillis, this::silent);
+      idleTimer = VertxScheduler.current(vertx).after(idleMillis, this::silent);
       if (response != null) {
         response.resume();
       }

@@ -4,12 +4,15 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.Membership;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.core.Backup;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Connections.Traffic;
 import io.balsa.data.Endpoint;
 import io.balsa.data.Refusal;
 import io.balsa.net.Http2Client;
 import io.balsa.protocol.BatchJson;
-import io.balsa.protocol.JsonField;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
@@ -21,10 +24,7 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -33,10 +33,10 @@ import java.util.function.Supplier;
  * where the {@link LeaderPreference} says.
  */
 public sealed class HttpLink extends RemoteLink permits CommandLink {
-  private static final String ANY = "*";
   private static final int CONNECT_MILLIS_MAX = 2_000;
   private static final long BACKUP_IDLE_MILLIS = 30_000;
 
+  final Vertx vertx;
   final Endpoints endpoints;
   final Connections connections;
   final Login login; // Null for nobody in particular.
@@ -61,7 +61,8 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
   }
 
   HttpLink(Vertx vertx, BalsaClientOptions options, ClientLimits limits, HttpClientOptions base) {
-    super(vertx, options.getRequestTimeoutMillis(), limits);
+    super(() -> VertxScheduler.current(vertx), options.getRequestTimeoutMillis(), limits);
+    this.vertx = vertx;
     boolean tls = options.getTrustedCaFile() != null || options.getCertFile() != null;
     endpoints = Endpoints.of(options.getEndpoints(), tls);
     if (requestTimeoutMillis < 1) {
@@ -81,67 +82,85 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
   }
 
   @Override
-  public Future<JsonObject> call(
-      RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
-    Ask ask;
-    try {
-      ask = ask(kind, document).once(once);
-    } catch (IllegalArgumentException e) {
-      return Future.failedFuture(new RefusedException(400, "invalid", e.getMessage()));
-    }
-    if (kind == RequestKind.GET) {
-      return sendForKeys(
-              kind,
-              document,
-              ask,
-              effect,
-              null,
-              reply -> item(JsonField.get(document, "key"), reply.ok()))
-          .recover(HttpLink::notFound);
-    }
-    if (kind.body() == RequestKind.Body.ENCODED) {
-      return sendForKeys(kind, document, ask, effect, once, reply -> result(reply.ok()));
-    }
-    AnswerAttempt.Reader<JsonObject> reader = reply -> new JsonObject(reply.ok().body());
-    return kind.writesKeys() || kind == RequestKind.RANGE
-        ? sendForKeys(kind, document, ask, effect, once, reader)
-        : send(ask, effect, false, reader);
+  public <T> Future<T> send(LinkCall<T> call) {
+    return exchange(call, call.remote().document().get()).map(call.remote().result());
   }
 
-  /**
-   * As {@link #send}, but to the leader while that is preferred, and in a batch if there is one.
-   */
-  private Future<JsonObject> sendForKeys(
-      RequestKind kind,
-      JsonObject document,
-      Ask ask,
-      Effect effect,
-      OnceKey once,
-      AnswerAttempt.Reader<JsonObject> reader) {
-    Buffer call = batches == null ? null : batches.encode(kind, document, once);
+  private Future<JsonObject> exchange(LinkCall<?> call, JsonObject document) {
+    RequestKind kind = call.kind();
+    AnswerAttempt.Reader<JsonObject> reader = HttpForm.reader(kind, document);
+    Buffer line = batches == null ? null : batches.encode(kind, document, call.once());
+    try {
+      Future<JsonObject> result;
+      if (line != null) {
+        result = sendInBatch(call, line, () -> HttpForm.ask(call, document), reader);
+      } else if (isAboutKeys(kind)) {
+        result = sendAlone(call, HttpForm.ask(call, document), reader);
+      } else {
+        result = send(HttpForm.ask(call, document), call.effect(), call.deadline(), false, reader);
+      }
+      return kind == RequestKind.GET ? result.recover(HttpForm::notFound) : result;
+    } catch (IllegalArgumentException e) {
+      return Future.failedFuture(ClientErrors.invalid(e.getMessage()));
+    }
+  }
+
+  private static boolean isAboutKeys(RequestKind kind) {
+    return kind.writesKeys()
+        || kind == RequestKind.GET
+        || kind == RequestKind.RANGE
+        || kind == RequestKind.QUERY;
+  }
+
+  /** The request of its own is made only if the endpoint does not take the call in a batch. */
+  private Future<JsonObject> sendInBatch(
+      LinkCall<?> call, Buffer line, Supplier<Ask> ask, AnswerAttempt.Reader<JsonObject> reader) {
     return repeat(
-        effect,
+        call.effect(),
+        call.deadline(),
         this::preferred,
-        (endpoint, limitMillis) -> {
-          AnswerAttempt.Reader<JsonObject> noting =
-              reply -> {
-                noteLeadership(endpoint, reply.headers());
-                return reader.read(reply);
-              };
-          LongFunction<Attempt<JsonObject>> alone =
-              millis ->
-                  start(Traffic.REQUEST, endpoint, ask, millis, kind == RequestKind.RANGE, noting);
-          return call == null
-              ? alone.apply(limitMillis)
-              : batches.start(endpoint, call, limitMillis, alone);
+        (endpoint, limitMillis) ->
+            batches.start(
+                endpoint,
+                line,
+                limitMillis,
+                millis -> startAlone(call, endpoint, ask.get(), millis, reader)));
+  }
+
+  private Future<JsonObject> sendAlone(
+      LinkCall<?> call, Ask ask, AnswerAttempt.Reader<JsonObject> reader) {
+    return repeat(
+        call.effect(),
+        call.deadline(),
+        this::preferred,
+        (endpoint, limitMillis) -> startAlone(call, endpoint, ask, limitMillis, reader));
+  }
+
+  private Attempt<JsonObject> startAlone(
+      LinkCall<?> call,
+      Endpoint endpoint,
+      Ask ask,
+      long limitMillis,
+      AnswerAttempt.Reader<JsonObject> reader) {
+    return start(
+        Traffic.REQUEST,
+        endpoint,
+        ask,
+        limitMillis,
+        call.kind() == RequestKind.RANGE,
+        reply -> {
+          noteLeadership(endpoint, reply.headers());
+          return reader.read(reply);
         });
   }
 
   /** Sends a request, with retries and failover. */
-  <T> Future<T> send(Ask ask, Effect effect, boolean isPage, AnswerAttempt.Reader<T> reader) {
+  <T> Future<T> send(
+      Ask ask, Effect effect, Deadline deadline, boolean isPage, AnswerAttempt.Reader<T> reader) {
     Traffic traffic = effect == Effect.WAIT ? Traffic.WATCH : Traffic.REQUEST;
     return repeat(
         effect,
+        deadline,
         endpoints::current,
         (endpoint, limitMillis) -> start(traffic, endpoint, ask, limitMillis, isPage, reader));
   }
@@ -166,7 +185,7 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
 
   @Override
   public Future<Membership> updateMember(String member, List<String> peerUrls) {
-    return members()
+    return send(LinkCalls.members())
         .compose(
             before ->
                 before
@@ -179,6 +198,7 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     return send(
         EtcdGateway.updateMember(id, peerUrls),
         Effect.WRITE,
+        Deadline.NEVER,
         false,
         reply -> EtcdGateway.updated(EtcdGateway.result(reply), before, id));
   }
@@ -208,81 +228,6 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
         .map(request -> new HttpBackup(vertx, member, request, ask, idleMillis));
   }
 
-  /** Puts each field of a request where HTTP has it. */
-  private static Ask ask(RequestKind kind, JsonObject document) {
-    Set<String> rest = new LinkedHashSet<>(document.getMap().keySet());
-    String path = kind.path();
-    for (String name : List.of("key", "id", "machine")) {
-      if (path.contains('{' + name + '}')) {
-        path = path.replace('{' + name + '}', PercentEncoding.encode(take(document, name, rest)));
-      }
-    }
-    Ask ask = new Ask(HttpMethod.valueOf(kind.method()), path);
-    if (kind.body() == RequestKind.Body.DOCUMENT) {
-      return ask.body(document.toBuffer());
-    }
-    if (kind.body() == RequestKind.Body.VALUE) {
-      ask.body(take(document, "value", rest));
-    }
-    if (kind.body() == RequestKind.Body.ENCODED) {
-      ask.body(take(document, kind.busName(), rest));
-    }
-    if (rest.remove("ifModRevision")) { // A missing key has no entity tag, but mod revision 0.
-      long revision = document.getLong("ifModRevision");
-      ask.header(
-          revision == 0 ? HttpHeaders.IF_NONE_MATCH : HttpHeaders.IF_MATCH,
-          revision == 0 ? ANY : "\"" + revision + "\"");
-    }
-    if (rest.remove("ifExists")) {
-      boolean exists = document.getBoolean("ifExists");
-      ask.header(exists ? HttpHeaders.IF_MATCH : HttpHeaders.IF_NONE_MATCH, ANY);
-    }
-    for (String field : rest) {
-      String name = JsonField.name(field);
-      Object value = document.getMap().get(field);
-      boolean isBytes = value instanceof String || value instanceof Buffer;
-      ask.query(
-          name,
-          PercentEncoding.encode(
-              isBytes
-                  ? JsonField.find(document, name).orElseThrow()
-                  : Buffer.buffer(value.toString())));
-    }
-    return ask;
-  }
-
-  private static Buffer take(JsonObject document, String name, Set<String> rest) {
-    rest.removeIf(field -> JsonField.name(field).equals(name));
-    return JsonField.find(document, name).orElseThrow();
-  }
-
-  /** The answer to a read of one key, whose value is the body as it is. */
-  private static JsonObject item(Buffer key, HttpAnswer reply) {
-    MultiMap headers = reply.headers();
-    String tag = headers.get("etag");
-    JsonObject item =
-        new JsonObject()
-            .put("key", key)
-            .put("value", reply.body())
-            .put("createRevision", Long.parseLong(headers.get("balsa-create-revision")))
-            .put("modRevision", Long.parseLong(tag.substring(1, tag.length() - 1)))
-            .put("version", Long.parseLong(headers.get("balsa-version")))
-            .put("lease", headers.get("balsa-lease"));
-    return new JsonObject().put("found", true).put("item", item);
-  }
-
-  /** The answer of a machine. Without its header, it is some other server's response. */
-  private static JsonObject result(HttpAnswer reply) {
-    long revision = Long.parseLong(reply.headers().get("balsa-revision"));
-    return new JsonObject().put("revision", revision).put("result", reply.body());
-  }
-
-  private static Future<JsonObject> notFound(Throwable failure) {
-    return failure instanceof RefusedException refused && refused.kind().equals("key-not-found")
-        ? Future.succeededFuture(new JsonObject().put("found", false))
-        : Future.failedFuture(failure);
-  }
-
   @Override
   public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
     Ask ask = new Ask(HttpMethod.GET, "/v1/watch");
@@ -301,6 +246,7 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     }
     return repeat(
         Effect.READ,
+        Deadline.NEVER,
         this::preferred,
         (endpoint, limitMillis) ->
             new WatchAttempt(vertx, endpoint, limitMillis, limits, sink, () -> leave(endpoint))
@@ -360,9 +306,11 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     RepeatedCall.Attempted<T> start(Endpoint endpoint, long limitMillis);
   }
 
-  private <T> Future<T> repeat(Effect effect, Supplier<Endpoint> choice, Asking<T> asking) {
+  private <T> Future<T> repeat(
+      Effect effect, Deadline deadline, Supplier<Endpoint> choice, Asking<T> asking) {
     return repeat(
         effect,
+        deadline,
         endpoints.count(),
         login != null,
         limitMillis -> {
@@ -378,6 +326,9 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
                     }
                     if (fault.leavesEndpoint()) {
                       leave(endpoint);
+                    }
+                    if (fault.isOfMember() && endpoints.count() == 1) {
+                      connections.replace(attempt.connection());
                     }
                   });
           if (effect == Effect.RENEWAL) {

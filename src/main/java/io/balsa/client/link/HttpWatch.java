@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.WatchEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -154,7 +155,7 @@ final class HttpWatch implements Link.OpenWatch {
     } catch (SseParser.TooLongException e) { // It would be the same after each resumption.
       String cure =
           "; read the keys again and watch from a later revision, or watch fewer keys or no previous values";
-      endWith(Fault.refused(BAD_REQUEST, "invalid", e.getMessage() + cure));
+      endWith(Fault.refused(BAD_REQUEST, ErrorKinds.INVALID, e.getMessage() + cure));
       return null;
     } catch (RuntimeException e) { // Not JSON, or fields missing or of other types.
       endWith("the watch cannot be read: " + Attempt.reason(e));
@@ -208,7 +209,7 @@ final class HttpWatch implements Link.OpenWatch {
         return () -> endWith(() -> sink.slow(resumeFrom));
       }
       case "denied" -> {
-        String kind = data.getString("kind", "permission-denied");
+        String kind = data.getString("kind", ErrorKinds.PERMISSION_DENIED);
         Fault fault = Fault.refused(data.getInteger("status"), kind, data.getString("detail"));
         return () -> endWith(fault);
       }

@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.client.core.Backup;
 import io.balsa.data.Sha256;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -9,7 +10,7 @@ import java.security.MessageDigest;
 import java.util.function.Function;
 
 /** A backup that is read from the replica: its database, then the SHA-256 of that. */
-final class LocalBackup implements Link.Backup {
+final class LocalBackup implements Backup {
   private final Function<Request, Future<Reply>> replica;
   private final MessageDigest digest = Sha256.digest();
   private Reply.BackupPart previous; // Null before the first.

@@ -63,6 +63,13 @@ final class LocalFields extends Fields {
     return fields;
   }
 
+  static Fields txnIfNone(String prefix, Txn writes) {
+    LocalFields fields = new LocalFields("");
+    fields.add(writes);
+    Fields none = of("prefix", prefix).with("target", "version").with("op", "=").with("value", 0L);
+    return fields.with("compare", new Elements(List.of(none)));
+  }
+
   private void add(Txn txn) {
     addAll("compare", txn.getConditions(), LocalFields::add);
     addAll("then", txn.getThen(), LocalFields::add);
@@ -113,7 +120,7 @@ final class LocalFields extends Fields {
     return value == null ? this : with(name, value);
   }
 
-  private LocalFields with(String name, Object value) {
+  LocalFields with(String name, Object value) {
     put(name, value instanceof Buffer bytes ? Bytes.wrap(bytes.getBytes()) : value);
     return this;
   }
@@ -121,6 +128,12 @@ final class LocalFields extends Fields {
   @Override
   public Bytes bytes(String name) {
     return peek(name) instanceof Bytes ? (Bytes) take(name) : super.bytes(name);
+  }
+
+  /** A machine's input is encoded already. */
+  @Override
+  protected Bytes json(String name) {
+    return bytes(name);
   }
 
   /** The lease of a condition may be given as the bytes of its text. */

@@ -4,21 +4,13 @@ import io.balsa.bus.Addresses;
 import io.balsa.bus.CollectedWatch;
 import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
-import io.balsa.client.DeleteOptions;
-import io.balsa.client.DeleteResult;
-import io.balsa.client.GetOptions;
-import io.balsa.client.KeyValue;
-import io.balsa.client.LeaseInfo;
 import io.balsa.client.Membership;
-import io.balsa.client.PutOptions;
-import io.balsa.client.PutResult;
-import io.balsa.client.RangeOptions;
-import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
-import io.balsa.client.Txn;
-import io.balsa.client.TxnResult;
 import io.balsa.client.WatchOptions;
-import io.balsa.data.Bytes;
+import io.balsa.client.core.Backup;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyRange;
@@ -29,14 +21,11 @@ import io.balsa.protocol.HexId;
 import io.balsa.protocol.JsonTree;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
-import io.balsa.protocol.RangePage;
-import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -45,9 +34,9 @@ import java.util.function.Function;
 
 /**
  * A member in the same Vert.x: requests go to its replica over the local event bus, all of one turn
- * of the event loop in one message. Keys, transactions, leases and events go between the client's
- * types and the engine's as {@link LocalFields} and {@link LocalResults}; other requests as
- * documents.
+ * of the event loop in one message. Keys, leases, locks, machines and events go between the
+ * client's types and the engine's as {@link LocalFields} and {@link LocalResults}; administration
+ * as documents.
  */
 public final class LocalLink implements Link {
   private final Context home; // The replica's client is confined to it.
@@ -56,6 +45,7 @@ public final class LocalLink implements Link {
   private final Collector collector;
   private final long requestTimeoutMillis;
   private final Requests.Limits limits;
+  private volatile boolean isClosed;
   private HandOver toCaller; // At home: to the context that was answered last.
 
   private LocalLink(
@@ -91,72 +81,28 @@ public final class LocalLink implements Link {
   }
 
   @Override
-  public Future<JsonObject> call(
-      RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
-    return call(document, reader(kind, once));
+  public <T> Future<T> send(LinkCall<T> call) {
+    Function<Fields, Requests.Asked> reader =
+        fields -> Requests.read(call.kind(), fields, name(call.once()), limits);
+    LinkCall.Local<T> local = call.local();
+    return local == null
+        ? administer(call.remote().document().get(), reader).map(call.remote().result())
+        : ask(
+            local.fields().get(),
+            reader,
+            call.deadline(),
+            (asked, reply) -> local.result().apply(reply));
   }
 
   @Override
-  public Future<PutResult> put(Buffer key, Buffer value, PutOptions options, OnceKey once) {
-    return ask(RequestKind.PUT, LocalFields.put(key, value, options), once, LocalResults::put);
-  }
-
-  @Override
-  public Future<KeyValue> get(Buffer key, GetOptions options) {
-    return ask(RequestKind.GET, LocalFields.get(key, options), null, LocalResults::found);
-  }
-
-  @Override
-  public Future<DeleteResult> delete(Buffer key, DeleteOptions options, OnceKey once) {
-    return ask(RequestKind.DELETE, LocalFields.delete(key, options), once, LocalResults::deleted);
-  }
-
-  @Override
-  public Future<DeleteResult> deletePrefix(Buffer prefix, OnceKey once) {
-    Fields fields = LocalFields.of("prefix", prefix);
-    return ask(RequestKind.DELETE_PREFIX, fields, once, LocalResults::deleted);
-  }
-
-  @Override
-  public Future<RangeResult> range(RangeOptions options) {
-    Bytes prefix = Bytes.wrap(options.getPrefix().getBytes());
-    String after = options.getAfter();
-    long revision = options.getRevision();
-    boolean keysOnly = options.isKeysOnly();
-    return ask(
-        RequestKind.RANGE,
-        LocalFields.range(prefix, options),
-        null,
-        reply -> LocalResults.page(reply, RangePage.of(prefix, after, revision), keysOnly));
-  }
-
-  @Override
-  public Future<TxnResult> txn(Txn txn, OnceKey once) {
-    return ask(
-        RequestKind.TXN, LocalFields.txn(txn), txn.isReadOnly() ? null : once, LocalResults::txn);
-  }
-
-  @Override
-  public Future<LeaseInfo> grantLease(long ttlSeconds) {
-    Fields fields = LocalFields.of("ttlSeconds", ttlSeconds);
-    return ask(RequestKind.LEASE_GRANT, fields, null, LocalResults::lease);
-  }
-
-  @Override
-  public Future<LeaseInfo> keepAlive(String leaseId) {
-    Fields fields = LocalFields.of("id", leaseId);
-    return ask(RequestKind.LEASE_KEEP_ALIVE, fields, null, LocalResults::lease);
-  }
-
-  @Override
-  public Future<Void> revokeLease(String leaseId) {
-    return ask(RequestKind.LEASE_REVOKE, LocalFields.of("id", leaseId), null, reply -> null);
+  public long timeoutMillis() {
+    return requestTimeoutMillis;
   }
 
   @Override
   public Future<Membership> updateMember(String member, List<String> peerUrls) {
     JsonObject document = new JsonObject().put("member", member).put("peerUrls", peerUrls);
-    return call(document, Requests::memberUpdate).map(Membership::new);
+    return administer(document, Requests::memberUpdate).map(Membership::new);
   }
 
   @Override
@@ -167,29 +113,23 @@ public final class LocalLink implements Link {
   private Future<Reply> ask(Request request) {
     Context caller = Vertx.currentContext();
     Promise<Reply> promise = Promise.promise();
-    toHome.execute(() -> send(request, Function.identity(), caller, promise));
+    toHome.execute(() -> send(request, Deadline.NEVER, Function.identity(), caller, promise));
     return promise.future();
   }
 
-  private Function<Fields, Requests.Asked> reader(RequestKind kind, OnceKey once) {
-    return fields -> Requests.read(kind, fields, name(once), limits);
-  }
-
-  private <T> Future<T> ask(
-      RequestKind kind, Fields fields, OnceKey once, Function<Reply, T> result) {
-    return ask(fields, reader(kind, once), (asked, reply) -> result.apply(reply));
-  }
-
-  private Future<JsonObject> call(JsonObject document, Function<Fields, Requests.Asked> reader) {
+  private Future<JsonObject> administer(
+      JsonObject document, Function<Fields, Requests.Asked> reader) {
     return ask(
         Fields.local(document),
         reader,
+        Deadline.NEVER,
         (asked, reply) -> JsonTree.local(json -> asked.write(reply, json)));
   }
 
   private <T> Future<T> ask(
       Fields fields,
       Function<Fields, Requests.Asked> reader,
+      Deadline deadline,
       BiFunction<Requests.Asked, Reply, T> result) {
     Context caller = Vertx.currentContext();
     Promise<T> promise = Promise.promise();
@@ -198,7 +138,7 @@ public final class LocalLink implements Link {
           try {
             Requests.Asked asked = reader.apply(fields);
             fields.end();
-            send(asked.request(), reply -> result.apply(asked, reply), caller, promise);
+            send(asked.request(), deadline, reply -> result.apply(asked, reply), caller, promise);
           } catch (ProblemException e) {
             on(caller, () -> promise.fail(Fault.of(e.problem()).asException()));
           } catch (RuntimeException | Error e) {
@@ -215,18 +155,33 @@ public final class LocalLink implements Link {
 
   /** Sends at home, and makes the result on the caller's context. */
   private <T> void send(
-      Request request, Function<Reply, T> result, Context caller, Promise<T> promise) {
+      Request request,
+      Deadline deadline,
+      Function<Reply, T> result,
+      Context caller,
+      Promise<T> promise) {
+    long millis = Math.min(requestTimeoutMillis, deadline.remainingMillis());
+    if (millis <= 0) {
+      on(caller, () -> promise.fail(ClientErrors.queuedTooLong()));
+      return;
+    }
     collector.call(
         request,
-        requestTimeoutMillis,
+        millis,
         action -> on(caller, action),
         reply -> {
           if (reply instanceof Reply.Refused refused) {
-            promise.fail(Fault.of(Problem.of(refused)).asException());
+            promise.fail(fault(refused).asException());
           } else {
             Future.succeededFuture(reply).map(result).onComplete(promise);
           }
         });
+  }
+
+  private Fault fault(Reply.Refused refused) {
+    return isClosed && refused.refusal() == Refusal.STOPPING
+        ? Fault.closed(refused.unknown())
+        : Fault.of(Problem.of(refused));
   }
 
   /** Called at home. Only the newest hand-over takes actions, which keeps them in order. */
@@ -269,6 +224,7 @@ public final class LocalLink implements Link {
     Promise<Void> closed = Promise.promise();
     toHome.execute(
         () -> {
+          isClosed = true;
           collector.close();
           replica.close().onComplete(closed);
         });
@@ -315,19 +271,7 @@ public final class LocalLink implements Link {
         return;
       }
       opened.tryComplete(this); // The first event says that the watch is in place.
-      if (event instanceof WatchEvent.Changed changed) {
-        sink.changed(LocalResults.event(changed), changed.bytes());
-      } else if (event instanceof WatchEvent.Progress progress) {
-        if (progress.complete()) {
-          sink.progress(progress.revision());
-        } else {
-          sink.reached(progress.revision());
-        }
-      } else if (event instanceof WatchEvent.Compacted compacted) {
-        sink.compacted(compacted.compactRevision());
-      } else {
-        sink.slow(((WatchEvent.Slow) event).resumeFrom());
-      }
+      LocalResults.deliver(event, sink);
     }
 
     private void ended(WatchEvent.Ended ended) {

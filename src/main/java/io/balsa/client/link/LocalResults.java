@@ -12,14 +12,18 @@ import io.balsa.client.WatchEvent;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.WatchEvent.Changed;
+import io.balsa.mvcc.command.WatchEvent.Compacted;
+import io.balsa.mvcc.command.WatchEvent.Progress;
+import io.balsa.mvcc.command.WatchEvent.Slow;
 import io.balsa.protocol.HexId;
 import io.balsa.protocol.PageToken;
 import io.balsa.protocol.RangePage;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The engine's replies and events as the client's values, equal to those that other links read. */
-final class LocalResults {
+public final class LocalResults {
   private LocalResults() {}
 
   static PutResult put(Reply reply) {
@@ -57,12 +61,38 @@ final class LocalResults {
     return new TxnResult(done.revision(), txn.succeeded(), results(txn));
   }
 
-  static LeaseInfo lease(Reply reply) {
-    Reply.LeaseState lease = ((Reply.Lease) reply).lease();
-    return new LeaseInfo(HexId.format(lease.id()), lease.ttlSeconds(), lease.remainingSeconds());
+  static LeaseStatus lease(Reply reply) {
+    Reply.Lease found = (Reply.Lease) reply;
+    Reply.LeaseState lease = found.lease();
+    return new LeaseStatus(
+        new LeaseInfo(HexId.format(lease.id()), lease.ttlSeconds(), lease.remainingSeconds()),
+        HexId.format(found.clusterId()),
+        found.keys().stream().flatMap(key -> key.asUtf8().stream()).collect(Collectors.toSet()));
   }
 
-  static WatchEvent event(Changed changed) {
+  /** The encoded result of a machine. */
+  static Buffer answer(Reply reply) {
+    return Buffer.buffer(((OpResult.Answered) ((Reply.Done) reply).result()).value().toArray());
+  }
+
+  /** Passes on any event of a watch but {@code Ended}. */
+  public static void deliver(io.balsa.mvcc.command.WatchEvent event, Link.WatchSink sink) {
+    if (event instanceof Changed changed) {
+      sink.changed(event(changed), changed.bytes());
+    } else if (event instanceof Progress progress) {
+      if (progress.complete()) {
+        sink.progress(progress.revision());
+      } else {
+        sink.reached(progress.revision());
+      }
+    } else if (event instanceof Compacted compacted) {
+      sink.compacted(compacted.compactRevision());
+    } else {
+      sink.slow(((Slow) event).resumeFrom());
+    }
+  }
+
+  private static WatchEvent event(Changed changed) {
     return new WatchEvent(
         changed.revision(), changed.changes().stream().map(LocalResults::change).toList());
   }

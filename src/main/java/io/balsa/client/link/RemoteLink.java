@@ -1,44 +1,65 @@
 package io.balsa.client.link;
 
-import io.vertx.core.Context;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * A link whose requests can get lost: it repeats them by one rule, see {@link Repetition}, and
  * bounds how many are in flight.
  */
-abstract class RemoteLink implements Link {
-  final Vertx vertx;
+public abstract class RemoteLink implements Link {
+  private final Supplier<Scheduler> callers;
   final long requestTimeoutMillis;
   final ClientLimits limits;
   private final Flight flight;
   private final Set<RepeatedCall<?>> calls = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  RemoteLink(Vertx vertx, long requestTimeoutMillis, ClientLimits limits) {
-    this.vertx = vertx;
+  /**
+   * With the default limits.
+   *
+   * @param callers gives the scheduler of the present caller, on which its call then runs
+   */
+  protected RemoteLink(Supplier<Scheduler> callers, long requestTimeoutMillis) {
+    this(callers, requestTimeoutMillis, ClientLimits.DEFAULT);
+  }
+
+  RemoteLink(Supplier<Scheduler> callers, long requestTimeoutMillis, ClientLimits limits) {
+    this.callers = callers;
     this.requestTimeoutMillis = requestTimeoutMillis;
     this.limits = limits;
     this.flight = new Flight(limits.flyingMax(), limits.waitingMax());
   }
 
+  @Override
+  public final long timeoutMillis() {
+    return requestTimeoutMillis;
+  }
+
   /**
    * Makes attempts at a request until one succeeds or {@link Repetition} ends it.
    *
+   * @param deadline of the caller; the request timeout applies too
    * @param endpoints how many members can be asked
    * @param renewsToken whether another token can be had for one that is refused
    */
-  final <T> Future<T> repeat(
-      Effect effect, int endpoints, boolean renewsToken, RepeatedCall.Starter<T> starter) {
-    Context context = vertx.getOrCreateContext();
-    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(requestTimeoutMillis);
+  protected final <T> Future<T> repeat(
+      Effect effect,
+      Deadline deadline,
+      int endpoints,
+      boolean renewsToken,
+      RepeatedCall.Starter<T> starter) {
+    Scheduler scheduler = callers.get();
+    long millis = Math.min(requestTimeoutMillis, deadline.remainingMillis());
+    long deadlineNanos = scheduler.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     RepeatedCall<T> call =
         new RepeatedCall<>(
-            vertx, context, new Repetition(effect, endpoints, renewsToken, deadlineNanos), starter);
+            scheduler, new Repetition(effect, endpoints, renewsToken, deadlineNanos), starter);
     calls.add(call);
     // A silent member may hold every place in flight. The number of leases bounds renewals,
     // and the number of locks bounds waits.
@@ -90,7 +111,7 @@ abstract class RemoteLink implements Link {
    * How long a member may wait within an attempt: its last word must arrive before the attempt
    * ends.
    */
-  static long memberMillis(long limitMillis) {
+  protected static long memberMillis(long limitMillis) {
     return Math.max(1, limitMillis - Math.max(1, Math.min(limitMillis / 10, 250)));
   }
 }

@@ -1,20 +1,18 @@
 package io.balsa.client.link;
 
 import io.balsa.client.BalsaException;
+import io.balsa.client.core.Scheduler;
 import io.vertx.core.AsyncResult;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import java.util.concurrent.ThreadLocalRandom;
+import io.vertx.core.http.HttpConnection;
 
 /**
  * One request with all its attempts, as its {@link Repetition} decides. It lives on the context of
  * its caller; its methods may be called on any thread.
  */
-final class RepeatedCall<T> {
-  private final Vertx vertx;
-  private final Context context;
+public final class RepeatedCall<T> {
+  private final Scheduler scheduler;
   private final Repetition repetition;
   private final Starter<T> starter;
   private final Promise<T> outcome = Promise.promise();
@@ -23,17 +21,22 @@ final class RepeatedCall<T> {
   private boolean done;
 
   /** Starts an attempt on the context of the call. */
-  interface Starter<T> {
+  public interface Starter<T> {
     Attempted<T> start(long limitMillis);
   }
 
   /** An attempt under way. */
-  interface Attempted<T> {
+  public interface Attempted<T> {
     /** Fails with a {@link FaultException}. */
     Future<T> outcome();
 
     /** Ends the attempt. */
     void close();
+
+    /** On which it was sent; null for none. */
+    default HttpConnection connection() {
+      return null;
+    }
 
     /** The token that was sent; null for none. */
     default String token() {
@@ -41,9 +44,8 @@ final class RepeatedCall<T> {
     }
   }
 
-  RepeatedCall(Vertx vertx, Context context, Repetition repetition, Starter<T> starter) {
-    this.vertx = vertx;
-    this.context = context;
+  RepeatedCall(Scheduler scheduler, Repetition repetition, Starter<T> starter) {
+    this.scheduler = scheduler;
     this.repetition = repetition;
     this.starter = starter;
   }
@@ -55,12 +57,12 @@ final class RepeatedCall<T> {
 
   /** Makes the first attempt, a little later: so many that fail at once stand behind each other. */
   void begin() {
-    context.runOnContext(none -> attempt());
+    scheduler.later(this::attempt);
   }
 
   /** Fails the call if it is not done. */
   void close() {
-    onContext(
+    scheduler.run(
         () -> {
           closed = true;
           if (attempt != null) {
@@ -73,22 +75,14 @@ final class RepeatedCall<T> {
 
   /** Fails the call without an attempt. */
   void refuse(Fault fault) {
-    onContext(() -> fail(repetition.giveUp(fault)));
-  }
-
-  private void onContext(Runnable work) {
-    if (Vertx.currentContext() == context) {
-      work.run();
-    } else {
-      context.runOnContext(none -> work.run());
-    }
+    scheduler.run(() -> fail(repetition.giveUp(fault)));
   }
 
   private void attempt() {
     if (done) {
       return;
     }
-    long limitMillis = repetition.limitMillis(System.nanoTime());
+    long limitMillis = repetition.limitMillis(scheduler.nanos());
     if (limitMillis <= 0) {
       fail(repetition.expired());
       return;
@@ -111,13 +105,13 @@ final class RepeatedCall<T> {
       fail(repetition.giveUp(fault));
       return;
     }
-    Repetition.Step step = repetition.after(fault, System.nanoTime(), ThreadLocalRandom.current());
+    Repetition.Step step = repetition.after(fault, scheduler.nanos(), scheduler.random());
     if (step.failure() != null) {
       fail(step.failure());
     } else if (step.delayMillis() == 0) {
       attempt();
     } else {
-      CallTimer.after(vertx, step.delayMillis(), this::attempt);
+      scheduler.after(step.delayMillis(), this::attempt);
     }
   }
 

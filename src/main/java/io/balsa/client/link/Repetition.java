@@ -1,27 +1,31 @@
 package io.balsa.client.link;
 
 import io.balsa.client.BalsaException;
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
  * Decides of one request how long an attempt may take, whether another one follows, and what the
- * failure is if none does. Has no clock: times are those of {@link System#nanoTime}.
+ * failure is if none does. Has no clock: times are those of a {@link Scheduler}.
  */
 final class Repetition {
-  private static final long BACKOFF_MILLIS = 25;
-  private static final int BACKOFF_DOUBLINGS_MAX = 4;
   private static final long ATTEMPT_MILLIS_MIN = 500;
   private static final int INVALID = 400;
   private static final int PRECONDITION_FAILED = 412;
   private static final int TOO_LARGE = 413;
   private static final int SPACE_EXCEEDED = 507;
-  private static final Set<String> OF_MACHINE = Set.of("command-refused", "command-limit");
+  private static final Set<String> OF_MACHINE =
+      Set.of(ErrorKinds.COMMAND_REFUSED, ErrorKinds.COMMAND_LIMIT);
 
   private final Effect effect;
   private final int endpoints;
   private final long deadlineNanos;
+  private final Backoff backoff = Backoff.ofRounds();
   private boolean renews;
   private int failures;
   private Fault last;
@@ -76,7 +80,7 @@ final class Repetition {
     }
     failures++;
     boolean elsewhere = fault.leavesEndpoint() && failures % endpoints != 0;
-    long delayMillis = elsewhere ? 0 : backoffMillis(random);
+    long delayMillis = elsewhere ? 0 : backoff.nextMillis(random);
     return nowNanos + TimeUnit.MILLISECONDS.toNanos(delayMillis) - deadlineNanos >= 0
         ? new Step(failure(), 0)
         : new Step(null, delayMillis);
@@ -104,7 +108,7 @@ final class Repetition {
 
   private boolean mayRepeat(Fault fault) {
     if (fault.isUncertain()) {
-      return effect.isRepeatable();
+      return effect.isRepeatable() && !ClientErrors.isResultGone(fault.kind());
     }
     return fault.isTransient() || isOpen() && fault.status() == SPACE_EXCEEDED;
   }
@@ -134,11 +138,5 @@ final class Repetition {
         || refusal.status() == PRECONDITION_FAILED
         || refusal.status() == TOO_LARGE
         || OF_MACHINE.contains(refusal.kind());
-  }
-
-  private long backoffMillis(RandomGenerator random) {
-    int round = Math.min((failures - 1) / endpoints, BACKOFF_DOUBLINGS_MAX);
-    long most = BACKOFF_MILLIS << round;
-    return most / 2 + random.nextLong(most / 2 + 1);
   }
 }

@@ -1,46 +1,49 @@
 package io.balsa.client.recipe;
 
-import io.balsa.client.link.Link;
+import io.balsa.client.core.Backup;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.client.watch.PlainStream;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
 /** The bytes of a backup. Reads a part when the reader has taken the previous one. */
-final class BackupStream extends PlainStream<Buffer> {
-  private final StandardClient client;
+public final class BackupStream extends PlainStream<Buffer> {
+  private final Channel channel;
 
-  // Used on the context only.
-  private Link.Backup backup; // Null until it is open.
+  // Used on the scheduler only.
+  private Backup backup; // Null until it is open.
   private Future<?> reading = Future.succeededFuture();
 
-  BackupStream(StandardClient client) {
-    super(client);
-    this.client = client;
+  public BackupStream(Channel channel) {
+    super(channel.context());
+    this.channel = channel;
   }
 
   /**
    * A linearizable read comes first: it finds a member that is up to date, and renews the token.
    */
   @Override
-  void start() {
+  protected void start() {
     reading =
-        client
-            .whoAmI()
-            .compose(identity -> client.link().backup())
+        channel
+            .send(LinkCalls.whoAmI())
+            .compose(identity -> channel.link().backup())
             .onComplete(
                 opened -> {
                   backup = opened;
-                  context.runOnContext(none -> read());
+                  scheduler.later(() -> read());
                 },
                 this::end);
   }
 
   private void read() {
     if (!isOver) {
-      reading = client.call(backup::next).onComplete(this::take, this::fail);
+      reading = channel.context().admit(backup::next).onComplete(this::take, this::fail);
     }
   }
 
-  private void take(Link.Backup.Part part) {
+  private void take(Backup.Part part) {
     if (part == null) {
       end(null);
     } else if (part.bytes().length() == 0) {
@@ -56,13 +59,13 @@ final class BackupStream extends PlainStream<Buffer> {
   }
 
   @Override
-  Buffer deliver(Buffer bytes) {
-    context.runOnContext(none -> read());
+  protected Buffer deliver(Buffer bytes) {
+    scheduler.later(() -> read());
     return bytes;
   }
 
   @Override
-  void stopped() {
+  protected void stopped() {
     reading.onSuccess(
         done -> {
           if (backup != null) {

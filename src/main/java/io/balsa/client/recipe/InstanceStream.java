@@ -5,6 +5,9 @@ import io.balsa.client.MirrorStream;
 import io.balsa.client.ServiceInstance;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.watch.LazyStream;
+import io.balsa.client.watch.Outage;
+import io.balsa.client.watch.Watches;
 import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
@@ -14,23 +17,23 @@ import java.util.TreeMap;
 final class InstanceStream
     extends LazyStream<
         List<ServiceInstance>, List<ServiceInstance>, ReadStream<List<ServiceInstance>>> {
-  // Used on the context only.
+  // Used on the scheduler only.
   private final TreeMap<String, ServiceInstance> instances = new TreeMap<>(); // By key.
   private final MirrorStream mirror;
   private boolean isSynced;
 
-  InstanceStream(StandardClient client, String prefix) {
-    super(client.context().contextOfCaller());
-    this.mirror = client.mirror(WatchOptions.ofPrefix(prefix));
+  InstanceStream(Watches watches, String prefix) {
+    super(watches.channel().context().schedulerOfCaller());
+    this.mirror = watches.mirror(WatchOptions.ofPrefix(prefix));
   }
 
   @Override
-  ReadStream<List<ServiceInstance>> self() {
+  protected ReadStream<List<ServiceInstance>> self() {
     return this;
   }
 
   @Override
-  List<ServiceInstance> deliver(List<ServiceInstance> list) {
+  protected List<ServiceInstance> deliver(List<ServiceInstance> list) {
     return list;
   }
 
@@ -47,7 +50,7 @@ final class InstanceStream
   }
 
   @Override
-  void start() {
+  protected void start() {
     mirror.endHandler(none -> end(null)).handler(guarded(this::changed, this::fail));
     mirror
         .synced()
@@ -77,7 +80,7 @@ final class InstanceStream
   }
 
   @Override
-  void stop() {
+  protected void stop() {
     detach();
     mirror.close();
   }

@@ -5,6 +5,15 @@ import io.balsa.client.Operation;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.Txn;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.lease.KeptLease;
+import io.balsa.client.lease.Leases;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.client.watch.DeletionWatch;
+import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -13,20 +22,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A key that exists as long as this client. It hangs on a lease of its own, and is written again on
- * another one when that is lost. Confined to the client context.
+ * A key that exists as long as this client. It is attached to a lease of its own, and is written
+ * again on another one when that is lost. Confined to the client's scheduler.
  *
  * <p>There are two kinds. The key of an {@linkplain #ofInstance instance} may be taken over by a
  * successor, and comes back when it is deleted. The key of a {@linkplain #ofRecord record} has no
  * successor, and any client may delete it for good.
  */
-final class KeptKey {
+public final class KeptKey {
   /** The most writes that wait for the one under way. */
   static final int WAITING_MAX = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(KeptKey.class);
 
-  private final StandardClient client;
+  private final Watches watches;
+  private final Channel channel;
+  private final Leases leases;
   private final String key;
   private final long ttlSeconds;
   private final Runnable unpublished; // Null for an instance.
@@ -42,8 +53,15 @@ final class KeptKey {
   private Future<Void> removed; // Null until it is requested.
 
   private KeptKey(
-      StandardClient client, String key, Buffer value, long ttlSeconds, Runnable unpublished) {
-    this.client = client;
+      Watches watches,
+      Leases leases,
+      String key,
+      Buffer value,
+      long ttlSeconds,
+      Runnable unpublished) {
+    this.watches = watches;
+    this.channel = watches.channel();
+    this.leases = leases;
     this.key = key;
     this.value = value;
     this.ttlSeconds = ttlSeconds;
@@ -54,8 +72,9 @@ final class KeptKey {
    * Only its first write replaces the key of another client. Once it is replaced itself, it stands
    * by until the key is deleted. So the key exists while any client that wants it is open.
    */
-  static KeptKey ofInstance(StandardClient client, String key, Buffer value, long ttlSeconds) {
-    return new KeptKey(client, key, value, ttlSeconds, null);
+  static KeptKey ofInstance(
+      Watches watches, Leases leases, String key, Buffer value, long ttlSeconds) {
+    return new KeptKey(watches, leases, key, value, ttlSeconds, null);
   }
 
   /**
@@ -63,18 +82,23 @@ final class KeptKey {
    *
    * @param unpublished called then
    */
-  static KeptKey ofRecord(
-      StandardClient client, String key, Buffer value, long ttlSeconds, Runnable unpublished) {
-    return new KeptKey(client, key, value, ttlSeconds, unpublished);
+  public static KeptKey ofRecord(
+      Watches watches,
+      Leases leases,
+      String key,
+      Buffer value,
+      long ttlSeconds,
+      Runnable unpublished) {
+    return new KeptKey(watches, leases, key, value, ttlSeconds, unpublished);
   }
 
   /** The value that was set last. */
-  Buffer value() {
+  public Buffer value() {
     return value;
   }
 
   /** Writes the key for the first time. If that fails, nothing is kept. */
-  Future<Void> create() {
+  public Future<Void> create() {
     return inTurn(this::write)
         .recover(failure -> remove().transform(none -> Future.failedFuture(failure)));
   }
@@ -83,7 +107,7 @@ final class KeptKey {
    * Writes another value; refused as {@code replaced} while the key is a successor's. After a
    * failure it is written later, unless yet another one is set.
    */
-  Future<Void> set(Buffer other) {
+  public Future<Void> set(Buffer other) {
     if (removed != null) {
       return Future.failedFuture(ClientErrors.deregistered(key));
     }
@@ -102,7 +126,7 @@ final class KeptKey {
   }
 
   /** Deletes the key by the end of its lease, and so never that of a successor. */
-  Future<Void> remove() {
+  public Future<Void> remove() {
     if (removed == null) {
       Promise<Void> revoked = Promise.promise();
       removed = revoked.future();
@@ -136,7 +160,7 @@ final class KeptKey {
     }
     Future<KeptLease> living =
         lease == null
-            ? client.keptLease(ttlSeconds).onSuccess(this::hold)
+            ? leases.grant(ttlSeconds, KeptLease.Use.PLAIN).onSuccess(this::hold)
             : Future.succeededFuture(lease);
     return living.compose(this::write);
   }
@@ -144,7 +168,7 @@ final class KeptKey {
   private Future<Void> write(KeptLease living) {
     boolean takesOver = writtenOn == null || unpublished != null;
     // Safe to repeat: it writes the same each time.
-    return client
+    return channel
         .context()
         .retry(() -> takesOver ? put(living) : putUnlessReplaced(living), () -> isCurrent(living))
         .onSuccess(
@@ -172,8 +196,8 @@ final class KeptKey {
 
   /** Completes with the revision of the cluster. */
   private Future<Long> put(KeptLease living) {
-    return client
-        .put(key, value, new PutOptions().setLeaseId(living.id()))
+    return channel
+        .send(LinkCalls.put(Buffer.buffer(key), value, new PutOptions().setLeaseId(living.id())))
         .onSuccess(done -> written(living))
         .map(PutResult::revision);
   }
@@ -186,8 +210,8 @@ final class KeptKey {
             .when(notOn(living.id()))
             .when(notOn(writtenOn))
             .otherwise(Operation.put(key, value, living.id()));
-    return client
-        .txn(txn)
+    return channel
+        .send(LinkCalls.txn(txn))
         .map(
             done -> {
               if (!done.succeeded()) {
@@ -214,12 +238,12 @@ final class KeptKey {
 
   /** Waits until the key, which existed at this revision, is deleted. */
   private void watch(long revision, Backoff backoff) {
-    DeletionWatch mine = new DeletionWatch(client, Buffer.buffer(key), revision + 1);
+    DeletionWatch mine = new DeletionWatch(watches, Buffer.buffer(key), revision + 1);
     deletion = mine;
     mine.deleted()
         .onComplete(
             outcome -> {
-              if (deletion != mine || client.context().isClosed()) {
+              if (deletion != mine || channel.context().isClosed()) {
                 return;
               }
               if (outcome.succeeded()) {
@@ -228,8 +252,8 @@ final class KeptKey {
               } else if (ClientErrors.isDenied(outcome.cause())) {
                 LOG.warn("no permission to read, a deletion will go unnoticed key={}", key);
               } else {
-                client
-                    .context()
+                channel
+                    .scheduler()
                     .pause(backoff)
                     .onSuccess(
                         none -> {
@@ -264,9 +288,11 @@ final class KeptKey {
     if (living == null || deletion != null) { // It is written again, or has been.
       return Future.succeededFuture();
     }
-    ClientContext context = client.context();
+    ClientContext context = channel.context();
     return context
-        .retry(() -> client.txn(new Txn().when(Condition.exists(key))), () -> isCurrent(living))
+        .retry(
+            () -> channel.send(LinkCalls.txn(new Txn().when(Condition.exists(key)))),
+            () -> isCurrent(living))
         .compose(
             found -> {
               if (!isCurrent(living)) {
@@ -311,7 +337,7 @@ final class KeptKey {
   }
 
   private void restore(Backoff backoff, boolean hasWarned) {
-    if (removed != null || client.context().isClosed()) {
+    if (removed != null || channel.context().isClosed()) {
       return;
     }
     inTurn(() -> isSettled ? Future.succeededFuture() : write())
@@ -326,13 +352,13 @@ final class KeptKey {
             })
         .onFailure(
             failure -> {
-              if (!hasWarned && removed == null && !client.context().isClosed()) {
+              if (!hasWarned && removed == null && !channel.context().isClosed()) {
                 LOG.warn(
                     "cannot write registration, retrying key={} reason=\"{}\"",
                     key,
                     failure.getMessage());
               }
-              client.context().pause(backoff).onSuccess(none -> restore(backoff, true));
+              channel.scheduler().pause(backoff).onSuccess(none -> restore(backoff, true));
             });
   }
 }

@@ -1,61 +1,50 @@
 package io.balsa.client.recipe;
 
 import io.balsa.client.Counter;
-import io.balsa.client.recipe.NumberKey.Seen;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.Deadline;
 import io.vertx.core.Future;
 
 /** A counter, whose number is the value of a key. */
-final class KeyCounter implements Counter {
-  private final StandardClient client;
-  private final NumberKey number;
-
-  KeyCounter(StandardClient client, String key) {
-    this.client = client;
-    this.number = new NumberKey(client, key, false);
-  }
-
+record KeyCounter(Numbers numbers, NumberKey number) implements Counter {
   @Override
   public Future<Long> get() {
-    return number.read().map(Seen::number);
+    return number.read(Deadline.NEVER).map(NumberKey.Seen::number);
   }
 
   @Override
   public Future<Long> add(long delta) {
-    return client.context().call(() -> client.additions(number, this::sum).add(delta));
-  }
-
-  private long sum(long number, long delta) {
-    try {
-      return Math.addExact(number, delta);
-    } catch (ArithmeticException e) {
-      throw ClientErrors.counterOverflow(this.number.key(), number, delta);
-    }
+    return numbers.add(number, delta);
   }
 
   @Override
   public Future<Boolean> compareAndSet(long expected, long value) {
-    return client
+    Deadline deadline = number.channel().writeDeadline();
+    return number
+        .channel()
         .context()
-        .call(
-            () ->
-                number
-                    .read()
-                    .compose(seen -> compareAndSet(seen, expected, value, Backoff.ofConflicts())));
+        .call(() -> compareAndSet(expected, value, deadline, Backoff.ofConflicts()));
   }
 
-  private Future<Boolean> compareAndSet(Seen seen, long expected, long value, Backoff backoff) {
-    if (seen.number() != expected) {
-      return Future.succeededFuture(false);
-    }
+  private Future<Boolean> compareAndSet(
+      long expected, long value, Deadline deadline, Backoff backoff) {
     return number
-        .set(seen, value)
+        .read(deadline)
         .compose(
-            outcome ->
-                outcome.done()
-                    ? Future.succeededFuture(true)
-                    : client
-                        .context()
-                        .pause(backoff)
-                        .compose(none -> compareAndSet(outcome.seen(), expected, value, backoff)));
+            seen ->
+                seen.number() != expected
+                    ? Future.succeededFuture(false)
+                    : number
+                        .set(seen.modRevision(), value, deadline)
+                        .compose(
+                            isSet ->
+                                isSet
+                                    ? Future.succeededFuture(true)
+                                    : number
+                                        .afterConflict(deadline, backoff)
+                                        .compose(
+                                            none ->
+                                                compareAndSet(
+                                                    expected, value, deadline, backoff))));
   }
 }

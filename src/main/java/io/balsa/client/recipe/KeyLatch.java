@@ -1,8 +1,13 @@
 package io.balsa.client.recipe;
 
 import io.balsa.client.Latch;
-import io.balsa.client.recipe.NumberKey.Outcome;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
 import io.balsa.client.recipe.NumberKey.Seen;
+import io.balsa.client.watch.DeletionWatch;
+import io.balsa.client.watch.Outage;
+import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -10,13 +15,15 @@ import io.vertx.core.buffer.Buffer;
 /** A latch that is closed while its key exists. The value of the key is the count. */
 final class KeyLatch implements Latch {
   private final ClientContext clientContext;
-  private final StandardClient client;
+  private final Numbers numbers;
+  private final Watches watches;
   private final NumberKey number;
 
-  KeyLatch(StandardClient client, String key) {
-    this.clientContext = client.context();
-    this.client = client;
-    this.number = new NumberKey(client, key, true);
+  KeyLatch(Numbers numbers, Watches watches, NumberKey number) {
+    this.clientContext = number.channel().context();
+    this.numbers = numbers;
+    this.watches = watches;
+    this.number = number;
   }
 
   @Override
@@ -25,21 +32,17 @@ final class KeyLatch implements Latch {
       return Future.failedFuture(
           ClientErrors.invalid("latch count: found " + count + ", expected 1 or more"));
     }
-    return number.set(new Seen(0, 0, 0), count).map(Outcome::done);
+    return number.set(0, count, Deadline.NEVER);
   }
 
   @Override
   public Future<Long> count() {
-    return number.read().map(Seen::number);
+    return number.read(Deadline.NEVER).map(Seen::number);
   }
 
   @Override
   public Future<Long> countDown() {
-    return clientContext.call(() -> client.additions(number, KeyLatch::left).add(-1));
-  }
-
-  private static long left(long count, long delta) {
-    return Math.max(0, count + delta);
+    return numbers.add(number, -1);
   }
 
   @Override
@@ -54,7 +57,7 @@ final class KeyLatch implements Latch {
 
   private void look(Promise<Void> open) {
     clientContext
-        .retry(number::read, () -> true)
+        .retry(() -> number.read(Deadline.NEVER), () -> true)
         .onSuccess(
             seen -> {
               if (seen.isMissing()) {
@@ -67,7 +70,7 @@ final class KeyLatch implements Latch {
   }
 
   private void watch(Seen seen, Promise<Void> open) {
-    new DeletionWatch(client, Buffer.buffer(number.key()), seen.revision() + 1, Outage.USUAL)
+    new DeletionWatch(watches, Buffer.buffer(number.key()), seen.revision() + 1, Outage.USUAL)
         .deleted()
         .onSuccess(
             deleted -> {

@@ -1,11 +1,16 @@
 package io.balsa.client.recipe;
 
-import io.balsa.bus.MachineThreads;
 import io.balsa.client.KeyValue;
+import io.balsa.client.RangeOptions;
 import io.balsa.client.Registration;
 import io.balsa.client.Service;
 import io.balsa.client.ServiceInstance;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.lease.Leases;
+import io.balsa.client.watch.ItemStream;
+import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
@@ -13,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A service whose instances are the keys with a prefix. Other values there are ignored. */
-record KeyService(StandardClient client, String prefix) implements Service {
+public record KeyService(Watches watches, Leases leases, String prefix) implements Service {
   /** An instance that this client keeps. */
   private record Kept(ClientContext clientContext, KeptKey key, ServiceInstance instance)
       implements Registration {
@@ -37,29 +42,32 @@ record KeyService(StandardClient client, String prefix) implements Service {
 
   @Override
   public Future<Registration> register(ServiceInstance instance, long ttlSeconds) {
-    return client
-        .context()
-        .call(
-            () -> {
-              String name = RecipeKeys.instance(prefix, instance.id());
-              KeptKey key =
-                  KeptKey.ofInstance(client, name, instance.toJson().toBuffer(), ttlSeconds);
-              return key.create().map(none -> new Kept(client.context(), key, instance));
-            });
+    ClientContext clientContext = watches.channel().context();
+    return clientContext.call(
+        () -> {
+          String name = RecipeKeys.instance(prefix, instance.id());
+          KeptKey key =
+              KeptKey.ofInstance(watches, leases, name, instance.toJson().toBuffer(), ttlSeconds);
+          return key.create().map(none -> new Kept(clientContext, key, instance));
+        });
   }
 
   @Override
   public Future<List<ServiceInstance>> instances() {
-    if (MachineThreads.isCurrent()) {
-      return Future.failedFuture(MachineThreads.callRefused());
-    }
-    return CallSite.mark(
-        client.scan(prefix).collect(Collectors.flatMapping(KeyService::read, Collectors.toList())));
+    RangeOptions all =
+        new RangeOptions().setPrefix(Buffer.buffer(prefix)).setLimit(RangeOptions.LIMIT_MAX);
+    return watches
+        .channel()
+        .context()
+        .admit(
+            () ->
+                new ItemStream(watches.channel(), all)
+                    .collect(Collectors.flatMapping(KeyService::read, Collectors.toList())));
   }
 
   @Override
   public ReadStream<List<ServiceInstance>> observe() {
-    return new InstanceStream(client, prefix);
+    return new InstanceStream(watches, prefix);
   }
 
   /** The instance of an item; none if it is something else. */

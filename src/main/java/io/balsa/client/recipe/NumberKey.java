@@ -5,19 +5,25 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.data.Bytes;
+import io.balsa.data.Decimals;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
+import io.vertx.core.Promise;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A key whose value is a number of 64 bits in decimal text; 0 if the key is missing.
  *
- * @param isMissingAtZero whether setting it to 0 deletes the key
+ * @param stopsAtZero whether a sum of 0 or less deletes the key
  */
-record NumberKey(StandardClient client, String key, boolean isMissingAtZero) {
-  private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,19}");
-
+record NumberKey(Channel channel, String key, boolean stopsAtZero) {
   /**
    * The number at one revision.
    *
@@ -30,59 +36,82 @@ record NumberKey(StandardClient client, String key, boolean isMissingAtZero) {
     }
   }
 
-  /**
-   * The outcome of a change.
-   *
-   * @param done false if the number had changed since it was read
-   * @param seen the number now
-   */
-  record Outcome(boolean done, Seen seen) {}
+  /** Whether this addition is allowed. */
+  boolean takes(long number, long delta) {
+    return (stopsAtZero && number <= 0) || Decimals.fits(number, delta);
+  }
+
+  /** The number after an addition that is allowed. */
+  long sum(long number, long delta) {
+    return stopsAtZero ? Math.max(0, Math.max(0, number) + delta) : number + delta;
+  }
 
   /** Reads the number, linearizable. */
-  Future<Seen> read() {
-    return client.txn(new Txn().then(Operation.get(key))).map(this::seen);
+  Future<Seen> read(Deadline deadline) {
+    return channel
+        .send(LinkCalls.txn(new Txn().then(Operation.get(key))).until(deadline))
+        .map(this::seen);
   }
 
-  /** Sets the number, if it has not changed since it was read. */
-  Future<Outcome> set(Seen seen, long number) {
-    boolean deletes = number == 0 && isMissingAtZero;
-    Operation operation =
-        deletes ? Operation.delete(key) : Operation.put(key, Buffer.buffer(Long.toString(number)));
-    return change(seen, operation)
-        .map(
-            done -> {
-              if (!done.succeeded()) {
-                return new Outcome(false, seen(done));
-              }
-              long revision = done.revision();
-              return new Outcome(true, new Seen(revision, deletes ? 0 : revision, number));
-            });
+  /** Lets the members add, and gives the number before that. */
+  Future<Long> add(long delta, Deadline deadline) {
+    return channel.send(LinkCalls.add(key, delta, stopsAtZero).until(deadline));
   }
 
-  private Future<TxnResult> change(Seen seen, Operation operation) {
-    return client.txn(
+  /** Sets the number if the key has this mod revision, and tells whether it had. */
+  Future<Boolean> set(long modRevision, long number, Deadline deadline) {
+    Txn txn =
         new Txn()
-            .when(Condition.modRevisionIs(key, seen.modRevision()))
-            .then(operation)
-            .otherwise(Operation.get(key)));
+            .when(Condition.modRevisionIs(key, modRevision))
+            .then(
+                number == 0 && stopsAtZero
+                    ? Operation.delete(key)
+                    : Operation.put(key, Long.toString(number)));
+    return channel.send(LinkCalls.txn(txn).until(deadline)).map(TxnResult::succeeded);
+  }
+
+  /** Applies a rule by compare-and-set; again after each conflict, until the deadline. */
+  Future<Void> update(LongUnaryOperator rule, Deadline deadline) {
+    return update(rule, deadline, Backoff.ofConflicts());
+  }
+
+  private Future<Void> update(LongUnaryOperator rule, Deadline deadline, Backoff backoff) {
+    return read(deadline)
+        .compose(
+            seen -> {
+              long next = rule.applyAsLong(seen.number());
+              return next == seen.number()
+                  ? Future.succeededFuture(true)
+                  : set(seen.modRevision(), next, deadline);
+            })
+        .compose(
+            isDone ->
+                isDone
+                    ? Future.succeededFuture()
+                    : afterConflict(deadline, backoff)
+                        .compose(none -> update(rule, deadline, backoff)));
+  }
+
+  /** Waits before the next attempt; fails if there is no time for one. */
+  Future<Void> afterConflict(Deadline deadline, Backoff backoff) {
+    Scheduler scheduler = channel.scheduler();
+    long millis = backoff.nextMillis(scheduler.random());
+    if (millis >= deadline.remainingMillis()) {
+      return Future.failedFuture(ClientErrors.timeout(key + ": other clients kept changing it"));
+    }
+    Promise<Void> paused = Promise.promise();
+    scheduler.after(millis, paused::complete);
+    return paused.future();
   }
 
   private Seen seen(TxnResult read) {
     List<KeyValue> items = read.results().get(0).items();
-    return items.isEmpty()
-        ? new Seen(read.revision(), 0, 0)
-        : new Seen(read.revision(), items.get(0).modRevision(), number(items.get(0)));
-  }
-
-  private long number(KeyValue item) {
-    String text = item.text();
-    if (!DECIMAL.matcher(text).matches()) {
-      throw ClientErrors.notANumber(key);
+    if (items.isEmpty()) {
+      return new Seen(read.revision(), 0, 0);
     }
-    try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException e) {
-      throw ClientErrors.notANumber(key);
-    }
+    long number =
+        Decimals.parse(Bytes.wrap(items.get(0).value().getBytes()))
+            .orElseThrow(() -> ClientErrors.notANumber(key));
+    return new Seen(read.revision(), items.get(0).modRevision(), number);
   }
 }

@@ -1,31 +1,32 @@
 package io.balsa.client.recipe;
 
+import io.balsa.client.core.ClientErrors;
 import io.balsa.data.Names;
 
 /** The keys of locks, elections, counters, latches and services, under a prefix of their own. */
-final class RecipeKeys {
+public final class RecipeKeys {
   private RecipeKeys() {}
 
   /** The prefix of the keys of all holders and waiters of a lock. */
-  static String lock(String name) {
+  public static String lock(String name) {
     return "balsa/lock/" + checked("lock", name) + "/";
   }
 
   /** The prefix of the keys of all candidates. */
-  static String election(String name) {
+  public static String election(String name) {
     return "balsa/election/" + checked("election", name) + "/";
   }
 
-  static String counter(String name) {
+  public static String counter(String name) {
     return "balsa/counter/" + checked("counter", name);
   }
 
-  static String latch(String name) {
+  public static String latch(String name) {
     return "balsa/latch/" + checked("latch", name);
   }
 
   /** The prefix of the keys of all instances. */
-  static String service(String name) {
+  public static String service(String name) {
     return "balsa/service/" + checked("service", name) + "/";
   }
 

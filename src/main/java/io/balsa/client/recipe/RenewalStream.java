@@ -1,30 +1,42 @@
 package io.balsa.client.recipe;
 
 import io.balsa.client.LeaseInfo;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.lease.KeptLease;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.LeaseStatus;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.client.watch.PlainStream;
 
 /** Keeps alive a lease that the client does not own, and so never revokes. Reports the renewals. */
-final class RenewalStream extends PlainStream<LeaseInfo> {
-  private final StandardClient client;
+public final class RenewalStream extends PlainStream<LeaseInfo> {
+  private final Link link;
   private final String leaseId;
-  private KeptLease lease; // Null before the first renewal. Used on the context only.
+  private KeptLease lease; // Null before the first renewal. Used on the scheduler only.
 
-  RenewalStream(StandardClient client, String leaseId) {
-    super(client);
-    this.client = client;
+  public RenewalStream(Channel channel, String leaseId) {
+    super(channel.context());
+    this.link = channel.link();
     this.leaseId = leaseId;
   }
 
   @Override
-  void start() {
-    long askedNanos = System.nanoTime();
-    client.link().keepAlive(leaseId).onComplete(info -> keep(info, askedNanos), this::end);
+  protected void start() {
+    long askedNanos = scheduler.nanos();
+    link.send(LinkCalls.keepAlive(leaseId)).onComplete(found -> keep(found, askedNanos), this::end);
   }
 
-  private void keep(LeaseInfo info, long askedNanos) {
+  private void keep(LeaseStatus found, long askedNanos) {
     if (!isOver) {
-      lease = KeptLease.borrowed(client.context(), client.link(), info, askedNanos, this::report);
+      ClientContext ofReader = new ClientContext(scheduler);
+      lease =
+          new KeptLease(ofReader, link, found, KeptLease.Use.BORROWED, askedNanos, Deadline.NEVER);
+      lease.onRenewal(this::report);
       lease.ended().onFailure(this::end);
-      report(info);
+      report(found.info());
     }
   }
 
@@ -36,12 +48,12 @@ final class RenewalStream extends PlainStream<LeaseInfo> {
   }
 
   @Override
-  LeaseInfo deliver(LeaseInfo renewed) {
+  protected LeaseInfo deliver(LeaseInfo renewed) {
     return renewed;
   }
 
   @Override
-  void stopped() {
+  protected void stopped() {
     if (lease != null) {
       lease.lose(ClientErrors.streamClosed());
     }

@@ -2,6 +2,12 @@ package io.balsa.client.recipe;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.MachineClient;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.lease.CommandSession;
+import io.balsa.client.lease.Session;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.LinkCalls;
 import io.balsa.data.Text;
 import io.balsa.machine.MachineType;
 import io.balsa.machine.Returns;
@@ -16,11 +22,18 @@ public final class TypedMachine<C, R> implements MachineClient<C, R> {
   private static final String COMMAND = "command";
   private static final String QUERY = "query";
 
-  private final StandardClient client;
+  private final Channel channel;
+  private final CommandSession commands;
   private final MachineType<C, R> type;
 
-  TypedMachine(StandardClient client, MachineType<C, R> type) {
-    this.client = client;
+  /**
+   * The machine of this type.
+   *
+   * @param commands unused if the channel has a session
+   */
+  public TypedMachine(Channel channel, CommandSession commands, MachineType<C, R> type) {
+    this.channel = channel;
+    this.commands = commands;
     this.type = type;
   }
 
@@ -65,14 +78,16 @@ public final class TypedMachine<C, R> implements MachineClient<C, R> {
   }
 
   private <T> Future<T> sendCommand(byte[] command, Class<T> results) {
-    return client
-        .command(once -> client.link().submit(type.name(), command, once))
+    LinkCall<Buffer> call = LinkCalls.submit(type.name(), command);
+    return (channel.writer() instanceof Session session
+            ? session.sendCommand(call)
+            : commands.sendEvenIfFull(call))
         .compose(result -> decode(result, results, ClientErrors::badResultOfCommand));
   }
 
   private <T> Future<T> sendQuery(byte[] query, Class<T> results) {
-    return client
-        .call(() -> client.link().query(type.name(), query))
+    return channel
+        .send(LinkCalls.query(type.name(), query))
         .compose(result -> decode(result, results, ClientErrors::badResultOfQuery));
   }
 

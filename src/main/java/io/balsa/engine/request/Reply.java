@@ -48,8 +48,12 @@ public sealed interface Reply {
   /** A compaction is committed and applied. */
   record Compacted(long revision, long compactRevision) implements Reply {}
 
-  /** One lease. */
-  record Lease(LeaseState lease, List<io.balsa.data.Bytes> keys) implements Reply {
+  /**
+   * One lease.
+   *
+   * @param clusterId tells the holder of a lock that the cluster was restored
+   */
+  record Lease(LeaseState lease, List<io.balsa.data.Bytes> keys, long clusterId) implements Reply {
     public Lease {
       keys = List.copyOf(keys);
     }
@@ -229,9 +233,9 @@ public sealed interface Reply {
               + reason);
     }
 
-    /** Refused by the state machine. */
+    /** Refused by the state machine. A write whose answer is forgotten may have been applied. */
     public Refused(Result.Refused refused) {
-      this(refused.refusal(), refused.detail());
+      this(refused.refusal(), refused.refusal() == Refusal.ANSWER_FORGOTTEN, refused.detail());
     }
   }
 

@@ -20,8 +20,8 @@ public record WriteKind(
   /** The kind of {@code write}. */
   public static WriteKind of(Request.Write write) {
     Class<? extends OpResult> result = OpResult.Txn.class;
-    if (write.op() instanceof Op.Put) {
-      result = OpResult.Put.class;
+    if (write.op() instanceof Op.Put put) {
+      result = put.adds() ? OpResult.Answered.class : OpResult.Put.class;
     } else if (write.op() instanceof Op.DeleteRange) {
       result = OpResult.Deleted.class;
     }

@@ -3,6 +3,7 @@ package io.balsa.mvcc.command;
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
+import io.balsa.data.Decimals;
 import io.balsa.data.MalformedException;
 import io.balsa.mvcc.command.Op.DeleteRange;
 import io.balsa.mvcc.command.Op.Put;
@@ -26,6 +27,7 @@ public final class CommandCodec {
   private static final int PUT = 2;
   private static final int DELETE_RANGE = 3;
   private static final int TXN = 4;
+  private static final int ADD = 5;
   private static final int COMPACT = 16;
   private static final int LEASE_GRANT = 17;
   private static final int LEASE_REVOKE = 18;
@@ -108,7 +110,7 @@ public final class CommandCodec {
   public static Command decode(ByteReader reader) throws MalformedException {
     int kind = reader.u8();
     return switch (kind) {
-      case RANGE, PUT, DELETE_RANGE, TXN -> new Command.Write(decodeOp(kind, reader, 0));
+      case RANGE, PUT, DELETE_RANGE, TXN, ADD -> new Command.Write(decodeOp(kind, reader, 0));
       case COMPACT -> new Command.Compact(reader.varint());
       case LEASE_GRANT -> new Command.LeaseGrant(reader.varint(), reader.varint());
       case LEASE_REVOKE -> new Command.LeaseRevoke(reader.varint());
@@ -152,7 +154,10 @@ public final class CommandCodec {
   }
 
   private static void encodeOp(Op op, ByteWriter writer) {
-    if (op instanceof Put put) {
+    if (op instanceof Put put && put.adds()) {
+      writer.u8(ADD).bool(put.mode() == Put.Mode.ADD_UNTIL_ZERO).bytes(put.key());
+      writer.fixed64(Decimals.parse(put.value()).orElseThrow());
+    } else if (op instanceof Put put) {
       encodePut(put, writer);
     } else if (op instanceof DeleteRange delete) {
       writer.u8(DELETE_RANGE).bool(delete.previous());
@@ -168,6 +173,13 @@ public final class CommandCodec {
     return switch (kind) {
       case RANGE -> decodeRange(reader);
       case PUT -> decodePut(reader);
+      case ADD -> {
+        if (depth > 0) {
+          throw new MalformedException("command: an addition inside a transaction");
+        }
+        boolean stopsAtZero = reader.bool();
+        yield Put.adding(reader.bytes(), reader.fixed64(), stopsAtZero);
+      }
       case DELETE_RANGE -> {
         boolean previous = reader.bool();
         yield new DeleteRange(decodeKeys(reader), previous);

@@ -1,6 +1,7 @@
 package io.balsa.mvcc.command;
 
 import io.balsa.data.Bytes;
+import io.balsa.data.Decimals;
 import java.util.List;
 
 /** What a client asks of keys: alone, or as a part of a transaction. */
@@ -70,6 +71,7 @@ public sealed interface Op {
    * @param previous whether the result holds the item before
    * @param ignoreValue keeps the value; the key must exist
    * @param ignoreLease keeps the lease; the key must exist
+   * @param mode other than {@link Mode#SET} only outside of transactions, from cluster version 4 on
    */
   record Put(
       Bytes key,
@@ -77,8 +79,40 @@ public sealed interface Op {
       long lease,
       boolean previous,
       boolean ignoreValue,
-      boolean ignoreLease)
+      boolean ignoreLease,
+      Mode mode)
       implements Op {
+    /** What a put does with its value. */
+    public enum Mode {
+      /** Stores it. */
+      SET,
+      /** Adds it to the key's {@link io.balsa.data.Decimals number}, and answers the one before. */
+      ADD,
+      /** As {@link #ADD}, but a sum of 0 or less deletes the key. */
+      ADD_UNTIL_ZERO
+    }
+
+    /** One that stores its value. */
+    public Put(
+        Bytes key,
+        Bytes value,
+        long lease,
+        boolean previous,
+        boolean ignoreValue,
+        boolean ignoreLease) {
+      this(key, value, lease, previous, ignoreValue, ignoreLease, Mode.SET);
+    }
+
+    /** An addition. It reads the number before, so it needs the permission to read. */
+    public static Put adding(Bytes key, long delta, boolean stopsAtZero) {
+      Mode mode = stopsAtZero ? Mode.ADD_UNTIL_ZERO : Mode.ADD;
+      return new Put(key, Decimals.format(delta), 0, true, false, false, mode);
+    }
+
+    public boolean adds() {
+      return mode != Mode.SET;
+    }
+
     /** A plain put. */
     public static Put of(Bytes key, Bytes value, long lease) {
       return new Put(key, value, lease, false, false, false);

@@ -9,6 +9,7 @@ import io.balsa.client.GetOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.link.EventBusLink;
 import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCalls;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Completable;
@@ -76,8 +77,8 @@ class ClusteredEventBusTest {
 
       Link link = new EventBusLink(there, 7_000);
       Buffer key = Buffer.buffer(new byte[] {0, (byte) 0xff, 'k'});
-      await(link.put(key, Buffer.buffer("v"), new PutOptions(), null));
-      assertThat(await(link.get(key, new GetOptions())).text()).isEqualTo("v");
+      await(link.send(LinkCalls.put(key, Buffer.buffer("v"), new PutOptions())));
+      assertThat(await(link.send(LinkCalls.get(key, new GetOptions()))).text()).isEqualTo("v");
       assertThat(published.poll(30, TimeUnit.SECONDS)).isNotNull();
 
       RawBus bus = new RawBus(there);

@@ -46,12 +46,15 @@ class HttpApiTest {
     client.send("PUT", "/v1/kv/%ff?lease=" + id, new byte[] {1});
 
     assertThat(granted.text())
-        .isEqualTo("{\"id\":\"" + id + "\",\"ttlSeconds\":10,\"remainingSeconds\":10,\"keys\":[]}");
+        .isEqualTo(
+            "{\"id\":\""
+                + id
+                + "\",\"ttlSeconds\":10,\"remainingSeconds\":10,\"clusterId\":\"4d\",\"keys\":[]}");
     assertThat(client.send("GET", "/v1/leases/" + id).text())
         .isEqualTo(
             "{\"id\":\""
                 + id
-                + "\",\"ttlSeconds\":10,\"remainingSeconds\":10,\"keys\":[\"a\"],\"keysBase64\":[\"/w==\"]}");
+                + "\",\"ttlSeconds\":10,\"remainingSeconds\":10,\"clusterId\":\"4d\",\"keys\":[\"a\"],\"keysBase64\":[\"/w==\"]}");
     assertThat(post("/v1/leases/" + id + "/keepalive", null).json().getInteger("ttlSeconds"))
         .isEqualTo(10);
     assertThat(client.send("GET", "/v1/leases").text())

@@ -208,15 +208,16 @@ class IdempotencyKeyTest {
   }
 
   @Test
-  void whatIsTooOldOrOfNoSessionIsRefused() {
+  void whatIsTooOldIsUnknownAndWhatIsOfNoSessionIsRefused() {
     client.send("PUT", "/v1/kv/a", bytes("1"), key(500));
 
     RawHttp.Answer old = client.send("PUT", "/v1/kv/a", bytes("2"), key(1));
-    assertProblem(
-        old,
-        409,
-        "write 1 of session 7000 may have been applied before: it is older than the 128 up to"
-            + " write 500, whose answers are remembered");
+    assertThat(old.status()).isEqualTo(409);
+    assertThat(old.json().getString("outcome")).isEqualTo("unknown");
+    assertThat(old.json().getString("detail"))
+        .isEqualTo(
+            "write 1 of session 7000 may have been applied before: it is older than the 128 up to"
+                + " write 500, whose answers are remembered");
     assertThat(old.json().getString("type")).isEqualTo("urn:balsa:problem:answer-forgotten");
     client.send("DELETE", "/v1/leases/7000");
     assertProblem(

@@ -66,6 +66,7 @@ class BatchesTest {
     volatile boolean isLeader;
 
     Stub() {
+      server.takesBatches = true;
       servers.add(server);
     }
 
@@ -102,12 +103,14 @@ class BatchesTest {
   }
 
   @Test
-  void aLoneCallGoesAsARequestOfItsOwn() {
+  void aLoneCallIsABatchOfOne() {
     Stub stub = new Stub();
-    HttpLink link = stub.batchingLink(7_000);
+    stub.onBatch = body(FIRST);
+    HttpLink link = link(options(List.of(stub.server.url())));
 
-    assertThat(await(put(link, "k", null))).isEqualTo(ALONE);
-    assertThat(stub.batches).isEmpty();
+    until(() -> await(put(link, "k", null)).equals(CARRIED));
+
+    assertThat(stub.batches).singleElement().asString().hasLineCount(1);
   }
 
   @Test
@@ -257,17 +260,21 @@ class BatchesTest {
     Stub follower = new Stub();
     Stub leader = new Stub();
     leader.isLeader = true;
+    follower.onBatch = body(FIRST);
+    leader.onBatch = body(FIRST);
     HttpLink link = link(options(List.of(follower.server.url(), leader.server.url())));
 
-    until(() -> await(put(link, "k", null)).equals(ALONE) && leader.singles.get() > 0);
-    leader.onSingle = TestServer.problem(503, "stopping", "refused");
+    until(() -> await(put(link, "k", null)).equals(CARRIED) && !leader.batches.isEmpty());
+    leader.onBatch = TestServer.problem(503, "stopping", "refused");
     await(put(link, "k", null));
     leader.singles.set(0);
+    leader.batches.clear();
     for (int i = 0; i < 5; i++) {
       await(put(link, "k", null));
     }
 
     assertThat(leader.singles).hasValue(0);
+    assertThat(leader.batches).isEmpty();
   }
 
   @Test
@@ -291,9 +298,11 @@ class BatchesTest {
     IntFunction<Buffer> value = i -> Buffer.buffer(new byte[i == 9 ? 50_000 : i]).appendInt(-i);
 
     List<Future<PutResult>> puts =
-        inOneTurn(200, i -> link.put(key.apply(i), value.apply(i), new PutOptions(), null));
+        inOneTurn(
+            200, i -> link.send(LinkCalls.put(key.apply(i), value.apply(i), new PutOptions())));
     await(Future.join(puts).otherwiseEmpty());
-    List<Future<KeyValue>> gets = inOneTurn(201, i -> link.get(key.apply(i), new GetOptions()));
+    List<Future<KeyValue>> gets =
+        inOneTurn(201, i -> link.send(LinkCalls.get(key.apply(i), new GetOptions())));
 
     assertThat(failure(puts.get(7))).isInstanceOf(RefusedException.class);
     assertThat(failure(gets.get(7)).kind()).isEqualTo("permission-denied");
@@ -341,7 +350,8 @@ class BatchesTest {
   }
 
   private static Future<PutResult> put(HttpLink link, String key, OnceKey once) {
-    return link.put(Buffer.buffer(key), Buffer.buffer("v"), new PutOptions(), once);
+    return link.send(
+        LinkCalls.put(Buffer.buffer(key), Buffer.buffer("v"), new PutOptions()).once(once));
   }
 
   private static List<Future<PutResult>> twoPuts(HttpLink link, boolean secondHasKey) {

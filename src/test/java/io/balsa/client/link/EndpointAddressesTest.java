@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Endpoint;
 import io.vertx.core.Future;
+import io.vertx.core.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,16 @@ class EndpointAddressesTest {
     found = List.of("10.0.0.2");
     addresses.forget(MEMBER);
     assertThat(find()).isEqualTo("10.0.0.2");
+  }
+
+  @Test
+  void leavesAnAddressThatIsSilentIfTheHostHasAnother() {
+    found = List.of("10.0.0.1", "10.0.0.2", "10.0.0.3");
+    for (int i = 0; i < 6; i++) {
+      String silent = find();
+      addresses.avoid(SocketAddress.inetSocketAddress(MEMBER.port(), silent));
+      assertThat(find()).isNotEqualTo(silent);
+    }
   }
 
   @Test

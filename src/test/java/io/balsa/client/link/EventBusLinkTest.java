@@ -81,7 +81,7 @@ class EventBusLinkTest {
   }
 
   private static Future<PutResult> put(Link link, String key) {
-    return link.put(Buffer.buffer(key), VALUE, new PutOptions(), null);
+    return link.send(LinkCalls.put(Buffer.buffer(key), VALUE, new PutOptions()));
   }
 
   // ---- A real member
@@ -125,7 +125,7 @@ class EventBusLinkTest {
   @Test
   void whereNobodyListensNothingHappens() throws Exception {
     BalsaException refused =
-        failure(new EventBusLink(vertx, 400).put(KEY, VALUE, new PutOptions(), null));
+        failure(new EventBusLink(vertx, 400).send(LinkCalls.put(KEY, VALUE, new PutOptions())));
     assertThat(refused).isInstanceOf(RefusedException.class);
     assertThat(refused.kind()).isEqualTo("no-member");
   }
@@ -134,10 +134,11 @@ class EventBusLinkTest {
   void aWriteThatIsNotAnsweredIsSentOnceAndItsOutcomeIsUnknown() throws Exception {
     serve((number, message) -> {});
     Link impatient = new EventBusLink(vertx, 600);
-    assertThat(failure(impatient.put(KEY, VALUE, new PutOptions(), null)))
+    assertThat(failure(impatient.send(LinkCalls.put(KEY, VALUE, new PutOptions()))))
         .isInstanceOf(OutcomeUnknownException.class);
     assertThat(received).hasSize(1);
-    assertThat(failure(impatient.get(KEY, new GetOptions()))).isInstanceOf(RefusedException.class);
+    assertThat(failure(impatient.send(LinkCalls.get(KEY, new GetOptions()))))
+        .isInstanceOf(RefusedException.class);
   }
 
   @Test
@@ -151,7 +152,10 @@ class EventBusLinkTest {
           }
         });
     Link patient = new EventBusLink(vertx, 3_000);
-    assertThat(await(patient.put(KEY, VALUE, new PutOptions(), new OnceKey("7f", 4))))
+    assertThat(
+            await(
+                patient.send(
+                    LinkCalls.put(KEY, VALUE, new PutOptions()).once(new OnceKey("7f", 4)))))
         .isEqualTo(new PutResult(3, 1));
     assertThat(received)
         .hasSize(3)
@@ -174,7 +178,8 @@ class EventBusLinkTest {
                 number == 0 ? 503 : 404,
                 number == 0 ? "stopping" : "lease-not-found",
                 number == 0 ? "unknown" : "refused"));
-    BalsaException unknown = failure(link.put(KEY, VALUE, new PutOptions(), new OnceKey("7f", 4)));
+    BalsaException unknown =
+        failure(link.send(LinkCalls.put(KEY, VALUE, new PutOptions()).once(new OnceKey("7f", 4))));
     assertThat(unknown).isInstanceOf(OutcomeUnknownException.class);
     assertThat(unknown.kind()).isEqualTo("lease-not-found");
   }
@@ -208,7 +213,8 @@ class EventBusLinkTest {
     received.poll(30, TimeUnit.SECONDS);
     await(link.close());
     assertThat(failure(write)).isInstanceOf(OutcomeUnknownException.class);
-    assertThat(failure(link.get(KEY, new GetOptions()))).isInstanceOf(RefusedException.class);
+    assertThat(failure(link.send(LinkCalls.get(KEY, new GetOptions()))))
+        .isInstanceOf(RefusedException.class);
   }
 
   // ---- Watches

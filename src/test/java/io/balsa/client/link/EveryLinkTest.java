@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,30 +102,57 @@ class EveryLinkTest {
   }
 
   private static Future<PutResult> put(Link link, OnceKey once) {
-    return link.put(KEY, VALUE, new PutOptions(), once);
+    return link.send(LinkCalls.put(KEY, VALUE, new PutOptions()).once(once));
+  }
+
+  /** Over HTTP, a long value travels alone and a short one in a batch. */
+  @ParameterizedTest
+  @EnumSource
+  void twoConditionsMeanTheSameForAValueOfAnyLength(Way way) {
+    Link link = LINKS.get(way);
+    for (Buffer value : List.of(VALUE, Buffer.buffer(new byte[50_000]))) {
+      BiFunction<Boolean, Long, Future<PutResult>> put =
+          (exists, revision) ->
+              link.send(
+                  LinkCalls.put(
+                      KEY, value, new PutOptions().setIfExists(exists).setIfModRevision(revision)));
+      await(link.send(LinkCalls.delete(KEY, new DeleteOptions())));
+      assertThat(TestServer.failure(put.apply(true, 0L)).kind()).isEqualTo("precondition-failed");
+      long revision = await(put.apply(false, 0L)).revision();
+      assertThat(TestServer.failure(put.apply(false, revision)).kind())
+          .isEqualTo("precondition-failed");
+      assertThat(TestServer.failure(put.apply(true, -1L)).kind()).isEqualTo("invalid");
+      assertThat(await(put.apply(true, revision)).version()).isEqualTo(2);
+    }
   }
 
   @ParameterizedTest
   @EnumSource
   void doesAllThatAMemberCan(Way way) throws Exception {
     Link link = LINKS.get(way);
-    await(link.delete(KEY, new DeleteOptions(), null));
-    assertThat(await(link.get(KEY, new GetOptions()))).isNull();
-    PutResult put = await(link.put(KEY, VALUE, new PutOptions().setIfExists(false), null));
-    KeyValue found = await(link.get(KEY, new GetOptions()));
+    await(link.send(LinkCalls.delete(KEY, new DeleteOptions())));
+    assertThat(await(link.send(LinkCalls.get(KEY, new GetOptions())))).isNull();
+    PutResult put =
+        await(link.send(LinkCalls.put(KEY, VALUE, new PutOptions().setIfExists(false))));
+    KeyValue found = await(link.send(LinkCalls.get(KEY, new GetOptions())));
     assertThat(found).isEqualTo(new KeyValue(KEY, VALUE, put.revision(), put.revision(), 1, null));
     PutOptions ifSeen = new PutOptions().setIfModRevision(put.revision());
-    PutResult second = await(link.put(KEY, VALUE, ifSeen, null));
+    PutResult second = await(link.send(LinkCalls.put(KEY, VALUE, ifSeen)));
     assertThat(second.version()).isEqualTo(2);
-    assertThat(await(link.get(KEY, new GetOptions().setRevision(put.revision()))).version())
+    assertThat(
+            await(link.send(LinkCalls.get(KEY, new GetOptions().setRevision(put.revision()))))
+                .version())
         .isEqualTo(1);
 
-    LeaseInfo lease = await(link.grantLease(60));
-    await(link.put(KEY, VALUE, new PutOptions().setLeaseId(lease.id()), null));
-    assertThat(await(link.get(KEY, new GetOptions())).leaseId()).isEqualTo(lease.id());
-    assertThat(await(link.keepAlive(lease.id())).ttlSeconds()).isEqualTo(60);
-    await(link.revokeLease(lease.id()));
-    assertThat(await(link.get(KEY, new GetOptions()))).isNull();
+    LeaseInfo lease = await(link.send(LinkCalls.grantLease(60)).map(LeaseStatus::info));
+    await(link.send(LinkCalls.put(KEY, VALUE, new PutOptions().setLeaseId(lease.id()))));
+    assertThat(await(link.send(LinkCalls.get(KEY, new GetOptions()))).leaseId())
+        .isEqualTo(lease.id());
+    assertThat(
+            await(link.send(LinkCalls.keepAlive(lease.id())).map(LeaseStatus::info)).ttlSeconds())
+        .isEqualTo(60);
+    await(link.send(LinkCalls.revokeLease(lease.id())));
+    assertThat(await(link.send(LinkCalls.get(KEY, new GetOptions())))).isNull();
 
     Txn txn =
         new Txn()
@@ -132,8 +160,8 @@ class EveryLinkTest {
             .then(Operation.put("a", VALUE))
             .then(Operation.getPrefix("a", 10))
             .otherwise(Operation.delete("a"));
-    assertThat(await(link.txn(txn, null)).results().get(1).items()).hasSize(1);
-    TxnResult other = await(link.txn(txn, null));
+    assertThat(await(link.send(LinkCalls.txn(txn))).results().get(1).items()).hasSize(1);
+    TxnResult other = await(link.send(LinkCalls.txn(txn)));
     assertThat(other.succeeded()).isFalse();
     assertThat(other.results().get(0).deleted()).isEqualTo(1);
   }
@@ -147,22 +175,24 @@ class EveryLinkTest {
     for (int i = 0; i < 256; i++) {
       Buffer key = Buffer.buffer("b").appendByte((byte) i);
       keys.add(key);
-      written.add(link.put(key, key, new PutOptions(), null));
+      written.add(link.send(LinkCalls.put(key, key, new PutOptions())));
     }
     await(Future.all(written));
     RangeOptions all = new RangeOptions().setPrefix(Buffer.buffer("b")).setLimit(200);
-    RangeResult page = await(link.range(all));
-    RangeResult rest = await(link.range(all.setAfter(page.next())));
+    RangeResult page = await(link.send(LinkCalls.range(all)));
+    RangeResult rest = await(link.send(LinkCalls.range(all.setAfter(page.next()))));
 
     List<KeyValue> items = new ArrayList<>(page.items());
     items.addAll(rest.items());
     assertThat(items).extracting(KeyValue::key).isEqualTo(keys);
     assertThat(items).extracting(KeyValue::value).isEqualTo(keys);
-    KeyValue last = await(link.get(keys.get(255), new GetOptions()));
+    KeyValue last = await(link.send(LinkCalls.get(keys.get(255), new GetOptions())));
     assertThat(last.key()).isEqualTo(keys.get(255));
     assertThat(last.value()).isEqualTo(keys.get(255));
-    assertThat(await(link.delete(keys.get(200), new DeleteOptions(), null)).deleted()).isEqualTo(1);
-    assertThat(await(link.deletePrefix(Buffer.buffer("b"), null)).deleted()).isEqualTo(255);
+    assertThat(await(link.send(LinkCalls.delete(keys.get(200), new DeleteOptions()))).deleted())
+        .isEqualTo(1);
+    assertThat(await(link.send(LinkCalls.deletePrefix(Buffer.buffer("b")))).deleted())
+        .isEqualTo(255);
   }
 
   @ParameterizedTest
@@ -174,24 +204,26 @@ class EveryLinkTest {
         new Txn()
             .then(Operation.nested(new Txn().then(Operation.put("k", VALUE))))
             .then(Operation.nested(new Txn().then(Operation.delete("k"))));
-    assertRefused(link.txn(twice, null), 400, "duplicate-key");
-    assertRefused(link.txn(new Txn(), null), 400, "invalid");
-    assertRefused(link.get(Buffer.buffer(), new GetOptions()), 400, "invalid");
-    assertRefused(link.deletePrefix(Buffer.buffer(), null), 400, "invalid");
-    assertRefused(link.keepAlive("XYZ"), 400, "invalid");
-    assertRefused(link.keepAlive("7fff"), 404, "lease-not-found");
-    assertRefused(link.grantLease(0), 400, "invalid");
-    assertRefused(link.range(new RangeOptions().setLimit(1_001)), 400, "invalid");
+    assertRefused(link.send(LinkCalls.txn(twice)), 400, "duplicate-key");
+    assertRefused(link.send(LinkCalls.txn(new Txn())), 400, "invalid");
+    assertRefused(link.send(LinkCalls.get(Buffer.buffer(), new GetOptions())), 400, "invalid");
+    assertRefused(link.send(LinkCalls.deletePrefix(Buffer.buffer())), 400, "invalid");
+    assertRefused(link.send(LinkCalls.keepAlive("XYZ")).map(LeaseStatus::info), 400, "invalid");
     assertRefused(
-        link.put(KEY, VALUE, new PutOptions().setIfExists(false), null),
+        link.send(LinkCalls.keepAlive("7fff")).map(LeaseStatus::info), 404, "lease-not-found");
+    assertRefused(link.send(LinkCalls.grantLease(0)).map(LeaseStatus::info), 400, "invalid");
+    assertRefused(link.send(LinkCalls.range(new RangeOptions().setLimit(1_001))), 400, "invalid");
+    assertRefused(
+        link.send(LinkCalls.put(KEY, VALUE, new PutOptions().setIfExists(false))),
         412,
         "precondition-failed");
     assertRefused(
-        link.put(KEY, VALUE, new PutOptions().setIfModRevision(0L), null),
+        link.send(LinkCalls.put(KEY, VALUE, new PutOptions().setIfModRevision(0L))),
         412,
         "precondition-failed");
     assertRefused(
-        link.put(KEY, Buffer.buffer(new byte[REQUEST_BYTES_MAX + 1]), new PutOptions(), null),
+        link.send(
+            LinkCalls.put(KEY, Buffer.buffer(new byte[REQUEST_BYTES_MAX + 1]), new PutOptions())),
         413,
         "too-large");
     assertThat(await(put(link, null)).revision()).isEqualTo(before.revision() + 1);
@@ -217,7 +249,12 @@ class EveryLinkTest {
         assertThat(await(put).version()).as("%s", way).isPositive();
       } else {
         BalsaException refused = failure(put);
-        assertThat(refused).as("%s", way).isInstanceOf(RefusedException.class);
+        // Members before 0.4.0 say that a forgotten answer is a refusal.
+        boolean mayBeApplied =
+            refusal == Refusal.ANSWER_FORGOTTEN || refusal == Refusal.ANSWER_LOST;
+        assertThat(refused)
+            .as("%s", way)
+            .isInstanceOf(mayBeApplied ? OutcomeUnknownException.class : RefusedException.class);
         assertThat(refused.status()).isEqualTo(codes.http());
         assertThat(refused.kind()).isEqualTo(codes.kind());
         assertThat(refused).hasMessage("found this, expected that");
@@ -231,7 +268,7 @@ class EveryLinkTest {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "IN_PROCESS")
   void aTransactionThatOnlyReadsIsRepeatedAsARead(Way way) throws Exception {
     answers.add(new Reply.Refused(Refusal.STOPPING, true, "stopping"));
-    TxnResult read = await(LINKS.get(way).txn(new Txn().then(Operation.get("k")), null));
+    TxnResult read = await(LINKS.get(way).send(LinkCalls.txn(new Txn().then(Operation.get("k")))));
     assertThat(read.succeeded()).isTrue();
   }
 
@@ -264,7 +301,7 @@ class EveryLinkTest {
           .extracting(BalsaException::kind)
           .isEqualTo(codes.kind());
     }
-    String session = await(link.grantLease(60)).id();
+    String session = await(link.send(LinkCalls.grantLease(60)).map(LeaseStatus::info)).id();
     answers.add(new Reply.Refused(Refusal.TIMEOUT, true, "timed out"));
     answers.add(new Reply.Refused(Refusal.SPACE_EXCEEDED, false, "full"));
     assertThat(await(put(link, new OnceKey(session, 1))).version()).isPositive();

@@ -215,7 +215,8 @@ class HttpLinkFaultsTest {
         request -> request.response().end("{\"revision\":5,\"succeeded\":true,\"results\":[]}");
     TestServer server = server(TestServer.CLOSES, done);
 
-    assertThat(await(link(server.url()).txn(new Txn(), ONCE)).revision()).isEqualTo(5);
+    assertThat(await(link(server.url()).send(LinkCalls.txn(new Txn()).once(ONCE))).revision())
+        .isEqualTo(5);
     assertThat(server.requests.get(0).getHeader("idempotency-key")).isNull();
   }
 
@@ -250,7 +251,7 @@ class HttpLinkFaultsTest {
     assertThat(failure(waiting)).isInstanceOf(RefusedException.class);
     BalsaException late = failure(put(link, null));
     assertThat(late).isInstanceOf(RefusedException.class).hasMessage("the client is closed");
-    assertThat(late.kind()).isEqualTo("closed");
+    assertThat(late.kind()).isEqualTo("client-closed");
   }
 
   @Test
@@ -268,11 +269,11 @@ class HttpLinkFaultsTest {
   }
 
   private static Future<PutResult> put(HttpLink link, OnceKey once) {
-    return link.put(KEY, Buffer.buffer("v"), new PutOptions(), once);
+    return link.send(LinkCalls.put(KEY, Buffer.buffer("v"), new PutOptions()).once(once));
   }
 
   private static Future<KeyValue> get(HttpLink link) {
-    return link.get(KEY, new GetOptions());
+    return link.send(LinkCalls.get(KEY, new GetOptions()));
   }
 
   private static BalsaClientOptions options(long timeoutMillis, String... endpoints) {

@@ -98,26 +98,28 @@ class HttpLinkTest {
     List<Future<PutResult>> puts = new ArrayList<>();
     for (Buffer key : keys) {
       Buffer value = Buffer.buffer(all).appendBuffer(key);
-      puts.add(link.put(key, value, new PutOptions(), null));
+      puts.add(link.send(LinkCalls.put(key, value, new PutOptions())));
     }
     puts.forEach(Await::await);
 
     for (int i = 0; i < keys.size(); i++) {
       Buffer key = keys.get(i);
-      KeyValue item = await(link.get(key, new GetOptions()));
+      KeyValue item = await(link.send(LinkCalls.get(key, new GetOptions())));
       assertThat(item.value()).isEqualTo(Buffer.buffer(all).appendBuffer(key));
       assertThat(item.modRevision()).isEqualTo(await(puts.get(i)).revision());
-      RangeResult range = await(link.range(new RangeOptions().setPrefix(key).setLimit(1)));
+      RangeResult range =
+          await(link.send(LinkCalls.range(new RangeOptions().setPrefix(key).setLimit(1))));
       assertThat(range.items().get(0).key()).isEqualTo(key);
     }
     for (Buffer key : keys) {
-      assertThat(await(link.delete(key, new DeleteOptions(), null)).deleted()).isEqualTo(1);
+      assertThat(await(link.send(LinkCalls.delete(key, new DeleteOptions()))).deleted())
+          .isEqualTo(1);
     }
   }
 
   @Test
   void takesAnEmptyValue() {
-    await(link.put(Buffer.buffer("empty"), Buffer.buffer(), new PutOptions(), null));
+    await(link.send(LinkCalls.put(Buffer.buffer("empty"), Buffer.buffer(), new PutOptions())));
 
     assertThat(get("empty", new GetOptions()).value()).isEqualTo(Buffer.buffer());
   }
@@ -126,15 +128,18 @@ class HttpLinkTest {
   void takesTheLongestKeyAndValue() {
     Buffer key = Buffer.buffer("\0".repeat(4_096));
     Buffer value = Buffer.buffer(new byte[1_572_864]);
-    await(link.put(key, value, new PutOptions(), null));
+    await(link.send(LinkCalls.put(key, value, new PutOptions())));
 
-    assertThat(await(link.get(key, new GetOptions())).value()).isEqualTo(value);
+    assertThat(await(link.send(LinkCalls.get(key, new GetOptions()))).value()).isEqualTo(value);
     assertRefused(
-        link.put(key, Buffer.buffer(new byte[1_572_865]), new PutOptions(), null),
+        link.send(LinkCalls.put(key, Buffer.buffer(new byte[1_572_865]), new PutOptions())),
         413,
         "too-large");
-    assertRefused(link.get(Buffer.buffer("a".repeat(4_097)), new GetOptions()), 400, "invalid");
-    assertRefused(link.get(Buffer.buffer(), new GetOptions()), 400, "invalid");
+    assertRefused(
+        link.send(LinkCalls.get(Buffer.buffer("a".repeat(4_097)), new GetOptions())),
+        400,
+        "invalid");
+    assertRefused(link.send(LinkCalls.get(Buffer.buffer(), new GetOptions())), 400, "invalid");
   }
 
   @Test
@@ -163,10 +168,11 @@ class HttpLinkTest {
       put("page/" + i, "v" + i, new PutOptions());
     }
     RangeOptions options = new RangeOptions().setPrefix(Buffer.buffer("page/")).setLimit(2);
-    RangeResult first = await(link.range(options));
+    RangeResult first = await(link.send(LinkCalls.range(options)));
     put("page/9", "late", new PutOptions());
-    RangeResult second = await(link.range(options.setAfter(first.next()).setKeysOnly(true)));
-    RangeResult third = await(link.range(options.setAfter(second.next())));
+    RangeResult second =
+        await(link.send(LinkCalls.range(options.setAfter(first.next()).setKeysOnly(true))));
+    RangeResult third = await(link.send(LinkCalls.range(options.setAfter(second.next()))));
 
     assertThat(first.count()).isEqualTo(5);
     assertThat(first.items()).extracting(KeyValue::text).containsExactly("v0", "v1");
@@ -177,11 +183,12 @@ class HttpLinkTest {
     assertThat(third.revision()).isEqualTo(first.revision());
     assertThat(
             await(
-                    link.range(
-                        new RangeOptions()
-                            .setPrefix(Buffer.buffer("page/"))
-                            .setRevision(first.revision())
-                            .setConsistency(Consistency.SERIALIZABLE)))
+                    link.send(
+                        LinkCalls.range(
+                            new RangeOptions()
+                                .setPrefix(Buffer.buffer("page/"))
+                                .setRevision(first.revision())
+                                .setConsistency(Consistency.SERIALIZABLE))))
                 .items())
         .hasSize(5);
   }
@@ -191,8 +198,9 @@ class HttpLinkTest {
     put("gone/1", "v", new PutOptions());
     put("gone/2", "v", new PutOptions());
 
-    assertThat(await(link.deletePrefix(Buffer.buffer("gone/"), null)).deleted()).isEqualTo(2);
-    assertRefused(link.deletePrefix(Buffer.buffer(), null), 400, "invalid");
+    assertThat(await(link.send(LinkCalls.deletePrefix(Buffer.buffer("gone/")))).deleted())
+        .isEqualTo(2);
+    assertRefused(link.send(LinkCalls.deletePrefix(Buffer.buffer())), 400, "invalid");
   }
 
   @Test
@@ -206,8 +214,8 @@ class HttpLinkTest {
             .then(Operation.getPrefix("txn/", 10))
             .then(Operation.nested(new Txn().then(Operation.delete("txn/a"))))
             .otherwise(Operation.get("txn/a"));
-    TxnResult done = await(link.txn(txn, null));
-    TxnResult otherwise = await(link.txn(txn, null));
+    TxnResult done = await(link.send(LinkCalls.txn(txn)));
+    TxnResult otherwise = await(link.send(LinkCalls.txn(txn)));
 
     assertThat(done.succeeded()).isTrue();
     assertThat(done.results().get(0).revision()).isEqualTo(done.revision());
@@ -218,36 +226,40 @@ class HttpLinkTest {
     assertThat(otherwise.succeeded()).isFalse();
     assertThat(otherwise.revision()).isEqualTo(done.revision());
     assertThat(otherwise.results().get(0).count()).isZero();
-    assertRefused(link.txn(new Txn(), null), 400, "invalid");
+    assertRefused(link.send(LinkCalls.txn(new Txn())), 400, "invalid");
   }
 
   @Test
   void grantsRenewsAndRevokesALease() {
-    LeaseInfo lease = await(link.grantLease(60));
+    LeaseInfo lease = await(link.send(LinkCalls.grantLease(60)).map(LeaseStatus::info));
     put("leased", "v", new PutOptions().setLeaseId(lease.id()));
 
     assertThat(lease.id()).matches("[1-9a-f][0-9a-f]*");
     assertThat(lease.ttlSeconds()).isEqualTo(60);
     assertThat(get("leased", new GetOptions()).leaseId()).isEqualTo(lease.id());
-    assertThat(await(link.keepAlive(lease.id())).ttlSeconds()).isEqualTo(60);
-    await(link.revokeLease(lease.id()));
+    assertThat(
+            await(link.send(LinkCalls.keepAlive(lease.id())).map(LeaseStatus::info)).ttlSeconds())
+        .isEqualTo(60);
+    await(link.send(LinkCalls.revokeLease(lease.id())));
     assertThat(get("leased", new GetOptions())).isNull();
-    assertRefused(link.keepAlive(lease.id()), 404, "lease-not-found");
-    assertRefused(link.revokeLease(lease.id()), 404, "lease-not-found");
+    assertRefused(
+        link.send(LinkCalls.keepAlive(lease.id())).map(LeaseStatus::info), 404, "lease-not-found");
+    assertRefused(link.send(LinkCalls.revokeLease(lease.id())), 404, "lease-not-found");
     assertRefused(putting("leased", new PutOptions().setLeaseId("1234")), 404, "lease-not-found");
-    assertRefused(link.keepAlive("no/id?"), 400, "invalid");
-    assertRefused(link.grantLease(0), 400, "invalid");
+    assertRefused(link.send(LinkCalls.keepAlive("no/id?")).map(LeaseStatus::info), 400, "invalid");
+    assertRefused(link.send(LinkCalls.grantLease(0)).map(LeaseStatus::info), 400, "invalid");
   }
 
   @Test
   void tellsWhatIsRefusedAndWhy() {
-    assertThatRefused(link.get(Buffer.buffer("a"), new GetOptions().setRevision(1L << 50)))
+    assertThatRefused(
+            link.send(LinkCalls.get(Buffer.buffer("a"), new GetOptions().setRevision(1L << 50))))
         .hasMessageContaining("revision");
     assertRefused(
-        link.get(Buffer.buffer("a"), new GetOptions().setRevision(1L << 50)),
+        link.send(LinkCalls.get(Buffer.buffer("a"), new GetOptions().setRevision(1L << 50))),
         400,
         "future-revision");
-    assertRefused(link.range(new RangeOptions().setLimit(1_001)), 400, "invalid");
+    assertRefused(link.send(LinkCalls.range(new RangeOptions().setLimit(1_001))), 400, "invalid");
   }
 
   @Test
@@ -256,7 +268,7 @@ class HttpLinkTest {
     Promise<Context> answered = Promise.promise();
     caller.runOnContext(
         none ->
-            link.get(Buffer.buffer("where"), new GetOptions())
+            link.send(LinkCalls.get(Buffer.buffer("where"), new GetOptions()))
                 .onComplete(done -> answered.complete(Vertx.currentContext())));
 
     assertThat(await(answered.future())).isSameAs(caller);
@@ -268,12 +280,12 @@ class HttpLinkTest {
     HttpLink narrow = new HttpLink(vertx, options(), few);
     List<Future<PutResult>> puts = new ArrayList<>();
     for (int i = 0; i < 13; i++) {
-      puts.add(narrow.put(Buffer.buffer("many"), VALUE, new PutOptions(), null));
+      puts.add(narrow.send(LinkCalls.put(Buffer.buffer("many"), VALUE, new PutOptions())));
     }
 
     assertRefused(puts.get(12), 429, "too-many-requests");
     puts.subList(0, 12).forEach(Await::await);
-    await(narrow.put(Buffer.buffer("many"), VALUE, new PutOptions(), null));
+    await(narrow.send(LinkCalls.put(Buffer.buffer("many"), VALUE, new PutOptions())));
     await(narrow.close());
   }
 
@@ -284,23 +296,24 @@ class HttpLinkTest {
   }
 
   private static Future<PutResult> putting(String key, PutOptions options) {
-    return link.put(Buffer.buffer(key), VALUE, options, null);
+    return link.send(LinkCalls.put(Buffer.buffer(key), VALUE, options));
   }
 
   private static Future<DeleteResult> deleting(String key, long revision) {
-    return link.delete(Buffer.buffer(key), new DeleteOptions().setIfModRevision(revision), null);
+    return link.send(
+        LinkCalls.delete(Buffer.buffer(key), new DeleteOptions().setIfModRevision(revision)));
   }
 
   private static PutResult put(String key, String value, PutOptions options) {
-    return await(link.put(Buffer.buffer(key), Buffer.buffer(value), options, null));
+    return await(link.send(LinkCalls.put(Buffer.buffer(key), Buffer.buffer(value), options)));
   }
 
   private static KeyValue get(String key, GetOptions options) {
-    return await(link.get(Buffer.buffer(key), options));
+    return await(link.send(LinkCalls.get(Buffer.buffer(key), options)));
   }
 
   private static DeleteResult delete(String key, DeleteOptions options) {
-    return await(link.delete(Buffer.buffer(key), options, null));
+    return await(link.send(LinkCalls.delete(Buffer.buffer(key), options)));
   }
 
   private static void assertRefused(Future<?> future, int status, String kind) {

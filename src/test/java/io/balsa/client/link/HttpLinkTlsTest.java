@@ -104,7 +104,7 @@ class HttpLinkTlsTest {
   }
 
   private static Future<PutResult> put(HttpLink link) {
-    return link.put(Buffer.buffer("k"), Buffer.buffer("v"), new PutOptions(), null);
+    return link.send(LinkCalls.put(Buffer.buffer("k"), Buffer.buffer("v"), new PutOptions()));
   }
 
   private static HttpLink link(String trusted, String own, long timeoutMillis) {

@@ -103,8 +103,8 @@ class HttpWatchTest {
         new Txn()
             .then(Operation.put("a", Buffer.buffer("2")))
             .then(Operation.put("b", Buffer.buffer("3")));
-    long revision = await(link.txn(txn, null)).revision();
-    await(link.delete(Buffer.buffer("a"), new DeleteOptions(), null));
+    long revision = await(link.send(LinkCalls.txn(txn))).revision();
+    await(link.send(LinkCalls.delete(Buffer.buffer("a"), new DeleteOptions())));
 
     until(() -> sink.events.size() == 2 && every.events.size() == 2);
     Change put = sink.events.get(0).changes().get(0);
@@ -158,7 +158,8 @@ class HttpWatchTest {
 
     until(() -> resumed.events.size() == 1);
     assertThat(resumed.revisions()).containsExactly(3L);
-    assertThat(await(link.get(Buffer.buffer("a"), new GetOptions())).modRevision()).isEqualTo(2);
+    assertThat(await(link.send(LinkCalls.get(Buffer.buffer("a"), new GetOptions()))).modRevision())
+        .isEqualTo(2);
   }
 
   // ---- Of servers that misbehave
@@ -500,11 +501,11 @@ class HttpWatchTest {
 
   /** So that what was under way has arrived. */
   private void roundTrip(TestServer server) {
-    failure(link(server.url()).deletePrefix(Buffer.buffer("k"), null));
+    failure(link(server.url()).send(LinkCalls.deletePrefix(Buffer.buffer("k"))));
   }
 
   private static long put(HttpLink link, Buffer key) {
-    return await(link.put(key, Buffer.buffer("v"), new PutOptions(), null)).revision();
+    return await(link.send(LinkCalls.put(key, Buffer.buffer("v"), new PutOptions()))).revision();
   }
 
   private static HttpServerResponse stream(HttpServerRequest request) {

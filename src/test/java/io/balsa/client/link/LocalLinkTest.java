@@ -19,13 +19,11 @@ import io.balsa.kit.Await;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
-import io.balsa.protocol.RequestKind;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -57,49 +55,59 @@ class LocalLinkTest {
 
   @Test
   void aNamedWriteIsDoneOnceAndAnsweredAsTheFirstTime() throws Exception {
-    LeaseInfo session = await(link.grantLease(60));
+    LeaseInfo session = await(link.send(LinkCalls.grantLease(60)).map(LeaseStatus::info));
     OnceKey once = new OnceKey(session.id(), 1);
     Buffer key = Buffer.buffer("once");
-    PutResult first = await(link.put(key, VALUE, new PutOptions().setIfExists(false), once));
-    await(link.put(key, VALUE, new PutOptions(), null));
+    PutResult first =
+        await(link.send(LinkCalls.put(key, VALUE, new PutOptions().setIfExists(false)).once(once)));
+    await(link.send(LinkCalls.put(key, VALUE, new PutOptions())));
 
-    assertThat(await(link.put(key, VALUE, new PutOptions().setIfExists(false), once)))
+    assertThat(
+            await(
+                link.send(
+                    LinkCalls.put(key, VALUE, new PutOptions().setIfExists(false)).once(once))))
         .isEqualTo(first);
-    assertThat(await(link.get(key, new GetOptions())).version()).isEqualTo(2);
+    assertThat(await(link.send(LinkCalls.get(key, new GetOptions()))).version()).isEqualTo(2);
   }
 
   @Test
   void aNameThatWasThatOfAnotherKindOfWriteIsRefused() throws Exception {
-    LeaseInfo session = await(link.grantLease(60));
+    LeaseInfo session = await(link.send(LinkCalls.grantLease(60)).map(LeaseStatus::info));
     OnceKey once = new OnceKey(session.id(), 1);
     Buffer key = Buffer.buffer("reused");
-    await(link.put(key, VALUE, new PutOptions(), once));
+    await(link.send(LinkCalls.put(key, VALUE, new PutOptions()).once(once)));
 
-    assertRefused(link.delete(key, new DeleteOptions(), once), 422, "idempotency-key-reused");
     assertRefused(
-        link.txn(new Txn().then(Operation.delete("reused")), once), 422, "idempotency-key-reused");
-    assertThat(await(link.get(key, new GetOptions()))).isNotNull();
+        link.send(LinkCalls.delete(key, new DeleteOptions()).once(once)),
+        422,
+        "idempotency-key-reused");
+    assertRefused(
+        link.send(LinkCalls.txn(new Txn().then(Operation.delete("reused"))).once(once)),
+        422,
+        "idempotency-key-reused");
+    assertThat(await(link.send(LinkCalls.get(key, new GetOptions())))).isNotNull();
   }
 
   @Test
   void whatBreaksARuleIsRefusedBeforeTheEngineSeesIt() {
-    assertRefused(link.get(Buffer.buffer(), new GetOptions()), 400, "invalid");
-    assertRefused(link.deletePrefix(Buffer.buffer(), null), 400, "invalid");
+    assertRefused(link.send(LinkCalls.get(Buffer.buffer(), new GetOptions())), 400, "invalid");
+    assertRefused(link.send(LinkCalls.deletePrefix(Buffer.buffer())), 400, "invalid");
     assertRefused(
-        link.put(
-            Buffer.buffer("k"),
-            Buffer.buffer(new byte[TestMember.SMALL_REQUEST_BYTES_MAX + 1]),
-            new PutOptions(),
-            null),
+        link.send(
+            LinkCalls.put(
+                Buffer.buffer("k"),
+                Buffer.buffer(new byte[TestMember.SMALL_REQUEST_BYTES_MAX + 1]),
+                new PutOptions())),
         413,
         "too-large");
-    assertRefused(link.txn(new Txn(), null), 400, "invalid");
-    assertRefused(link.keepAlive("XYZ"), 400, "invalid");
+    assertRefused(link.send(LinkCalls.txn(new Txn())), 400, "invalid");
+    assertRefused(link.send(LinkCalls.keepAlive("XYZ")).map(LeaseStatus::info), 400, "invalid");
     // The engine takes this one, as etcd does.
     Txn put = new Txn().then(Operation.put("twice", VALUE));
     Txn delete = new Txn().then(Operation.delete("twice"));
     assertRefused(
-        link.txn(new Txn().then(Operation.nested(put)).then(Operation.nested(delete)), null),
+        link.send(
+            LinkCalls.txn(new Txn().then(Operation.nested(put)).then(Operation.nested(delete)))),
         400,
         "duplicate-key");
   }
@@ -107,12 +115,14 @@ class LocalLinkTest {
   @Test
   void readsEqualThoseThatGoAsDocuments() {
     Buffer binary = Buffer.buffer("same/").appendByte((byte) 0xff);
-    PutOptions leased = new PutOptions().setLeaseId(await(link.grantLease(60)).id());
-    long first = await(link.put(binary, VALUE, new PutOptions(), null)).revision();
-    await(link.put(binary, binary, leased, null));
-    await(link.put(Buffer.buffer("same/a"), VALUE, new PutOptions(), null));
+    PutOptions leased =
+        new PutOptions()
+            .setLeaseId(await(link.send(LinkCalls.grantLease(60)).map(LeaseStatus::info)).id());
+    long first = await(link.send(LinkCalls.put(binary, VALUE, new PutOptions()))).revision();
+    await(link.send(LinkCalls.put(binary, binary, leased)));
+    await(link.send(LinkCalls.put(Buffer.buffer("same/a"), VALUE, new PutOptions())));
     RangeOptions page = new RangeOptions().setPrefix(Buffer.buffer("same/")).setLimit(1);
-    String next = await(link.range(page)).next();
+    String next = await(link.send(LinkCalls.range(page))).next();
     Txn nested = new Txn().when(Condition.missing("same/a")).otherwise(Operation.get("same/a"));
     Txn txn =
         new Txn()
@@ -122,12 +132,17 @@ class LocalLinkTest {
             .then(Operation.nested(nested));
 
     Stream.<Function<Link, Future<?>>>of(
-            way -> way.get(binary, new GetOptions().setConsistency(Consistency.SERIALIZABLE)),
-            way -> way.get(binary, new GetOptions().setRevision(first)),
-            way -> way.range(page),
-            way -> way.range(new RangeOptions(page).setAfter(next)),
-            way -> way.range(new RangeOptions(page).setKeysOnly(true).setRevision(first)),
-            way -> way.txn(txn, null))
+            way ->
+                way.send(
+                    LinkCalls.get(
+                        binary, new GetOptions().setConsistency(Consistency.SERIALIZABLE))),
+            way -> way.send(LinkCalls.get(binary, new GetOptions().setRevision(first))),
+            way -> way.send(LinkCalls.range(page)),
+            way -> way.send(LinkCalls.range(new RangeOptions(page).setAfter(next))),
+            way ->
+                way.send(
+                    LinkCalls.range(new RangeOptions(page).setKeysOnly(true).setRevision(first))),
+            way -> way.send(LinkCalls.txn(txn)))
         .forEach(
             read ->
                 assertThat((Object) await(read.apply(link)))
@@ -146,15 +161,15 @@ class LocalLinkTest {
                 new Txn().then(Operation.put("k", (Buffer) null)),
                 new Txn().then(Operation.deletePrefix("")),
                 new Txn().otherwise(Operation.nested(new Txn().then(Operation.getPrefix("k", 0)))))
-            .map(txn -> way -> way.txn(txn, null));
+            .map(txn -> way -> way.send(LinkCalls.txn(txn)));
     Stream<Function<Link, Future<?>>> others =
         Stream.of(
-            way -> way.put(VALUE, null, new PutOptions(), null),
-            way -> way.put(VALUE, VALUE, new PutOptions().setLeaseId("0"), null),
-            way -> way.delete(VALUE, new DeleteOptions().setIfModRevision(-1L), null),
-            way -> way.get(VALUE, new GetOptions().setRevision(-1)),
-            way -> way.range(new RangeOptions().setAfter("nowhere")),
-            way -> way.revokeLease(null));
+            way -> way.send(LinkCalls.put(VALUE, null, new PutOptions())),
+            way -> way.send(LinkCalls.put(VALUE, VALUE, new PutOptions().setLeaseId("0"))),
+            way -> way.send(LinkCalls.delete(VALUE, new DeleteOptions().setIfModRevision(-1L))),
+            way -> way.send(LinkCalls.get(VALUE, new GetOptions().setRevision(-1))),
+            way -> way.send(LinkCalls.range(new RangeOptions().setAfter("nowhere"))),
+            way -> way.send(LinkCalls.revokeLease(null)));
 
     Stream.concat(transactions, others)
         .forEach(
@@ -169,11 +184,11 @@ class LocalLinkTest {
     Buffer key = Buffer.buffer("reused-buffer");
     Buffer value = Buffer.buffer("before");
 
-    Future<PutResult> put = link.put(key, value, new PutOptions(), null);
+    Future<PutResult> put = link.send(LinkCalls.put(key, value, new PutOptions()));
     value.setString(0, "after!");
 
     await(put);
-    assertThat(await(link.get(key, new GetOptions())).text()).isEqualTo("before");
+    assertThat(await(link.send(LinkCalls.get(key, new GetOptions()))).text()).isEqualTo("before");
   }
 
   @Test
@@ -184,7 +199,7 @@ class LocalLinkTest {
     caller.runOnContext(
         none -> {
           for (int i = 0; i < 3; i++) {
-            link.put(Buffer.buffer("turn"), VALUE, new PutOptions(), null)
+            link.send(LinkCalls.put(Buffer.buffer("turn"), VALUE, new PutOptions()))
                 .onSuccess(
                     put ->
                         seen.add(Vertx.currentContext() == caller ? put.version() : "elsewhere"));
@@ -195,12 +210,18 @@ class LocalLinkTest {
     assertThat(seen).containsExactly(1L, 2L, 3L);
   }
 
-  /** The same link with the default methods, which build and read documents. */
+  /** The same link with the form of each call that other links use. */
   private static final class AsDocuments implements Link {
     @Override
-    public Future<JsonObject> call(
-        RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
-      return link.call(kind, document, effect, once);
+    public <T> Future<T> send(LinkCall<T> call) {
+      return link.send(
+          new LinkCall<>(
+              call.kind(), call.effect(), call.remote(), null, call.once(), call.deadline()));
+    }
+
+    @Override
+    public long timeoutMillis() {
+      return link.timeoutMillis();
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
-import io.balsa.client.recipe.StandardClient;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Future;
@@ -46,7 +46,7 @@ class SilentMemberTest {
         new BalsaClientOptions()
             .setEndpoints(List.of(members).stream().map(TestServer::url).toList())
             .setRequestTimeoutMillis(timeoutMillis);
-    return StandardClient.over(
+    return InternalClient.over(
         vertx, new HttpLink(vertx, options, ClientLimits.DEFAULT.withRequests(1, 1)));
   }
 
@@ -106,6 +106,8 @@ class SilentMemberTest {
         new BalsaClientOptions()
             .setEndpoints(List.of(new TestServer(vertx, member).url()))
             .setRequestTimeoutMillis(2_000);
-    return new CommandLink(vertx, options, null, null).grantLease(2);
+    return new CommandLink(vertx, options, null, null)
+        .send(LinkCalls.grantLease(2))
+        .map(LeaseStatus::info);
   }
 }

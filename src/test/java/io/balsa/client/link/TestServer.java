@@ -4,6 +4,7 @@ import static io.balsa.kit.Await.await;
 
 import io.balsa.client.BalsaException;
 import io.balsa.kit.Await;
+import io.balsa.protocol.BatchJson;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -44,6 +45,9 @@ final class TestServer implements AutoCloseable {
   final Map<HttpServerRequest, String> bodies = new ConcurrentHashMap<>();
   private final HttpServer server;
 
+  /** Whether batches get the test's answers too. If not, they are refused and not recorded. */
+  volatile boolean takesBatches;
+
   @SafeVarargs
   TestServer(Vertx vertx, Handler<HttpServerRequest>... answers) {
     server =
@@ -51,6 +55,10 @@ final class TestServer implements AutoCloseable {
             .createHttpServer()
             .requestHandler(
                 request -> {
+                  if (!takesBatches && request.path().equals(BatchJson.PATH)) {
+                    request.response().setStatusCode(404).end();
+                    return;
+                  }
                   requests.add(request);
                   int at = Math.min(requests.size(), answers.length) - 1;
                   request

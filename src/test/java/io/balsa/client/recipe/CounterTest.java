@@ -59,6 +59,37 @@ class CounterTest {
   }
 
   @Test
+  void anAdditionTakesOneWriteWhateverOthersDo() throws Exception {
+    FaultyLink link = member.faultyLink();
+    BalsaClient far = member.client(link);
+    await(client.latch("race").trySet(100));
+    for (int i = 0; i < 20; i++) {
+      await(client.counter("race").increment());
+      await(client.latch("race").countDown());
+      assertThat(await(far.counter("race").increment())).isEqualTo(2 * i + 2);
+      assertThat(await(far.latch("race").countDown())).isEqualTo(98 - 2 * i);
+    }
+    assertThat(link.reads).hasValue(0);
+    await(far.close());
+  }
+
+  @Test
+  void clientsThatCompareAndSetCountTogetherWithTheOthers() throws Exception {
+    FaultyLink link = member.faultyLink();
+    link.isOld = true;
+    BalsaClient old = member.client(link);
+    List<Long> sums = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      sums.addAll(
+          await(Future.all(old.counter("mixed").increment(), client.counter("mixed").increment()))
+              .<Long>list());
+    }
+    assertThat(sums.stream().sorted())
+        .containsExactlyElementsOf(LongStream.rangeClosed(1, 40).boxed().toList());
+    await(old.close());
+  }
+
+  @Test
   void addsInFewWritesWhatOneClientAddsAtOnce() throws Exception {
     Counter counter = client.counter("few");
     List<Future<Long>> sums = new ArrayList<>();

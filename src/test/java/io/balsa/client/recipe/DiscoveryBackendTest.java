@@ -6,7 +6,10 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCalls;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -91,7 +94,12 @@ class DiscoveryBackendTest {
     Link link = member.link();
     until(
         "its publisher has given it up",
-        () -> link.keepAlive(lease).map(false).otherwise(ClientErrors::isLeaseNotFound).await());
+        () ->
+            link.send(LinkCalls.keepAlive(lease))
+                .map(LeaseStatus::info)
+                .map(false)
+                .otherwise(ClientErrors::isLeaseNotFound)
+                .await());
     assertThat(await(client.get(key))).isNull();
     await(caller.close());
   }
@@ -124,7 +132,7 @@ class DiscoveryBackendTest {
 
     assertThat(await(made.get().getRecord(record.getRegistration()))).isEqualTo(record);
     await(discovery(vertx).update(record.setName("renamed")));
-    assertThat(vertx.sharedData().getLocalMap(DiscoveryRecords.class.getName()).size())
+    assertThat(vertx.sharedData().getLocalMap("io.balsa.client.spi.DiscoveryRecords").size())
         .isEqualTo(1);
     await(vertx.close());
   }

@@ -4,15 +4,17 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.core.ClientContext;
 import io.balsa.client.link.Effect;
+import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.OnceKey;
-import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -61,7 +63,7 @@ final class FaultyLink implements Link {
 
   volatile boolean refusesWatches;
 
-  /** Refuses waits for locks, as a member before 0.3.0. */
+  /** Refuses waits for locks and additions, as a member before 0.3.0. */
   volatile boolean isOld;
 
   /** Lets watches be in place and tell nothing, as at a member that is behind the others. */
@@ -119,7 +121,7 @@ final class FaultyLink implements Link {
 
   /** Ends a lease behind the back of the client that made it. */
   Future<Void> expire(String lease) {
-    return link.revokeLease(lease).onSuccess(none -> ended(lease));
+    return link.send(LinkCalls.revokeLease(lease)).onSuccess(none -> ended(lease));
   }
 
   /** Cuts off all watches as too slow, or ends them. */
@@ -216,18 +218,26 @@ final class FaultyLink implements Link {
   }
 
   @Override
-  public Future<JsonObject> call(
-      RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
-    Supplier<Future<JsonObject>> request = () -> link.call(kind, document, effect, null);
-    return switch (kind) {
-      case PUT, DELETE, DELETE_PREFIX -> write(once, request);
+  public long timeoutMillis() {
+    return link.timeoutMillis();
+  }
+
+  @Override
+  public <T> Future<T> send(LinkCall<T> call) {
+    LinkCall<T> plain =
+        new LinkCall<>(
+            call.kind(), call.effect(), call.remote(), call.local(), null, call.deadline());
+    Supplier<Future<T>> request = () -> link.send(plain);
+    return switch (call.kind()) {
+      case PUT, DELETE, DELETE_PREFIX -> write(call.once(), request);
+      case ADD -> isOld ? noRoute() : write(call.once(), request);
       case TXN ->
-          effect == Effect.READ
+          call.effect() == Effect.READ
               ? request.get().onSuccess(read -> reads.incrementAndGet())
-              : write(once, request);
+              : write(call.once(), request);
       case LEASE_GRANT -> {
-        Future<JsonObject> granted =
-            request.get().onSuccess(lease -> memory.granted(lease.getString("id")));
+        Future<T> granted =
+            request.get().onSuccess(lease -> memory.granted(((LeaseStatus) lease).info().id()));
         yield grantMillis == 0
             ? granted
             : granted.compose(lease -> vertx.timer(grantMillis).map(lease));
@@ -237,14 +247,20 @@ final class FaultyLink implements Link {
         yield meet(renewals, request);
       }
       case LEASE_REVOKE ->
-          meet(fault(), () -> request.get().onSuccess(none -> ended(document.getString("id"))));
-      case LOCK_WAIT ->
-          isOld
-              ? Future.failedFuture(new RefusedException(404, "route-not-found", "no such route"))
-              : request.get();
+          meet(
+              fault(),
+              () ->
+                  request
+                      .get()
+                      .onSuccess(none -> ended(call.remote().document().get().getString("id"))));
+      case LOCK_WAIT -> isOld ? noRoute() : request.get();
       case RANGE -> request.get().onSuccess(page -> pages.incrementAndGet());
       default -> request.get();
     };
+  }
+
+  private static <T> Future<T> noRoute() {
+    return Future.failedFuture(new RefusedException(404, "route-not-found", "no such route"));
   }
 
   private void ended(String lease) {

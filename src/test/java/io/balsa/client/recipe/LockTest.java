@@ -152,8 +152,8 @@ class LockTest {
                     tokens.add(lock.fencingToken());
                     return lock.unlock();
                   }));
-      untilWaiting("order", i + 2);
     }
+    untilWaiting("order", 2); // The others wait in the client.
     assertThat(order).isEmpty();
 
     await(first.unlock());

@@ -66,13 +66,12 @@ class LockWaitTest {
   }
 
   @Test
-  void takingAndHandingOverCostOneEntryEachAndNoRead() {
+  void takingAndHandingOverCostOneEntryEach() {
     TestMember member = TestMember.start(vertx, TestMember.small(directory));
     for (BalsaClient client :
         List.of(http(7_000, member.url()), BalsaClient.onEventBus(vertx, 7_000), member.client())) {
       await(client.lock("keeps-the-lease-" + System.identityHashCode(client), HOURS));
       long entries = metric(member, "balsa_proposals_applied_total");
-      long reads = metric(member, "balsa_reads_total");
 
       BalsaLock first = await(client.lock("a", HOURS));
       Leadership leader = await(client.election("e").campaign(Buffer.buffer("1"), HOURS));
@@ -86,13 +85,12 @@ class LockWaitTest {
       await(await(next).resign());
 
       assertThat(metric(member, "balsa_proposals_applied_total")).isEqualTo(entries + 8);
-      assertThat(metric(member, "balsa_reads_total")).isEqualTo(reads);
     }
   }
 
   @Test
   @Tag("slow")
-  void moreWaitersThanPlacesInFlightHoldUpNoOtherCall() {
+  void aCrowdOfWaitersTakesOnePlaceAndHoldsUpNoOtherCall() {
     TestMember member = TestMember.start(vertx, TestMember.options(directory));
     BalsaClient client = http(600_000, member.url());
     BalsaLock first = await(client.lock("crowd", HOURS));
@@ -100,13 +98,12 @@ class LockWaitTest {
         Stream.generate(() -> client.lock("crowd", HOURS).compose(BalsaLock::unlock))
             .limit(1_100)
             .toList();
-    untilHeld(member, turns.size());
+    untilHeld(member, 1);
 
     await(client.put("other", "call"));
     await(first.unlock());
 
     await(Future.all(turns));
-    assertThat(metric(member, "balsa_reads_total")).isZero();
   }
 
   @Test
@@ -175,12 +172,10 @@ class LockWaitTest {
                 .setUser("u")
                 .setPassword("upw"));
     BalsaLock first = await(client.lock("a", HOURS));
-    long reads = metric(member, "balsa_reads_total");
     Future<BalsaLock> second = client.lock("a", HOURS);
     untilHeld(member, 1);
     await(first.unlock());
     await(second);
-    assertThat(metric(member, "balsa_reads_total")).isEqualTo(reads);
     Future<BalsaLock> third = client.lock("a", HOURS);
     untilHeld(member, 1);
 

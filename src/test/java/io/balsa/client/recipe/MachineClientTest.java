@@ -7,15 +7,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
+import io.balsa.client.DeleteResult;
 import io.balsa.client.MachineClient;
 import io.balsa.client.MachineInfo;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
-import io.balsa.client.link.Effect;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.lease.KeptLease;
+import io.balsa.client.lease.Leases;
+import io.balsa.client.lease.Session;
 import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.OnceKey;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.examples.Stock;
 import io.balsa.examples.Tally;
 import io.balsa.kit.Await;
@@ -32,6 +41,7 @@ import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -248,20 +258,23 @@ class MachineClientTest {
 
   @Test
   void theQueueOfASessionIsBoundedInLengthAndInTime() {
-    StandardClient client = (StandardClient) client(Way.EVENT_BUS);
-    Session session = new Session(client.context(), await(client.keptLease(30)));
-    Promise<Long> held = Promise.promise();
-    for (int i = 0; i < Session.WINDOW; i++) {
-      session.sendCommand(once -> held.future());
-    }
+    FaultyLink link = new MemberLinks(member).faultyLink();
+    ClientContext context = new ClientContext(VertxScheduler.create(member.vertx()));
+    KeptLease lease = await(new Leases(context, link).grant(30, KeptLease.Use.PLAIN));
+    Session session = new Session(context, link, lease);
+    LinkCall<DeleteResult> write = LinkCalls.deletePrefix(Buffer.buffer("none"));
+    link.holdAnswers();
+    List<Future<DeleteResult>> first = atOnce(Session.WINDOW, i -> session.send(write));
 
-    Future<Long> late = session.send(once -> Future.succeededFuture(once.sequence()), 2, 0);
-    Future<Long> patient = session.sendCommand(once -> Future.succeededFuture(once.sequence()));
-    refused(session.send(once -> held.future(), 2, Long.MAX_VALUE), "too-many-requests");
-    client.context().run(held::complete);
+    refused(session.send(write.until(Deadline.in(1, context.scheduler()))), "timeout");
+    List<Future<DeleteResult>> queued = atOnce(Session.WAITING_MAX, i -> session.send(write));
+    refused(session.send(write), "too-many-requests");
+    link.releaseAnswers();
 
-    refused(late, "timeout");
-    assertThat(await(patient)).isEqualTo(129);
+    await(Future.all(first));
+    await(Future.all(queued));
+    assertThat(link.memory().newest()).isEqualTo(Session.WINDOW + Session.WAITING_MAX);
+    await(lease.revoke());
   }
 
   @Test
@@ -303,13 +316,13 @@ class MachineClientTest {
     Link other = new MemberLinks(member).link();
     long before = await(tally.submit(0L));
 
-    await(other.revokeLease(sessions.get(0)));
+    await(other.send(LinkCalls.revokeLease(sessions.get(0))));
     await(Future.all(atOnce(300, i -> tally.submit(1L))));
 
     assertThat(sum()).isEqualTo(before + 300);
     assertThat(sessions.stream().distinct()).hasSize(2);
     await(client.close());
-    refused(other.keepAlive(sessions.get(sessions.size() - 1)), "lease-not-found");
+    refused(other.send(LinkCalls.keepAlive(sessions.get(sessions.size() - 1))), "lease-not-found");
     refused(tally.submit(1L), "client-closed");
     await(other.close());
   }
@@ -430,8 +443,8 @@ class MachineClientTest {
   void aFullStoreGetsCommandsWithoutASessionUntilItOpensOne(String kind) {
     AtomicBoolean isFull = new AtomicBoolean(true);
     List<Boolean> inSession = new CopyOnWriteArrayList<>();
-    StandardClient client =
-        (StandardClient)
+    InternalClient client =
+        (InternalClient)
             through(
                 (call, send) -> {
                   if (call.kind() == RequestKind.COMMAND) {
@@ -603,14 +616,22 @@ class MachineClientTest {
       BiFunction<Call, Supplier<Future<JsonObject>>, Future<JsonObject>> relay) {
     Link link = new MemberLinks(member).link();
     return kept(
-        StandardClient.over(
+        InternalClient.over(
             vertx,
             new Link() {
               @Override
-              public Future<JsonObject> call(
-                  RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
-                return relay.apply(
-                    new Call(kind, once), () -> link.call(kind, document, effect, once));
+              public long timeoutMillis() {
+                return link.timeoutMillis();
+              }
+
+              @Override
+              public <T> Future<T> send(LinkCall<T> call) {
+                LinkCall<JsonObject> document =
+                    LinkCalls.document(call.kind(), call.remote().document().get(), call.effect())
+                        .once(call.once());
+                return relay
+                    .apply(new Call(call.kind(), call.once()), () -> link.send(document))
+                    .map(call.remote().result());
               }
 
               @Override

@@ -5,6 +5,7 @@ import static io.balsa.kit.Await.await;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LocalLink;
+import io.balsa.client.spi.InternalClient;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class MemberLinks {
   }
 
   BalsaClient client(Link link) {
-    return StandardClient.over(vertx, link);
+    return InternalClient.over(vertx, link);
   }
 
   void stop() {

@@ -14,6 +14,8 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.client.watch.PageReader;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempMember;
 import io.balsa.protocol.RequestKind;
@@ -92,7 +94,7 @@ class MirrorTest {
 
   private static void compact(long revision) throws Exception {
     JsonObject document = new JsonObject().put("revision", revision);
-    await(direct.call(RequestKind.COMPACT, document, Effect.WRITE, null));
+    await(direct.send(LinkCalls.document(RequestKind.COMPACT, document, Effect.WRITE)));
   }
 
   @Test

@@ -2,9 +2,8 @@ package io.balsa.client.recipe;
 
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
-import io.balsa.client.link.Effect;
 import io.balsa.client.link.Link;
-import io.balsa.client.link.OnceKey;
+import io.balsa.client.link.LinkCall;
 import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -18,10 +17,14 @@ import java.util.function.BiFunction;
 record RefusingLink(Link link, BiFunction<RequestKind, JsonObject, RefusedException> refusal)
     implements Link {
   @Override
-  public Future<JsonObject> call(
-      RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
-    RefusedException refused = refusal.apply(kind, document);
-    return refused == null ? link.call(kind, document, effect, once) : Future.failedFuture(refused);
+  public long timeoutMillis() {
+    return link.timeoutMillis();
+  }
+
+  @Override
+  public <T> Future<T> send(LinkCall<T> call) {
+    RefusedException refused = refusal.apply(call.kind(), call.remote().document().get());
+    return refused == null ? link.send(call) : Future.failedFuture(refused);
   }
 
   @Override

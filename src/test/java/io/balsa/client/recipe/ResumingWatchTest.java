@@ -11,18 +11,15 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
-import io.balsa.client.link.Effect;
 import io.balsa.client.link.Link;
-import io.balsa.client.link.OnceKey;
+import io.balsa.client.link.LinkCall;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempMember;
-import io.balsa.protocol.RequestKind;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -383,9 +380,13 @@ class ResumingWatchTest {
     }
 
     @Override
-    public Future<JsonObject> call(
-        RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
-      return link.call(kind, document, effect, once);
+    public long timeoutMillis() {
+      return link.timeoutMillis();
+    }
+
+    @Override
+    public <T> Future<T> send(LinkCall<T> call) {
+      return link.send(call);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
+import io.balsa.client.lease.Session;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Future;

@@ -15,8 +15,11 @@ import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.lease.Session;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.OnceKey;
 import io.balsa.kit.TempMember;
 import io.balsa.protocol.RequestKind;
@@ -54,13 +57,18 @@ class SharedLeaseTest {
     final Queue<Supplier<Future<?>>> delayed = new ConcurrentLinkedQueue<>();
 
     @Override
-    public Future<JsonObject> call(
-        RequestKind kind, JsonObject document, Effect effect, OnceKey once) {
+    public long timeoutMillis() {
+      return direct.timeoutMillis();
+    }
+
+    @Override
+    public <T> Future<T> send(LinkCall<T> call) {
+      RequestKind kind = call.kind();
       BalsaException failure = next.containsKey(kind) ? next.remove(kind) : all.get(kind);
       if (failure == null) {
-        return direct.call(kind, document, effect, once);
+        return direct.send(call);
       }
-      delayed.add(() -> direct.call(kind, document, effect, once).otherwiseEmpty());
+      delayed.add(() -> direct.send(call).otherwiseEmpty());
       return Future.failedFuture(failure);
     }
 
@@ -86,7 +94,10 @@ class SharedLeaseTest {
   }
 
   private List<KeyValue> queue(String name) {
-    return await(direct.range(new RangeOptions().setPrefix(Buffer.buffer(RecipeKeys.lock(name)))))
+    return await(
+            direct.send(
+                LinkCalls.range(
+                    new RangeOptions().setPrefix(Buffer.buffer(RecipeKeys.lock(name))))))
         .items();
   }
 
@@ -97,7 +108,10 @@ class SharedLeaseTest {
   private boolean exists(String lease) {
     JsonObject id = new JsonObject().put("id", lease);
     return await(
-        direct.call(RequestKind.LEASE_GET, id, Effect.READ, null).map(true).otherwise(false));
+        direct
+            .send(LinkCalls.document(RequestKind.LEASE_GET, id, Effect.READ))
+            .map(true)
+            .otherwise(false));
   }
 
   @Test
@@ -150,7 +164,10 @@ class SharedLeaseTest {
     until(() -> !link.delayed.isEmpty());
     String lease = queue("other").get(0).leaseId();
     // Two numbers for each lock, and then a whole window.
-    await(direct.deletePrefix(Buffer.buffer("none"), new OnceKey(lease, 4 + Session.WINDOW)));
+    await(
+        direct.send(
+            LinkCalls.deletePrefix(Buffer.buffer("none"))
+                .once(new OnceKey(lease, 4 + Session.WINDOW))));
 
     link.all.clear();
 
@@ -189,7 +206,7 @@ class SharedLeaseTest {
   @Test
   void aRevokedLeaseIsReplacedAndItsLocksAreTold() {
     BalsaLock broken = await(client.lock("broken", HOURS));
-    await(direct.revokeLease(lease(broken.key())));
+    await(direct.send(LinkCalls.revokeLease(lease(broken.key()))));
 
     BalsaLock next = await(client.lock("next", HOURS));
 
@@ -214,9 +231,7 @@ class SharedLeaseTest {
   @Test
   void aLeaseHasABoundedNumberOfKeys() {
     List<Future<BalsaLock>> locks =
-        IntStream.rangeClosed(0, SharedLease.KEYS_MAX)
-            .mapToObj(number -> client.lock("many-" + number))
-            .toList();
+        IntStream.rangeClosed(0, 128).mapToObj(number -> client.lock("many-" + number)).toList();
 
     assertThat(locks.stream().map(lock -> lease(await(lock).key())).distinct()).hasSize(2);
   }
@@ -224,13 +239,15 @@ class SharedLeaseTest {
   @Test
   void aSessionThatHasEndedTakesNoLock() {
     BalsaClient session = await(client.exactlyOnce(10_000));
-    JsonObject leases = await(direct.call(RequestKind.LEASES, new JsonObject(), Effect.READ, null));
+    JsonObject leases =
+        await(direct.send(LinkCalls.document(RequestKind.LEASES, new JsonObject(), Effect.READ)));
     for (Object lease : leases.getJsonArray("leases")) {
-      await(direct.revokeLease(((JsonObject) lease).getString("id")));
+      await(direct.send(LinkCalls.revokeLease(((JsonObject) lease).getString("id"))));
     }
     failure(session.put("learns of the end", ""));
 
-    assertThat(((BalsaException) failure(session.lock("ended"))).kind()).isEqualTo("lock-lost");
+    assertThat(((BalsaException) failure(session.lock("ended"))).kind())
+        .isEqualTo("lease-not-found");
     assertThat(queue("ended")).isEmpty();
   }
 }

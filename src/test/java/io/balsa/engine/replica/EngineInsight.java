@@ -10,6 +10,7 @@ import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.machine.Overlay;
+import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.replica.store.AnswerMemory;
@@ -21,6 +22,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.Effort;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.StoreLoader;
 import io.balsa.mvcc.Whole;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Result;
@@ -196,10 +198,23 @@ public final class EngineInsight {
 
   /** The state that a cluster of these founders begins with. */
   public static State genesis(List<MemberInfo> founders) {
+    return new State(StateMachine.genesis(firstSnapshot(founders), founders));
+  }
+
+  /** The same with the contents of a backup. */
+  public static State restored(Backup backup, List<MemberInfo> founders) {
+    long revision = backup.revision() + ClusterState.REVISIONS_LEFT_OUT;
+    Store keys = StoreLoader.goOnAt(revision, backup.state().store());
+    StateMachine state =
+        StateMachine.genesis(firstSnapshot(founders), founders, keys, backup.state().auth());
+    state.cluster().markRestored();
+    return new State(state);
+  }
+
+  private static Snapshot firstSnapshot(List<MemberInfo> founders) {
     List<Long> voters =
         founders.stream().map(MemberInfo::id).sorted(Long::compareUnsigned).toList();
-    Snapshot genesis = new Snapshot(new EntryId(1, 1), ConfState.ofVoters(voters));
-    return new State(StateMachine.genesis(genesis, founders));
+    return new Snapshot(new EntryId(1, 1), ConfState.ofVoters(voters));
   }
 
   /** The replicated state. */

@@ -82,7 +82,7 @@ class ReplicaDutiesTest {
     solo.call(new Request.Change(new Command.LeaseGrant(8, 2)));
     solo.ticks(15);
     assertThat(solo.call(new Request.Change(new Command.LeaseKeepAlive(7))))
-        .isEqualTo(new Reply.Lease(new Reply.LeaseState(7, 2, 2), List.of()));
+        .isEqualTo(new Reply.Lease(new Reply.LeaseState(7, 2, 2), List.of(), SoloReplica.CLUSTER));
     assertThat(solo.call(new Request.Change(new Command.LeaseRevoke(8))))
         .isEqualTo(new Reply.LeaseEnded(8, 1));
     solo.ticks(19);

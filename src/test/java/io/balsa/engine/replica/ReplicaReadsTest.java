@@ -164,7 +164,8 @@ class ReplicaReadsTest {
     solo.give(new ReplicaInput.ReadReady(solo.readContext(), solo.index));
 
     Reply.LeaseState state = new Reply.LeaseState(7, 60, 58);
-    assertThat(solo.replies.get(one)).isEqualTo(new Reply.Lease(state, List.of(Bytes.utf8("a"))));
+    assertThat(solo.replies.get(one))
+        .isEqualTo(new Reply.Lease(state, List.of(Bytes.utf8("a")), SoloReplica.CLUSTER));
     assertThat(solo.replies.get(all)).isEqualTo(new Reply.Leases(List.of(state)));
     solo.assertRefused(none, Refusal.LEASE_NOT_FOUND, false);
   }

@@ -492,14 +492,14 @@ class ReplicaWritesTest {
   }
 
   @Test
-  void aWriteThatMayHaveBeenAppliedIsRefusedAsForgottenOrAsOfNoSession() {
+  void aWriteThatMayHaveBeenAppliedIsUnknownIfForgottenAndRefusedWithoutItsSession() {
     solo.leader(1, 1);
     solo.call(new Request.Change(new Command.LeaseGrant(7, 60)));
     solo.call(new Request.Write(put("a", "1"), new Once(7, 500)));
 
     assertThat(((Reply.Refused) solo.call(new Request.Write(put("a", "2"), new Once(7, 372)))))
         .extracting(Reply.Refused::refusal, Reply.Refused::unknown)
-        .containsExactly(Refusal.ANSWER_FORGOTTEN, false);
+        .containsExactly(Refusal.ANSWER_FORGOTTEN, true);
     solo.call(new Request.Change(new Command.LeaseRevoke(7)));
     assertThat(((Reply.Refused) solo.call(new Request.Write(put("a", "2"), new Once(7, 500)))))
         .extracting(Reply.Refused::refusal, Reply.Refused::unknown)

@@ -84,6 +84,10 @@ public final class Admission {
     if (write.onlyIf().isImpossible()) {
       return new Reply.Refused(Refusal.PRECONDITION_FAILED, "no key can have this mod revision");
     }
+    if (write.op() instanceof Op.Put put && put.adds() && !state.cluster().hasOutcomes()) {
+      return new Reply.Refused(
+          Refusal.CONFLICT, "additions need cluster version 4: upgrade every member to 0.4.0");
+    }
     Op op = write.onlyIf().guard(write.op());
     Optional<Ops.Violation> violation = Ops.check(op, state.options().txnOpsMax);
     if (violation.isPresent()) {

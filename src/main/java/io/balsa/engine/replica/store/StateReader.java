@@ -71,7 +71,7 @@ public final class StateReader {
     long bytes = keys.stream().mapToLong(key -> KEY_BYTES + key.length()).sum();
     long max = memory.largeBytesMax();
     return bytes <= max
-        ? new Reply.Lease(leaseState(lease), keys)
+        ? new Reply.Lease(leaseState(lease), keys, state.clusterId())
         : new Reply.Refused(
             Refusal.ANSWER_TOO_LARGE,
             "the "
@@ -133,7 +133,8 @@ public final class StateReader {
       return kind.reply(written);
     }
     if (result instanceof Result.Lease lease) {
-      return new Reply.Lease(leaseState(store().lease(lease.id()).orElseThrow()), List.of());
+      return new Reply.Lease(
+          leaseState(store().lease(lease.id()).orElseThrow()), List.of(), state.clusterId());
     }
     if (result instanceof Result.LeaseEnded ended) {
       return new Reply.LeaseEnded(ended.id(), store().revision());

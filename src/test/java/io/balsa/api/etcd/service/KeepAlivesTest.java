@@ -76,7 +76,7 @@ class KeepAlivesTest {
                     && change.command() instanceof Command.LeaseKeepAlive alive
                     && alive.id() != 77
                 ? new Reply.Lease(
-                    new Reply.LeaseState(alive.id(), alive.id() * 10, 1), java.util.List.of())
+                    new Reply.LeaseState(alive.id(), alive.id() * 10, 1), java.util.List.of(), 1)
                 : null;
     for (long id : new long[] {1, 77, 2, 3, 77}) {
       keepAlive(id);

@@ -1,0 +1,136 @@
+package io.balsa.cli;
+
+import io.balsa.client.Condition;
+import io.balsa.client.KeyValue;
+import io.balsa.client.Operation;
+import io.balsa.client.Txn;
+import io.balsa.client.TxnResult;
+import io.balsa.data.Text;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa lock}. */
+@Command(name = "lock", description = "List and break the locks and elections of Java clients.")
+final class LockCommand {
+  private static final String LOCKS = "balsa/lock/";
+  private static final String ELECTIONS = "balsa/election/";
+  private static final String NAME = "NAME";
+  private static final String JSON = "--json";
+  private static final String JSON_HELP = "Print JSON.";
+  private static final String ELECTION = "--election";
+
+  @Spec private CommandSpec spec;
+  private final ClusterOptions options;
+  private final Streams streams;
+
+  LockCommand(ClusterOptions options, Streams streams) {
+    this.options = options;
+    this.streams = streams;
+  }
+
+  @Command(description = "List the holders and waiters of all locks, or of one.")
+  int list(
+      @Parameters(paramLabel = NAME, arity = "0..1", description = "Name of a lock.") String name,
+      @Option(names = ELECTION, description = "List elections instead.") boolean isElection,
+      @Option(names = JSON, description = JSON_HELP) boolean json)
+      throws Exception {
+    Table table = new Table(NAME, "STATE", "TOKEN", "LEASE", "VALUE");
+    JsonArray rows = new JsonArray();
+    try (Cluster cluster = options.open(spec)) {
+      queues(cluster, isElection, name)
+          .forEach(
+              (lock, keys) -> {
+                for (int i = 0; i < keys.size(); i++) {
+                  KeyValue key = keys.get(i);
+                  String state = i == 0 ? "holds" : "waits";
+                  rows.add(describe(lock, key).put("state", state));
+                  table.row(
+                      SafeText.line(lock),
+                      state,
+                      Long.toString(key.createRevision()),
+                      Objects.toString(key.leaseId(), "-"),
+                      SafeText.line(key.text()));
+                }
+              });
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    (json ? List.of(JsonObject.of("keys", rows).encode()) : table.lines()).forEach(out::println);
+    return BalsaCommand.OK;
+  }
+
+  @Command(
+      name = "break",
+      description = "Take a lock from its holder, which learns of it. Asks for confirmation.",
+      footer = {"", Outcomes.HELP})
+  int breakLock(
+      @Parameters(paramLabel = NAME, description = "Name of the lock.") String name,
+      @Option(names = ELECTION, description = "Depose an election's leader.") boolean isElection,
+      @Option(names = Confirmation.OPTION, description = Confirmation.HELP) boolean yes,
+      @Option(names = JSON, description = JSON_HELP) boolean json)
+      throws Exception {
+    String shown = SafeText.line(name);
+    try (Cluster cluster = options.open(spec)) {
+      List<KeyValue> keys = queues(cluster, isElection, name).get(name);
+      if (keys == null) {
+        throw CommandException.unmet("nobody holds " + shown);
+      }
+      KeyValue holder = keys.get(0);
+      String who = SafeText.line(holder.text());
+      if (!yes) {
+        PrintWriter prompt = spec.commandLine().getErr(); // Standard output may be JSON.
+        prompt.println(
+            Text.format("%s holds %s, and may go on working beside its successor.", who, shown));
+        Confirmation.require(streams, prompt);
+      }
+      Txn txn =
+          new Txn()
+              .when(Condition.createRevisionIs(holder.keyText(), holder.createRevision()))
+              .then(Operation.delete(holder.keyText()));
+      TxnResult done = cluster.write(() -> cluster.client().txn(txn));
+      if (!done.succeeded()) {
+        throw CommandException.unmet(Text.format("%s no longer holds %s", who, shown));
+      }
+      Outcomes.print(
+          spec, json, describe(name, holder), Text.format("%s taken from %s", shown, who));
+    }
+    return BalsaCommand.OK;
+  }
+
+  private static JsonObject describe(String name, KeyValue key) {
+    return JsonObject.of(
+        "name", name, "token", key.createRevision(), "lease", key.leaseId(), "value", key.text());
+  }
+
+  /**
+   * The keys of each lock, oldest first.
+   *
+   * @param name null for all
+   */
+  private static Map<String, List<KeyValue>> queues(
+      Cluster cluster, boolean isElection, String name)
+      throws CommandException, InterruptedException {
+    String root = isElection ? ELECTIONS : LOCKS;
+    Map<String, List<KeyValue>> queues = new TreeMap<>();
+    cluster.follow(
+        cluster.client().scan(name == null ? root : root + name + "/"),
+        false,
+        key -> {
+          String lock = key.keyText().substring(root.length()).split("/", 2)[0];
+          return queues.computeIfAbsent(lock, none -> new ArrayList<>()).add(key);
+        });
+    queues.values().forEach(keys -> keys.sort(Comparator.comparingLong(KeyValue::createRevision)));
+    return queues;
+  }
+}

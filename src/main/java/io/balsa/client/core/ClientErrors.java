@@ -1,0 +1,298 @@
+package io.balsa.client.core;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.RefusedException;
+import io.balsa.data.Text;
+
+/** Makes every exception of the client and its adapters, and classifies them. */
+public final class ClientErrors {
+  private static final int INVALID = 400;
+  private static final int UNAUTHENTICATED = 401;
+  private static final int FORBIDDEN = 403;
+  private static final int NOT_FOUND = 404;
+  private static final int CONFLICT = 409;
+  private static final int GONE = 410;
+  private static final int PRECONDITION_FAILED = 412;
+  private static final int LOCKED = 423;
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final int SERVER_ERROR = 500;
+  private static final int BAD_GATEWAY = 502;
+  private static final int UNAVAILABLE = 503;
+  private static final int TIMEOUT = 504;
+  private static final int INSUFFICIENT_STORAGE = 507;
+
+  private ClientErrors() {}
+
+  // ---- With a status and kind that are given
+
+  /**
+   * A refusal.
+   *
+   * @param code a machine's code for its refusal; null for none
+   */
+  public static RefusedException refused(int status, String kind, String detail, String code) {
+    return new RefusedException(status, kind, detail, code);
+  }
+
+  public static RefusedException refused(int status, String kind, String detail) {
+    return refused(status, kind, detail, null);
+  }
+
+  public static OutcomeUnknownException unknown(int status, String kind, String detail) {
+    return new OutcomeUnknownException(status, kind, detail);
+  }
+
+  /** The same failure with another text. */
+  public static BalsaException copy(BalsaException failure, String detail) {
+    return failure instanceof RefusedException refused
+        ? refused(failure.status(), failure.kind(), detail, refused.code().orElse(null))
+        : unknown(failure.status(), failure.kind(), detail);
+  }
+
+  /** The failure of a request that only prepared the caller's, which was never sent. */
+  public static Throwable beforeSending(Throwable failure, String prefix) {
+    return failure instanceof OutcomeUnknownException unknown
+        ? refused(unknown.status(), unknown.kind(), prefix + unknown.getMessage())
+        : failure;
+  }
+
+  // ---- The client's own
+
+  public static RefusedException timeout(String detail) {
+    return refused(TIMEOUT, ErrorKinds.TIMEOUT, detail);
+  }
+
+  public static OutcomeUnknownException unanswered(String detail) {
+    return unknown(TIMEOUT, ErrorKinds.TIMEOUT, detail);
+  }
+
+  public static RefusedException unavailable(String detail) {
+    return refused(UNAVAILABLE, ErrorKinds.UNAVAILABLE, detail);
+  }
+
+  public static OutcomeUnknownException leaseLost(String lease, long millis) {
+    return unknown(
+        TIMEOUT,
+        ErrorKinds.LEASE_LOST,
+        Text.format("lease %s: no renewal succeeded for %d ms: it may expire", lease, millis));
+  }
+
+  public static RefusedException keyLost(String key) {
+    return refused(CONFLICT, ErrorKinds.LOCK_LOST, "the holder's key " + key + " was deleted");
+  }
+
+  public static RefusedException otherHistory(String before, String now) {
+    return refused(
+        CONFLICT,
+        ErrorKinds.LOCK_LOST,
+        Text.format("the cluster was restored: its ID was %s, and is %s", before, now));
+  }
+
+  public static RefusedException closed() {
+    return refused(CONFLICT, ErrorKinds.CLIENT_CLOSED, "the client is closed");
+  }
+
+  public static RefusedException closed(String reason) {
+    return refused(CONFLICT, ErrorKinds.CLIENT_CLOSED, "the client is closed: " + reason);
+  }
+
+  /** With a stack trace: it is a mistake of the caller, and often thrown. */
+  public static RefusedException invalid(String detail) {
+    RefusedException invalid = refused(INVALID, ErrorKinds.INVALID, detail);
+    invalid.setStackTrace(new Throwable().getStackTrace());
+    return invalid;
+  }
+
+  public static RefusedException tooMany(String detail) {
+    return refused(TOO_MANY_REQUESTS, ErrorKinds.TOO_MANY_REQUESTS, detail);
+  }
+
+  public static RefusedException compacted(long from, long compactRevision) {
+    return refused(
+        GONE,
+        ErrorKinds.COMPACTED,
+        Text.format(
+            "the changes from revision %d on are gone, all up to %d are compacted: read the keys again",
+            from, compactRevision));
+  }
+
+  /** Same kind as compacted: the changes since then are lost, but the keys can be read. */
+  public static RefusedException restored(long from, long revision) {
+    return refused(
+        GONE,
+        ErrorKinds.COMPACTED,
+        Text.format(
+            "revision %d is in the future: the cluster is at %d. Was it restored?",
+            from, revision));
+  }
+
+  public static RefusedException streamClosed() {
+    return refused(CONFLICT, ErrorKinds.STREAM_CLOSED, "the stream was closed");
+  }
+
+  public static RefusedException sessionEnded(String session) {
+    return refused(
+        NOT_FOUND,
+        ErrorKinds.LEASE_NOT_FOUND,
+        "the session " + session + " has ended: create a new client");
+  }
+
+  public static RefusedException queuedTooLong() {
+    return timeout("waited too long behind other calls to be sent");
+  }
+
+  /** Not a refusal: its caller would submit the command again. */
+  public static OutcomeUnknownException badResultOfCommand(String reason) {
+    return unknown(
+        BAD_GATEWAY,
+        ErrorKinds.BAD_RESULT,
+        "the command was applied, but its result does not decode: " + reason);
+  }
+
+  public static RefusedException badResultOfQuery(String reason) {
+    return refused(
+        BAD_GATEWAY, ErrorKinds.BAD_RESULT, "the query's result does not decode: " + reason);
+  }
+
+  public static RefusedException deregistered(String key) {
+    return refused(CONFLICT, ErrorKinds.DEREGISTERED, key + " is not registered any more");
+  }
+
+  public static RefusedException replaced(String key) {
+    return refused(
+        CONFLICT,
+        ErrorKinds.REPLACED,
+        key + " was registered again by another client: deregister this instance");
+  }
+
+  public static RefusedException lockTimeout(long waitMillis) {
+    return refused(LOCKED, ErrorKinds.LOCK_TIMEOUT, "not acquired within " + waitMillis + " ms");
+  }
+
+  public static RefusedException lockBusy() {
+    return refused(LOCKED, ErrorKinds.LOCK_TIMEOUT, "not acquired: another holder is ahead");
+  }
+
+  public static RefusedException lockLost() {
+    return refused(
+        CONFLICT,
+        ErrorKinds.LOCK_LOST,
+        "lost while waiting: the lease or the key of this waiter is gone");
+  }
+
+  public static OutcomeUnknownException notReleased(String key, long millis) {
+    return unknown(
+        TIMEOUT,
+        ErrorKinds.TIMEOUT,
+        Text.format("%s was not deleted within %d ms: the client keeps trying", key, millis));
+  }
+
+  public static RefusedException leadershipLost(String key) {
+    return refused(
+        PRECONDITION_FAILED,
+        ErrorKinds.PRECONDITION_FAILED,
+        "the leadership of " + key + " is lost");
+  }
+
+  public static RefusedException counterOverflow(String key, long value, long delta) {
+    return refused(
+        CONFLICT,
+        ErrorKinds.COUNTER_OVERFLOW,
+        Text.format("%s is %d: adding %d does not fit 64 bits", key, value, delta));
+  }
+
+  public static RefusedException notANumber(String key) {
+    return refused(
+        CONFLICT,
+        ErrorKinds.NOT_A_NUMBER,
+        "the value of " + key + " is not a decimal number of 64 bits");
+  }
+
+  // ---- Classification
+
+  /** Whether it is a refusal of this kind. */
+  public static boolean is(Throwable failure, String kind) {
+    return failure instanceof RefusedException refused && refused.kind().equals(kind);
+  }
+
+  /** Whether an error of this kind says that a write's result will never be known. */
+  public static boolean isResultGone(String kind) {
+    return kind.equals(ErrorKinds.ANSWER_FORGOTTEN) || kind.equals(ErrorKinds.ANSWER_LOST);
+  }
+
+  /** Whether the member or the cluster may be too old for the request. */
+  public static boolean isUnsupported(Throwable failure) {
+    return is(failure, ErrorKinds.INVALID)
+        || is(failure, ErrorKinds.ROUTE_NOT_FOUND)
+        || is(failure, ErrorKinds.CONFLICT);
+  }
+
+  public static boolean isLeaseNotFound(Throwable failure) {
+    return is(failure, ErrorKinds.LEASE_NOT_FOUND);
+  }
+
+  /** Whether nothing more will be applied under the idempotency key of the write that failed. */
+  public static boolean isUsedUp(Throwable failure) {
+    return failure instanceof BalsaException known
+        && (isResultGone(known.kind()) || known.kind().equals(ErrorKinds.IDEMPOTENCY_KEY_REUSED));
+  }
+
+  /** Whether newer writes of its session have overtaken a write. */
+  public static boolean isForgotten(Throwable failure) {
+    return failure instanceof BalsaException known
+        && known.kind().equals(ErrorKinds.ANSWER_FORGOTTEN);
+  }
+
+  /** Whether the cluster refuses so before it looks for an outcome that a session remembers. */
+  public static boolean precedesSession(Throwable failure) {
+    return failure instanceof RefusedException refused
+        && (isDenied(refused)
+            || needsToken(refused)
+            || is(refused, ErrorKinds.MACHINE_NOT_FOUND)
+            || is(refused, ErrorKinds.ROUTE_NOT_FOUND)
+            || is(refused, ErrorKinds.CONFLICT));
+  }
+
+  public static boolean isOverload(Throwable failure) {
+    return failure instanceof RefusedException refused && refused.status() == TOO_MANY_REQUESTS;
+  }
+
+  /** Whether the store's quota, index or disk is full. */
+  public static boolean isFull(Throwable failure) {
+    return failure instanceof RefusedException refused && refused.status() == INSUFFICIENT_STORAGE;
+  }
+
+  public static boolean isDenied(Throwable failure) {
+    return failure instanceof RefusedException refused && refused.status() == FORBIDDEN;
+  }
+
+  public static boolean isCompacted(Throwable failure) {
+    return failure instanceof RefusedException refused
+        && refused.kind().equals(ErrorKinds.COMPACTED);
+  }
+
+  /**
+   * Whether a page may be too large: the event bus and the HTTP link say so, and a member whose
+   * heap is too small for the answer calls the request invalid.
+   */
+  public static boolean isTooLarge(Throwable failure) {
+    return failure instanceof RefusedException refused
+        && (refused.kind().equals(ErrorKinds.TOO_LARGE)
+            || refused.kind().equals(ErrorKinds.INVALID));
+  }
+
+  /** Whether the token is missing or expired, so that the request may succeed with another one. */
+  public static boolean needsToken(RefusedException refused) {
+    return refused.status() == UNAUTHENTICATED;
+  }
+
+  /** Whether the failure is temporary, so that the same request may succeed later. */
+  public static boolean isTemporary(Throwable failure) {
+    return failure instanceof OutcomeUnknownException unknown
+        ? !isResultGone(unknown.kind())
+        : failure instanceof BalsaException refused
+            && (refused.status() == TOO_MANY_REQUESTS || refused.status() >= SERVER_ERROR);
+  }
+}

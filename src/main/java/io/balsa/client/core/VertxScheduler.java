@@ -1,0 +1,124 @@
+package io.balsa.client.core;
+
+import io.vertx.core.Closeable;
+import io.vertx.core.Context;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** A Vert.x context as a scheduler. */
+public final class VertxScheduler implements Scheduler {
+  private final ContextInternal context;
+
+  /** Of an existing context. */
+  public VertxScheduler(Context context) {
+    this.context = (ContextInternal) context;
+  }
+
+  /** Of a new context: that of the calling verticle would end with the verticle. */
+  public static VertxScheduler create(Vertx vertx) {
+    return new VertxScheduler(((VertxInternal) vertx).createEventLoopContext());
+  }
+
+  /** Of the caller's context, which is created if there is none. */
+  public static VertxScheduler current(Vertx vertx) {
+    return new VertxScheduler(vertx.getOrCreateContext());
+  }
+
+  /** A promise whose future completes on the caller's context, if the caller has one. */
+  static <T> Promise<T> promiseOfCaller() {
+    ContextInternal caller = ContextInternal.current();
+    return caller == null ? Promise.promise() : caller.promise();
+  }
+
+  @Override
+  public long nanos() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return ThreadLocalRandom.current();
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return context.isRunningOnContext();
+  }
+
+  @Override
+  public void later(Runnable action) {
+    context.runOnContext(none -> action.run());
+  }
+
+  @Override
+  public Pending after(long millis, Runnable action) {
+    return new Timer(millis, action);
+  }
+
+  @Override
+  public Scheduler ofCaller() {
+    ContextInternal caller = ContextInternal.current();
+    return caller == null || caller.equals(context) ? this : new VertxScheduler(caller);
+  }
+
+  @Override
+  public <T> void dispatch(T item, Handler<T> handler) {
+    context.dispatch(item, handler);
+  }
+
+  @Override
+  public boolean hasEnded() {
+    return context.isDeployment() && context.closeFuture().isClosed();
+  }
+
+  @Override
+  public Pending onEnd(Runnable action) {
+    if (!context.isDeployment()) {
+      return Pending.NONE;
+    }
+    Closeable hook =
+        done -> {
+          action.run();
+          done.succeed();
+        };
+    if (!context.closeFuture().add(hook)) {
+      action.run();
+    }
+    return () -> context.closeFuture().remove(hook);
+  }
+
+  /**
+   * Vert.x cancels its own timers when their verticle is undeployed. A call of that verticle would
+   * never end, and would keep its place in flight in a client that lives on.
+   */
+  private final class Timer implements Pending {
+    private final ScheduledFuture<?> task;
+    private volatile boolean isCancelled; // A worker may cancel it while the action is queued.
+
+    Timer(long millis, Runnable action) {
+      Handler<Void> due =
+          none -> {
+            if (!isCancelled) {
+              action.run();
+            }
+          };
+      task =
+          context
+              .nettyEventLoop()
+              .schedule(() -> context.emit(due), Math.max(1, millis), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void cancel() {
+      isCancelled = true;
+      task.cancel(false);
+    }
+  }
+}

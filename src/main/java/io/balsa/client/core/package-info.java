@@ -1,0 +1,12 @@
+/**
+ * What all parts of the client share: time, threads, retries and errors.
+ *
+ * <p>The client's protocols are plain objects. They get their clock, timers and randomness from a
+ * {@link io.balsa.client.core.Scheduler}, which is a Vert.x context in an application and a seeded
+ * timeline in the simulator. A call gets one {@link io.balsa.client.core.Deadline} and passes it
+ * down. The packages, each of which imports only those before it: {@code core}, {@code link},
+ * {@code lease}, {@code watch}, {@code lock}, {@code recipe}, {@code spi}.
+ *
+ * <p>Start with {@link io.balsa.client.core.ClientContext}.
+ */
+package io.balsa.client.core;

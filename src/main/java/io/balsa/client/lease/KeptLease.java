@@ -1,0 +1,327 @@
+package io.balsa.client.lease;
+
+import io.balsa.client.Lease;
+import io.balsa.client.LeaseInfo;
+import io.balsa.client.core.Backoff;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Retry;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.link.Effect;
+import io.balsa.client.link.LeaseStatus;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.LinkCalls;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * A lease that is renewed every third of its time to live.
+ *
+ * <p>The cluster starts the time to live when a renewal arrives, this class when it is sent. So the
+ * lease ends here before it ends in the cluster.
+ *
+ * <p>Renewals are hedged: after a tenth of the time to live without an answer, another one goes to
+ * the next member. The earlier ones stay in flight, for their member may only be slow. So neither a
+ * silent member nor the request timeout decides whether the lease lives.
+ *
+ * <p>Confined to the client's scheduler, except for the methods of {@link Lease}.
+ */
+public final class KeptLease implements Lease {
+  /** What a lease is for, which decides when it is given up. */
+  public enum Use {
+    /** Keys and sessions: given up after its time to live without a renewal. */
+    PLAIN,
+    /** Locks: given up a margin earlier, so that their holders can stop, and after a restore. */
+    LOCKS,
+    /** Locks whose holders cannot be told: given up only if it is gone, and after a restore. */
+    STANDING,
+    /** Another owner's, who may renew it too: it is never revoked here. */
+    BORROWED
+  }
+
+  private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final int RENEWALS_PER_LIFE = 3;
+  private static final int HEDGES_PER_LIFE = 10;
+  private static final int MARGINS_PER_LIFE = 10;
+  private static final long HEDGE_MILLIS_MIN = 250;
+
+  private final ClientContext clientContext;
+  private final Scheduler scheduler;
+  private final Link link;
+  private final LeaseInfo info;
+  private final Use use;
+  private final long ttlNanos;
+  private final Promise<KeptLease> usable = Promise.promise();
+  private final Promise<Void> givenUp = Promise.promise();
+  private final Promise<Void> ended = Promise.promise();
+  private final Backoff backoff = Backoff.ofFailures();
+  private Consumer<LeaseInfo> onRenewal = renewed -> {};
+  private String clusterId; // Null until a member has told it.
+  private Future<Void> revoked; // Null until it is requested.
+  private volatile long askedNanos; // When the last answered renewal was sent.
+  private Scheduler.Pending renewal = Scheduler.Pending.NONE;
+  private Scheduler.Pending expiry;
+  private long renewals; // That were planned.
+
+  /**
+   * Starts to renew a lease.
+   *
+   * @param askedNanos when the lease was requested
+   * @param deadline by which it must be {@link #usable}
+   */
+  public KeptLease(
+      ClientContext clientContext,
+      Link link,
+      LeaseStatus granted,
+      Use use,
+      long askedNanos,
+      Deadline deadline) {
+    this.clientContext = clientContext;
+    this.scheduler = clientContext.scheduler();
+    this.link = link;
+    this.info = granted.info();
+    this.clusterId = granted.clusterId();
+    this.use = use;
+    this.ttlNanos = TimeUnit.SECONDS.toNanos(info.ttlSeconds());
+    if (scheduler.nanos() - askedNanos > ttlNanos / 2) {
+      // The grant waited for a silent member first. The lease began at some time before now.
+      this.askedNanos = scheduler.nanos();
+      expiry =
+          scheduler.after(Math.min(remainingMillis(), deadline.remainingMillis()), this::expire);
+      renewAfter(0, () -> {});
+    } else {
+      this.askedNanos = askedNanos;
+      plan();
+    }
+  }
+
+  /** Completes as soon as the lease is known to have time left; fails if it ends before. */
+  Future<KeptLease> usable() {
+    return usable.future();
+  }
+
+  /** As {@link #ended}, but on the scheduler, and before a revocation is sent. */
+  public Future<Void> givenUp() {
+    return givenUp.future();
+  }
+
+  /** Sets the one listener for renewals. */
+  public void onRenewal(Consumer<LeaseInfo> listener) {
+    onRenewal = listener;
+  }
+
+  private long marginMillis() {
+    return use == Use.LOCKS ? ttlNanos / NANOS_PER_MILLI / MARGINS_PER_LIFE : 0;
+  }
+
+  private long hedgeMillis() {
+    return Math.max(HEDGE_MILLIS_MIN, ttlNanos / NANOS_PER_MILLI / HEDGES_PER_LIFE);
+  }
+
+  /** Until so much of the time to live has passed. */
+  private long millisUntil(long nanos) {
+    return (nanos - (scheduler.nanos() - askedNanos)) / NANOS_PER_MILLI;
+  }
+
+  private long remainingMillis() {
+    return millisUntil(ttlNanos) - marginMillis();
+  }
+
+  /** Any thread. */
+  public boolean isOver() {
+    return givenUp.future().isComplete();
+  }
+
+  /** Whether more than half of its time to live is left, as it is while renewals succeed. */
+  public boolean isFresh() {
+    return !isOver() && scheduler.nanos() - askedNanos < ttlNanos / 2;
+  }
+
+  /** Whether no renewal has succeeded in time. */
+  public boolean isOverdue() {
+    return remainingMillis() <= 0;
+  }
+
+  // ---- Renewal
+
+  private void plan() {
+    expiry = scheduler.after(remainingMillis(), this::expire);
+    renewAfter(millisUntil(ttlNanos / RENEWALS_PER_LIFE), () -> {});
+    usable.tryComplete(this);
+  }
+
+  private void renewAfter(long millis, Runnable first) {
+    renewals++;
+    renewal.cancel();
+    renewal =
+        scheduler.after(
+            millis,
+            () -> {
+              first.run();
+              renew();
+            });
+  }
+
+  private void renew() {
+    renewAfter(hedgeMillis(), link.failover());
+    long mine = renewals;
+    confirm()
+        .onFailure(
+            failure -> {
+              if (!isOver() && mine == renewals) {
+                long millis = backoff.nextMillis(scheduler.random());
+                renewAfter(Math.min(millis, hedgeMillis()), () -> {});
+              }
+            });
+  }
+
+  /** Renews the lease now; fails with {@code lease-not-found} if it has expired. */
+  public Future<Void> confirm() {
+    return confirm(Deadline.NEVER);
+  }
+
+  Future<Void> confirm(Deadline deadline) {
+    long asked = scheduler.nanos();
+    return ask(LinkCalls.keepAlive(info.id()).until(deadline))
+        .onSuccess(status -> renewed(asked, status.info()))
+        .mapEmpty();
+  }
+
+  /** The keys that the cluster has on this lease. Ahead of the client's other calls. */
+  public Future<Set<String>> readKeys() {
+    return ask(LinkCalls.readLease(info.id()).as(Effect.RENEWAL)).map(LeaseStatus::keys);
+  }
+
+  private Future<LeaseStatus> ask(LinkCall<LeaseStatus> call) {
+    return link.send(call)
+        .andThen(
+            answer -> {
+              if (answer.succeeded()) {
+                checkHistory(answer.result().clusterId());
+              } else if (ClientErrors.isLeaseNotFound(answer.cause())
+                  || (use == Use.BORROWED && !ClientErrors.isTemporary(answer.cause()))) {
+                lose(answer.cause());
+              }
+            });
+  }
+
+  /** A backup brings back keys that were released since, and lacks those that were created. */
+  private void checkHistory(String found) {
+    if (clusterId == null) {
+      clusterId = found;
+    } else if (found != null
+        && !found.equals(clusterId)
+        && (use == Use.LOCKS || use == Use.STANDING)) {
+      abandon(ClientErrors.otherHistory(clusterId, found));
+    }
+  }
+
+  private void renewed(long asked, LeaseInfo renewed) {
+    expireIfOverdue(); // An answer that was read after a pause must not hide it.
+    if (isOver()) {
+      return;
+    }
+    backoff.reset();
+    if (asked - askedNanos > 0) {
+      askedNanos = asked;
+      expiry.cancel();
+      plan();
+      onRenewal.accept(renewed);
+    }
+  }
+
+  // ---- The end
+
+  private void expire() {
+    if (use != Use.STANDING || !usable.future().isComplete()) {
+      abandon(
+          ClientErrors.leaseLost(info.id(), (scheduler.nanos() - askedNanos) / NANOS_PER_MILLI));
+    }
+  }
+
+  /** After a pause, the timer of the expiry may not have fired yet. */
+  public void expireIfOverdue() {
+    if (isOverdue()) {
+      expire();
+    }
+  }
+
+  /** Revokes it after the margin, so that others need not wait until it expires. */
+  private void abandon(Throwable failure) {
+    if (!isOver()) {
+      lose(failure);
+      if (use != Use.BORROWED) {
+        scheduler.after(marginMillis(), () -> link.send(LinkCalls.revokeLease(info.id())));
+      }
+    }
+  }
+
+  /** Ends the lease here without asking the cluster. */
+  public void lose(Throwable failure) {
+    if (!isOver()) {
+      stop();
+      givenUp.fail(failure);
+      usable.tryFail(failure);
+      ended.fail(failure);
+    }
+  }
+
+  private void stop() {
+    renewal.cancel();
+    expiry.cancel();
+  }
+
+  /** Revokes the lease, with retries until the request timeout. On the scheduler. */
+  public Future<Void> end() {
+    expireIfOverdue();
+    if (revoked == null && isOver()) {
+      revoked = Future.succeededFuture();
+    } else if (revoked == null) {
+      revoked = ended.future();
+      stop();
+      givenUp.complete();
+      usable.tryFail(clientContext.closedError());
+      requestEnd().onComplete(ended);
+    }
+    return revoked;
+  }
+
+  private Future<Void> requestEnd() {
+    Deadline deadline = Deadline.in(link.timeoutMillis(), scheduler);
+    return Retry.until(
+            scheduler,
+            deadline,
+            failure -> !clientContext.isClosed() && !isOverdue(),
+            () -> link.send(LinkCalls.revokeLease(info.id()).until(deadline)))
+        .recover(
+            failure ->
+                ClientErrors.isLeaseNotFound(failure)
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(failure));
+  }
+
+  @Override
+  public String id() {
+    return info.id();
+  }
+
+  @Override
+  public long ttlSeconds() {
+    return info.ttlSeconds();
+  }
+
+  @Override
+  public Future<Void> ended() {
+    return ClientContext.toCaller(ended.future());
+  }
+
+  @Override
+  public Future<Void> revoke() {
+    return clientContext.release(this::end);
+  }
+}

@@ -1,0 +1,74 @@
+package io.balsa.client.lease;
+
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCalls;
+import io.vertx.core.Future;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The leases of one client, which end when it is closed. Confined to the client's scheduler. */
+public final class Leases {
+  private final ClientContext clientContext;
+  private final Link link;
+  private final Set<KeptLease> kept = new LinkedHashSet<>();
+  private final Set<Future<?>> granting = new LinkedHashSet<>();
+
+  public Leases(ClientContext clientContext, Link link) {
+    this.clientContext = clientContext;
+    this.link = link;
+  }
+
+  /** Grants a lease, and renews it. Any thread. */
+  public Future<KeptLease> grant(long ttlSeconds, KeptLease.Use use) {
+    return grant(ttlSeconds, use, clientContext);
+  }
+
+  /** The same for a session of this client, which is closed by itself. */
+  public Future<KeptLease> grant(long ttlSeconds, KeptLease.Use use, ClientContext owner) {
+    return clientContext.call(() -> request(ttlSeconds, use, owner));
+  }
+
+  private Future<KeptLease> request(long ttlSeconds, KeptLease.Use use, ClientContext owner) {
+    long asked = clientContext.scheduler().nanos();
+    Deadline deadline = Deadline.in(link.timeoutMillis(), clientContext.scheduler());
+    Future<KeptLease> granted =
+        link.send(LinkCalls.grantLease(ttlSeconds))
+            .map(status -> keep(new KeptLease(owner, link, status, use, asked, deadline)));
+    granting.add(granted);
+    return granted
+        .andThen(answer -> granting.remove(granted))
+        // The end waits for this lease, and revokes it.
+        .compose(
+            lease ->
+                clientContext.isClosed()
+                    ? Future.failedFuture(clientContext.closedError())
+                    : lease.usable());
+  }
+
+  private KeptLease keep(KeptLease lease) {
+    kept.add(lease);
+    lease.ended().onComplete(none -> kept.remove(lease));
+    return lease;
+  }
+
+  /** Ends them all without asking the cluster. */
+  public void lose(Throwable why) {
+    List.copyOf(kept).forEach(lease -> lease.lose(why));
+  }
+
+  /** Revokes them all. Always succeeds: a lease that cannot be revoked now expires. */
+  public Future<Void> end() {
+    return settled(List.copyOf(granting))
+        .compose(none -> settled(List.copyOf(kept).stream().map(KeptLease::end).toList()));
+  }
+
+  /** Succeeds when all have completed, whatever their outcomes. */
+  public static Future<Void> settled(List<? extends Future<?>> futures) {
+    return futures.isEmpty()
+        ? Future.succeededFuture()
+        : Future.join(futures).<Void>mapEmpty().otherwiseEmpty();
+  }
+}

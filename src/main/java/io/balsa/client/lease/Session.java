@@ -1,0 +1,239 @@
+package io.balsa.client.lease;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.OutcomeUnknownException;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Retry;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.OnceKey;
+import io.balsa.client.link.Sender;
+import io.balsa.data.Text;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends each write of a client with an idempotency key, so that it can be repeated until its
+ * outcome is known. The session is a lease; the cluster remembers the outcomes of the newest writes
+ * of the session as long as the lease lives.
+ *
+ * <p>The outcome that the caller gets:
+ *
+ * <ul>
+ *   <li>The session ended before the write was sent: refused.
+ *   <li>The first attempt is refused: refused.
+ *   <li>The outcome of an attempt is unknown: the write is repeated while the session lives, for at
+ *       most its time to live; after that, the outcome is unknown.
+ *   <li>A repetition is refused because the cluster is busy or has no leader: this says nothing
+ *       about the earlier attempts, so the write is repeated as above.
+ *   <li>A repetition is refused because the session has ended: the cluster has forgotten the
+ *       outcome; unknown.
+ *   <li>A repetition is refused because its machine is gone or its user is denied: the cluster has
+ *       not looked for an earlier outcome; unknown.
+ *   <li>A repetition is refused for another reason: this is the outcome that the cluster
+ *       remembered.
+ *   <li>The cluster says that the result is forgotten or lost: unknown.
+ * </ul>
+ */
+public final class Session implements Sender {
+  /** The number of newest writes of a session whose outcomes the cluster remembers. */
+  public static final int WINDOW = 128;
+
+  /** The most writes that wait to be sent. */
+  public static final int WAITING_MAX = 1_024;
+
+  /** The same for the commands of machines, whose callers have not asked for a session. */
+  public static final int COMMANDS_WAITING_MAX = 65_536;
+
+  /** The deadline of a command, which may have to wait behind so many. */
+  static final long COMMAND_MILLIS = 60_000;
+
+  private final ClientContext clientContext;
+  private final Scheduler scheduler;
+  private final Link link;
+  private final KeptLease lease;
+  private final long ttlMillis;
+  private final Set<Write<?>> waiting = new LinkedHashSet<>();
+  private final TreeSet<Long> underWay = new TreeSet<>();
+  private long sequence; // Of the last write that was sent.
+
+  /** On the client's scheduler. */
+  public Session(ClientContext clientContext, Link link, KeptLease lease) {
+    this.clientContext = clientContext;
+    this.scheduler = clientContext.scheduler();
+    this.link = link;
+    this.lease = lease;
+    this.ttlMillis = TimeUnit.SECONDS.toMillis(lease.ttlSeconds());
+    lease.givenUp().onComplete(none -> refuseWaiting());
+  }
+
+  /** Ends the session. On the client's scheduler. */
+  public Future<Void> end() {
+    return lease.end();
+  }
+
+  public boolean isOver() {
+    return lease.isOver();
+  }
+
+  /** The refusal of a session that is over. */
+  public BalsaException over() {
+    return clientContext.isClosed()
+        ? clientContext.closedError()
+        : ClientErrors.sessionEnded(lease.id());
+  }
+
+  private void refuseWaiting() {
+    List.copyOf(waiting).forEach(write -> write.refuse(over()));
+  }
+
+  @Override
+  public long timeoutMillis() {
+    return Math.max(ttlMillis, link.timeoutMillis());
+  }
+
+  @Override
+  public <T> Future<T> send(LinkCall<T> call) {
+    return queue(call.until(Deadline.in(timeoutMillis(), scheduler)), WAITING_MAX);
+  }
+
+  /** Sends the command of a machine. Any thread. */
+  public <T> Future<T> sendCommand(LinkCall<T> command) {
+    long millis = Math.max(COMMAND_MILLIS, timeoutMillis());
+    return queue(command.until(Deadline.in(millis, scheduler)), COMMANDS_WAITING_MAX);
+  }
+
+  private <T> Future<T> queue(LinkCall<T> call, int waitingMax) {
+    return clientContext.call(
+        () -> {
+          if (lease.isOver()) {
+            return Future.failedFuture(over());
+          }
+          if (waiting.size() >= waitingMax) {
+            return Future.failedFuture(
+                ClientErrors.tooMany(
+                    Text.format(
+                        "session: %d writes are queued, %d are in flight",
+                        waiting.size(), underWay.size())));
+          }
+          Write<T> write = new Write<>(call);
+          if (waiting.isEmpty() && hasRoom()) {
+            write.start();
+          } else {
+            write.await();
+          }
+          return write.promise.future();
+        });
+  }
+
+  /** The cluster forgets writes outside of the window, so they must be answered first. */
+  private boolean hasRoom() {
+    return underWay.isEmpty() || sequence + 1 - underWay.first() < WINDOW;
+  }
+
+  private void sendWaiting() {
+    while (!waiting.isEmpty() && hasRoom()) {
+      Write<?> next = waiting.iterator().next();
+      waiting.remove(next);
+      next.start();
+    }
+  }
+
+  private final class Write<T> {
+    private final LinkCall<T> call;
+    private final Promise<T> promise = Promise.promise();
+    private Scheduler.Pending timer = Scheduler.Pending.NONE; // While it waits.
+    private OnceKey key;
+    private BalsaException doubt; // The last unknown outcome; null if there was none.
+
+    Write(LinkCall<T> call) {
+      this.call = call;
+    }
+
+    void await() {
+      waiting.add(this);
+      timer =
+          scheduler.after(
+              call.deadline().remainingMillis(), () -> refuse(ClientErrors.queuedTooLong()));
+    }
+
+    void refuse(BalsaException why) {
+      timer.cancel();
+      waiting.remove(this);
+      promise.fail(why);
+    }
+
+    void start() {
+      timer.cancel();
+      key = new OnceKey(lease.id(), ++sequence);
+      underWay.add(sequence);
+      Deadline last = call.deadline().min(Deadline.in(ttlMillis, scheduler));
+      Retry.until(scheduler, last, failure -> doubt != null && !lease.isOver(), this::attempt)
+          .onComplete(
+              answer -> {
+                underWay.remove(key.sequence());
+                sendWaiting();
+                promise.complete(answer.result(), answer.failed() ? told(answer.cause()) : null);
+              });
+    }
+
+    private Future<T> attempt() {
+      if (doubt != null && lease.isOver()) {
+        return Future.failedFuture(doubt);
+      }
+      return Future.succeededFuture()
+          .compose(none -> link.send(call.once(key)))
+          .recover(this::examine);
+    }
+
+    private Future<T> examine(Throwable failure) {
+      if (failure instanceof OutcomeUnknownException unknown) {
+        doubt = unknown;
+      }
+      if (!ClientErrors.isLeaseNotFound(failure)) {
+        return Future.failedFuture(failure);
+      }
+      // Either the lease of the session or that of the key is missing: check the former.
+      return lease
+          .confirm(call.deadline())
+          .transform(
+              session -> {
+                if (session.succeeded()) {
+                  return Future.failedFuture(failure);
+                }
+                if (doubt != null) {
+                  return Future.failedFuture(doubt);
+                }
+                return Future.failedFuture(
+                    ClientErrors.isLeaseNotFound(session.cause()) ? over() : failure);
+              });
+    }
+
+    /** What the failure of the last attempt means for the whole write. */
+    private Throwable told(Throwable last) {
+      if (doubt == null) {
+        return last;
+      }
+      if (ClientErrors.isTemporary(last)) {
+        return unknown(
+            lease.isOver() ? "the session ended first" : "no response within its time to live");
+      }
+      return ClientErrors.precedesSession(last) || ClientErrors.is(last, ErrorKinds.CLIENT_CLOSED)
+          ? unknown("then refused: " + last.getMessage())
+          : last;
+    }
+
+    private BalsaException unknown(String why) {
+      return ClientErrors.copy(doubt, doubt.getMessage() + "; session " + lease.id() + ": " + why);
+    }
+  }
+}

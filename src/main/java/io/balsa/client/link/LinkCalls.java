@@ -1,0 +1,249 @@
+package io.balsa.client.link;
+
+import io.balsa.client.DeleteOptions;
+import io.balsa.client.DeleteResult;
+import io.balsa.client.GetOptions;
+import io.balsa.client.Identity;
+import io.balsa.client.KeyValue;
+import io.balsa.client.LeaseInfo;
+import io.balsa.client.Membership;
+import io.balsa.client.PutOptions;
+import io.balsa.client.PutResult;
+import io.balsa.client.RangeOptions;
+import io.balsa.client.RangeResult;
+import io.balsa.client.Txn;
+import io.balsa.client.TxnResult;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.link.LinkCall.Local;
+import io.balsa.client.link.LinkCall.Remote;
+import io.balsa.data.Bytes;
+import io.balsa.engine.request.Reply;
+import io.balsa.protocol.JsonField;
+import io.balsa.protocol.RangePage;
+import io.balsa.protocol.ReplyJson;
+import io.balsa.protocol.RequestKind;
+import io.balsa.protocol.TxnJson;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The calls that a client makes. */
+public final class LinkCalls {
+  private LinkCalls() {}
+
+  // ---- Keys
+
+  public static LinkCall<PutResult> put(Buffer key, Buffer value, PutOptions options) {
+    return of(
+        RequestKind.PUT,
+        Effect.WRITE,
+        new Remote<>(() -> options.toJson().put("key", key).put("value", value), PutResult::new),
+        new Local<>(() -> LocalFields.put(key, value, options), LocalResults::put));
+  }
+
+  /** The result is null if the key does not exist. */
+  public static LinkCall<KeyValue> get(Buffer key, GetOptions options) {
+    return of(
+        RequestKind.GET,
+        Effect.READ,
+        new Remote<>(
+            () -> options.toJson().put("key", key),
+            json -> json.getBoolean("found") ? new KeyValue(json.getJsonObject("item")) : null),
+        new Local<>(() -> LocalFields.get(key, options), LocalResults::found));
+  }
+
+  public static LinkCall<DeleteResult> delete(Buffer key, DeleteOptions options) {
+    return of(
+        RequestKind.DELETE,
+        Effect.WRITE,
+        new Remote<>(() -> options.toJson().put("key", key), DeleteResult::new),
+        new Local<>(() -> LocalFields.delete(key, options), LocalResults::deleted));
+  }
+
+  public static LinkCall<DeleteResult> deletePrefix(Buffer prefix) {
+    return of(
+        RequestKind.DELETE_PREFIX,
+        Effect.WRITE,
+        new Remote<>(() -> JsonObject.of("prefix", prefix), DeleteResult::new),
+        new Local<>(() -> LocalFields.of("prefix", prefix), LocalResults::deleted));
+  }
+
+  public static LinkCall<RangeResult> range(RangeOptions page) {
+    RangeOptions options = new RangeOptions(page); // The result is read with them.
+    Bytes prefix = Bytes.wrap(options.getPrefix().getBytes());
+    return of(
+        RequestKind.RANGE,
+        Effect.READ,
+        new Remote<>(options::toJson, RangeResult::new),
+        new Local<>(
+            () -> LocalFields.range(prefix, options),
+            reply ->
+                LocalResults.page(
+                    reply,
+                    RangePage.of(prefix, options.getAfter(), options.getRevision()),
+                    options.isKeysOnly())));
+  }
+
+  public static LinkCall<TxnResult> txn(Txn txn) {
+    return of(
+        RequestKind.TXN,
+        txn.isReadOnly() ? Effect.READ : Effect.WRITE,
+        new Remote<>(txn::toJson, TxnResult::new),
+        new Local<>(() -> LocalFields.txn(txn), LocalResults::txn));
+  }
+
+  /**
+   * A transaction whose only condition is that no key has a prefix. Members before 0.4.0 refuse it.
+   */
+  public static LinkCall<TxnResult> txnIfNone(String prefix, Txn writes) {
+    return of(
+        RequestKind.TXN,
+        Effect.WRITE,
+        new Remote<>(() -> TxnJson.ifNone(prefix, writes.toJson()), TxnResult::new),
+        new Local<>(() -> LocalFields.txnIfNone(prefix, writes), LocalResults::txn));
+  }
+
+  /**
+   * Adds to the number in a key. The result is the number before. Refused before cluster version 4.
+   *
+   * @param stopsAtZero whether a sum of 0 or less deletes the key
+   */
+  public static LinkCall<Long> add(String key, long delta, boolean stopsAtZero) {
+    return of(
+        RequestKind.ADD,
+        Effect.WRITE,
+        new Remote<>(
+            () -> JsonObject.of("key", key, "delta", delta, "stopAtZero", stopsAtZero),
+            json -> json.getLong("previous")),
+        new Local<>(
+            () -> LocalFields.of("key", key).with("delta", delta).with("stopAtZero", stopsAtZero),
+            ReplyJson::previousNumber));
+  }
+
+  // ---- Leases and locks
+
+  /** A lease that nobody learns of expires, so a link repeats this. */
+  public static LinkCall<LeaseStatus> grantLease(long ttlSeconds) {
+    return lease(RequestKind.LEASE_GRANT, Effect.LEASE, "ttlSeconds", ttlSeconds);
+  }
+
+  public static LinkCall<LeaseStatus> keepAlive(String leaseId) {
+    return lease(RequestKind.LEASE_KEEP_ALIVE, Effect.RENEWAL, "id", leaseId);
+  }
+
+  /** A linearizable read of a lease with its keys. */
+  public static LinkCall<LeaseStatus> readLease(String leaseId) {
+    return lease(RequestKind.LEASE_GET, Effect.READ, "id", leaseId);
+  }
+
+  private static LinkCall<LeaseStatus> lease(
+      RequestKind kind, Effect effect, String field, Object value) {
+    return of(
+        kind,
+        effect,
+        new Remote<>(() -> JsonObject.of(field, value), LinkCalls::leaseStatus),
+        new Local<>(() -> LocalFields.of(field, value), LocalResults::lease));
+  }
+
+  private static LeaseStatus leaseStatus(JsonObject json) {
+    return new LeaseStatus(
+        new LeaseInfo(json),
+        json.getString("clusterId"),
+        json.getJsonArray("keys", new JsonArray()).stream()
+            .map(String::valueOf)
+            .collect(Collectors.toSet()));
+  }
+
+  /** Refused as {@code lease-not-found} also if an earlier attempt has ended the lease. */
+  public static LinkCall<Void> revokeLease(String leaseId) {
+    return of(
+        RequestKind.LEASE_REVOKE,
+        Effect.LEASE,
+        new Remote<Void>(() -> JsonObject.of("id", leaseId), json -> null),
+        new Local<>(() -> LocalFields.of("id", leaseId), reply -> null));
+  }
+
+  /**
+   * Waits for some seconds until a key is the oldest of its lock. The caller repeats the call if
+   * its outcome is unknown. Members before 0.3.0 refuse it.
+   */
+  public static LinkCall<Reply.LockPlace.State> waitForLock(String key, long createRevision) {
+    return of(
+        RequestKind.LOCK_WAIT,
+        Effect.WAIT,
+        new Remote<>(
+            () -> JsonObject.of("key", key, "createRevision", createRevision),
+            json ->
+                Reply.LockPlace.State.valueOf(json.getString("state").toUpperCase(Locale.ROOT))),
+        new Local<>(
+            () -> LocalFields.of("key", key).with("createRevision", createRevision),
+            reply -> ((Reply.LockPlace) reply).state()));
+  }
+
+  // ---- Machines
+
+  /** A machine's encoded command. The result is encoded too. */
+  public static LinkCall<Buffer> submit(String machine, byte[] command) {
+    return machineCall(RequestKind.COMMAND, Effect.WRITE, machine, command);
+  }
+
+  /** The same for a query. */
+  public static LinkCall<Buffer> query(String machine, byte[] query) {
+    return machineCall(RequestKind.QUERY, Effect.READ, machine, query);
+  }
+
+  /** In base64 between processes, so that input and result keep their exact bytes. */
+  private static LinkCall<Buffer> machineCall(
+      RequestKind kind, Effect effect, String machine, byte[] input) {
+    String field = kind.busName();
+    return of(
+        kind,
+        effect,
+        new Remote<>(
+            () ->
+                JsonObject.of(
+                    "machine",
+                    machine,
+                    field + JsonField.BASE64,
+                    Base64.getEncoder().encodeToString(input)),
+            json -> JsonField.get(json, "result")),
+        new Local<>(
+            () -> LocalFields.of("machine", machine).with(field, Bytes.wrap(input.clone())),
+            LocalResults::answer));
+  }
+
+  // ---- Administration
+
+  public static LinkCall<Identity> whoAmI() {
+    return document(RequestKind.WHO_AM_I, new JsonObject(), Effect.READ, Identity::new);
+  }
+
+  /** The members, as known to the one that answers. */
+  public static LinkCall<Membership> members() {
+    return document(RequestKind.MEMBERS, new JsonObject(), Effect.READ, Membership::new);
+  }
+
+  /**
+   * Any request as a document.
+   *
+   * @param document its bytes are text or buffers, see {@link JsonField}
+   */
+  public static LinkCall<JsonObject> document(
+      RequestKind kind, JsonObject document, Effect effect) {
+    return document(kind, document, effect, Function.identity());
+  }
+
+  private static <T> LinkCall<T> document(
+      RequestKind kind, JsonObject document, Effect effect, Function<JsonObject, T> result) {
+    return of(kind, effect, new Remote<>(() -> document, result), null);
+  }
+
+  private static <T> LinkCall<T> of(
+      RequestKind kind, Effect effect, Remote<T> remote, Local<T> local) {
+    return new LinkCall<>(kind, effect, remote, local, null, Deadline.NEVER);
+  }
+}

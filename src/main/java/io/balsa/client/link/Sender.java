@@ -1,0 +1,16 @@
+package io.balsa.client.link;
+
+import io.vertx.core.Future;
+
+/** Sends calls: a link, or a session on top of one. Any thread. */
+public interface Sender {
+  /**
+   * Sends a call. It ends by its deadline, and at the latest after {@link #timeoutMillis}. The
+   * future fails with a {@link io.balsa.client.BalsaException}, and completes on the caller's
+   * context.
+   */
+  <T> Future<T> send(LinkCall<T> call);
+
+  /** The longest time that a call takes, with all its attempts. */
+  long timeoutMillis();
+}

@@ -1,0 +1,154 @@
+package io.balsa.client.lock;
+
+import io.balsa.client.Change;
+import io.balsa.client.KeyValue;
+import io.balsa.client.WatchEvent;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.WatchStream;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.watch.LazyStream;
+import io.balsa.client.watch.Outage;
+import io.balsa.client.watch.Watches;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+
+/**
+ * The leaders of an election, one after the other. Watches the key of the leader until it is
+ * deleted, and then reads which key was first at that revision. A slow reader gets only the newest.
+ */
+final class LeaderStream extends LazyStream<KeyValue, KeyValue, ReadStream<KeyValue>> {
+  private final Watches watches;
+  private final String prefix;
+  private final long outageMillis;
+  // Used on the scheduler only.
+  private WatchStream watch; // Null while there is none.
+  private boolean hasBegun; // The cluster has answered once.
+  private long reportedRevision; // The mod revision of the newest item.
+
+  LeaderStream(Watches watches, String prefix, long outageMillis) {
+    super(watches.channel().context().schedulerOfCaller());
+    this.watches = watches;
+    this.prefix = prefix;
+    this.outageMillis = outageMillis;
+  }
+
+  @Override
+  protected ReadStream<KeyValue> self() {
+    return this;
+  }
+
+  @Override
+  protected KeyValue deliver(KeyValue item) {
+    return item;
+  }
+
+  @Override
+  protected void start() {
+    find(0);
+  }
+
+  private void find(long revision) {
+    Outage.retry(
+            watches.channel(),
+            outageMillis(),
+            () -> LockQueue.first(watches.channel(), prefix, revision),
+            () -> !isOver)
+        .onSuccess(guarded(this::found, this::fail))
+        .onFailure(this::fail);
+  }
+
+  private long outageMillis() {
+    return hasBegun && hasExceptionHandler() ? outageMillis : Outage.ENDLESS;
+  }
+
+  private void found(LockQueue.First first) {
+    if (isOver) {
+      return;
+    }
+    hasBegun = true;
+    WatchOptions options =
+        new WatchOptions().setFrom(first.revision() + 1).setOutageMillis(outageMillis());
+    if (first.holder() == null) {
+      watch(options.setPrefix(Buffer.buffer(prefix)));
+    } else {
+      report(first.holder());
+      watch(options.setKey(first.holder().key()));
+    }
+  }
+
+  private void report(KeyValue leader) {
+    // After a compaction the same leader may be found again. A successor's key may be older than
+    // the last proclamation.
+    if (leader.modRevision() != reportedRevision) {
+      reportedRevision = leader.modRevision();
+      clear();
+      add(leader);
+    }
+  }
+
+  private void watch(WatchOptions options) {
+    Outage.retry(watches.channel(), outageMillis(), () -> watches.watch(options), () -> !isOver)
+        .onSuccess(
+            opened -> {
+              if (isOver) {
+                opened.close();
+                return;
+              }
+              watch = opened;
+              watch
+                  .exceptionHandler(
+                      failure -> {
+                        if (ClientErrors.isCompacted(failure)) {
+                          findAgain(0);
+                        } else {
+                          fail(failure);
+                        }
+                      })
+                  .endHandler(
+                      none -> {
+                        if (watch == opened) { // Else the leader is read again.
+                          fail(null);
+                        }
+                      })
+                  .handler(guarded(event -> changed(event, options.getKey() != null), this::fail));
+            })
+        .onFailure(this::fail);
+  }
+
+  private void changed(WatchEvent event, boolean isOfLeader) {
+    Change change = event.changes().get(0);
+    if (isOfLeader && !change.isDelete()) {
+      report(change.item());
+    } else {
+      findAgain(event.revision());
+    }
+  }
+
+  private void findAgain(long revision) {
+    watch.close();
+    watch = null;
+    find(revision);
+  }
+
+  private void fail(Throwable failure) {
+    if (!isOver) {
+      isOver = true;
+      if (watch != null) {
+        watch.close();
+      }
+      end(failure);
+    }
+  }
+
+  @Override
+  protected void stop() {
+    detach();
+    scheduler.later(
+        () -> {
+          isOver = true;
+          if (watch != null) {
+            watch.close();
+          }
+        });
+  }
+}

@@ -1,0 +1,106 @@
+package io.balsa.client.spi;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.Counter;
+import io.balsa.client.Election;
+import io.balsa.client.KeyValue;
+import io.balsa.client.Leadership;
+import io.balsa.client.Lease;
+import io.balsa.client.LeaseInfo;
+import io.balsa.client.LockOptions;
+import io.balsa.client.Txn;
+import io.balsa.client.TxnResult;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.WatchStream;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.link.Link;
+import io.balsa.client.lock.StandingLease;
+import io.balsa.client.recipe.TypedMachine;
+import io.balsa.machine.MachineType;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** What Balsa's own adapters need beyond the public client. Any thread. */
+public interface InternalClient extends BalsaClient {
+  /** Every client that Balsa makes has this interface. */
+  static InternalClient of(BalsaClient client) {
+    return (InternalClient) client;
+  }
+
+  /** A client that closes this link when it is closed. */
+  static InternalClient over(Vertx vertx, Link link) {
+    return over(VertxScheduler.create(vertx), link);
+  }
+
+  /** The same with its state on a scheduler of the caller's choice. */
+  static InternalClient over(Scheduler scheduler, Link link) {
+    return StandardClient.create(scheduler, link, link::close);
+  }
+
+  /**
+   * A client that is closed with the calling verticle, or else with the Vert.x.
+   *
+   * @param link opens the link, before this method returns
+   */
+  static InternalClient ofCaller(Vertx vertx, Supplier<Link> link) {
+    return Ownership.create(vertx, link);
+  }
+
+  /** A transaction that may be applied any number of times: it fails over as a read does. */
+  Future<TxnResult> idempotentTxn(Txn txn);
+
+  /** Calls of this client that share a deadline. */
+  TimedKeys until(Deadline deadline);
+
+  @Override
+  <C, R> TypedMachine<C, R> machine(MachineType<C, R> type);
+
+  /** As the other; {@code onLoss} gets the reason once for each outage, on the stream's context. */
+  Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss);
+
+  /** As {@link Lease#ended} of one of this client's leases, but before a revocation is sent. */
+  Future<Void> givenUp(Lease lease);
+
+  /** Grants a lease that nobody renews or revokes: it ends after its time to live. */
+  Future<LeaseInfo> expiringLease(long ttlSeconds);
+
+  /** Grants a lease, and keeps it alive through outages of any length. */
+  Future<StandingLease> standingLease(long ttlSeconds);
+
+  /** Keeps another owner's lease alive while the stream is open. Its items are the renewals. */
+  ReadStream<LeaseInfo> keepAlive(String leaseId);
+
+  /**
+   * As {@link #exactlyOnce}, but opens a session at its first write, and another whenever that has
+   * ended. It is closed together with this client.
+   */
+  InternalClient inSessions(long ttlSeconds);
+
+  /**
+   * As the other, but refused as {@code lock-timeout} if it would have to wait after {@code stop}
+   * has completed. If that has completed already, the request leaves no key behind another.
+   */
+  Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop);
+
+  /** As {@link Election#campaign}, with the {@code stop} of a lock. */
+  Future<Leadership> campaign(String name, Buffer value, LockOptions options, Future<?> stop);
+
+  /** As {@link Election#observe}, but outlasts any outage. */
+  ReadStream<KeyValue> leaders(String name);
+
+  /** A counter in a key of the caller's choice. */
+  Counter counterAt(String key);
+
+  /**
+   * Closes the client because its link is gone for good. Requests, streams and leases fail with the
+   * reason; no lease is revoked.
+   */
+  Future<Void> abort(String reason);
+}

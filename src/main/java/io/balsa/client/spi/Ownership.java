@@ -1,0 +1,84 @@
+package io.balsa.client.spi;
+
+import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.link.Link;
+import io.vertx.core.Closeable;
+import io.vertx.core.Completable;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.CloseFuture;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import java.lang.ref.WeakReference;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Closes a client with its owner: the verticle that created it, or else its Vert.x.
+ *
+ * <p>Vert.x closes everything that a verticle has opened at the same time, but a client needs its
+ * connections to revoke its leases. So the link's resources belong to this object, which closes
+ * them last.
+ */
+final class Ownership implements Closeable {
+  /** How long the owner's end waits for revocations. Leases that are left expire. */
+  private static final long CLOSE_MILLIS_MAX = 2_000;
+
+  private final CloseFuture owner;
+  private final CloseFuture resources = new CloseFuture();
+  private final ContextInternal home;
+  // Weak: a client that was dropped without leases and watches is garbage, as Vert.x's own are.
+  private volatile WeakReference<StandardClient> client;
+
+  private Ownership(VertxInternal vertx) {
+    ContextInternal caller = vertx.getContext();
+    this.owner = caller == null ? vertx.closeFuture() : caller.closeFuture();
+    this.home = vertx.contextBuilder().withCloseFuture(resources).build();
+  }
+
+  /** Creates a client that the caller owns. Any thread. */
+  static StandardClient create(Vertx vertx, Supplier<Link> opener) {
+    Ownership ownership = new Ownership((VertxInternal) vertx);
+    try {
+      Link link = on(ownership.home, opener);
+      StandardClient client =
+          StandardClient.create(
+              VertxScheduler.create(vertx),
+              link,
+              () -> link.close().eventually(ownership::release));
+      ownership.client = new WeakReference<>(client);
+      ownership.owner.add(ownership);
+      return client;
+    } catch (RuntimeException e) { // Wrong options, or the owner has ended.
+      ownership.release();
+      throw e;
+    }
+  }
+
+  /** Creates something now, on this thread; what it opens belongs to the given context. */
+  static <T> T on(ContextInternal context, Supplier<T> creator) {
+    ContextInternal caller = context.beginDispatch();
+    try {
+      return creator.get();
+    } finally {
+      context.endDispatch(caller);
+    }
+  }
+
+  private Future<Void> release() {
+    owner.remove(this);
+    return resources.close();
+  }
+
+  @Override
+  public void close(Completable<Void> done) {
+    StandardClient open = client.get();
+    home.runOnContext(
+        none ->
+            (open == null ? release() : open.close())
+                .timeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .recover(late -> open == null ? Future.succeededFuture() : open.release())
+                .otherwiseEmpty()
+                .onComplete(done));
+  }
+}

@@ -1,0 +1,350 @@
+package io.balsa.client.spi;
+
+import io.balsa.client.Admin;
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.Counter;
+import io.balsa.client.DeleteOptions;
+import io.balsa.client.DeleteResult;
+import io.balsa.client.Election;
+import io.balsa.client.GetOptions;
+import io.balsa.client.Identity;
+import io.balsa.client.KeyValue;
+import io.balsa.client.Latch;
+import io.balsa.client.Leadership;
+import io.balsa.client.Lease;
+import io.balsa.client.LeaseInfo;
+import io.balsa.client.LockOptions;
+import io.balsa.client.MirrorStream;
+import io.balsa.client.PutOptions;
+import io.balsa.client.PutResult;
+import io.balsa.client.RangeOptions;
+import io.balsa.client.RangeResult;
+import io.balsa.client.RefusedException;
+import io.balsa.client.Service;
+import io.balsa.client.Txn;
+import io.balsa.client.TxnResult;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.WatchStream;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.lease.CommandSession;
+import io.balsa.client.lease.KeptLease;
+import io.balsa.client.lease.Leases;
+import io.balsa.client.lease.Session;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.Effect;
+import io.balsa.client.link.LeaseStatus;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.client.link.Sender;
+import io.balsa.client.lock.Locks;
+import io.balsa.client.lock.StandingLease;
+import io.balsa.client.recipe.KeyService;
+import io.balsa.client.recipe.Numbers;
+import io.balsa.client.recipe.RecipeKeys;
+import io.balsa.client.recipe.RenewalStream;
+import io.balsa.client.recipe.TypedMachine;
+import io.balsa.client.watch.ItemStream;
+import io.balsa.client.watch.Watches;
+import io.balsa.machine.MachineType;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Puts the parts of a client together, passes calls on to them, and closes them in order. */
+final class StandardClient implements InternalClient {
+  private static final long COMMAND_TTL_SECONDS = 30;
+
+  private final ClientContext clientContext;
+  private final Link link;
+  private final Channel channel;
+  private final Leases leases;
+  private final CommandSession commands;
+  private final Watches watches;
+  private final Locks locks;
+  private final Numbers numbers;
+  private final Supplier<Future<Void>> release; // Called last by close.
+
+  // Used on the scheduler only.
+  private final Set<StandardClient> sessions = new LinkedHashSet<>();
+  private Future<Void> closed; // Null while it is open.
+
+  private StandardClient(Channel channel, Supplier<Future<Void>> release) {
+    this.clientContext = channel.context();
+    this.link = channel.link();
+    this.channel = channel;
+    this.leases = new Leases(clientContext, link);
+    this.commands = new CommandSession(clientContext, link, leases, COMMAND_TTL_SECONDS);
+    this.watches = new Watches(channel);
+    this.locks = new Locks(watches, leases);
+    this.numbers = new Numbers(watches);
+    this.release = release;
+  }
+
+  static StandardClient create(Scheduler scheduler, Link link, Supplier<Future<Void>> release) {
+    ClientContext context = new ClientContext(scheduler);
+    StandardClient client = new StandardClient(new Channel(context, link, link), release);
+    // Its leases and watches refer to the context. While it has any, its owner can close it.
+    context.retain(client);
+    return client;
+  }
+
+  Watches watches() {
+    return watches;
+  }
+
+  Leases leases() {
+    return leases;
+  }
+
+  ClientContext context() {
+    return clientContext;
+  }
+
+  // ---- Keys
+
+  @Override
+  public Future<PutResult> put(Buffer key, Buffer value, PutOptions options) {
+    return channel.send(LinkCalls.put(key, value, options));
+  }
+
+  @Override
+  public Future<KeyValue> get(Buffer key, GetOptions options) {
+    return channel.send(LinkCalls.get(key, options));
+  }
+
+  @Override
+  public Future<DeleteResult> delete(Buffer key, DeleteOptions options) {
+    return channel.send(LinkCalls.delete(key, options));
+  }
+
+  @Override
+  public Future<DeleteResult> deletePrefix(Buffer prefix) {
+    return channel.send(LinkCalls.deletePrefix(prefix));
+  }
+
+  @Override
+  public Future<RangeResult> range(RangeOptions options) {
+    return channel.send(LinkCalls.range(options));
+  }
+
+  @Override
+  public ReadStream<KeyValue> scan(RangeOptions options) {
+    return new ItemStream(channel, options);
+  }
+
+  @Override
+  public Future<TxnResult> txn(Txn txn) {
+    return channel.send(LinkCalls.txn(txn));
+  }
+
+  @Override
+  public Future<TxnResult> idempotentTxn(Txn txn) {
+    return channel.send(LinkCalls.txn(txn).as(Effect.LEASE));
+  }
+
+  @Override
+  public TimedKeys until(Deadline deadline) {
+    return new TimedKeys(channel, deadline);
+  }
+
+  @Override
+  public Future<Identity> whoAmI() {
+    return channel.send(LinkCalls.whoAmI());
+  }
+
+  @Override
+  public Admin admin() {
+    return new StandardAdmin(channel);
+  }
+
+  @Override
+  public <C, R> TypedMachine<C, R> machine(MachineType<C, R> type) {
+    return new TypedMachine<>(channel, commands, Objects.requireNonNull(type, "type"));
+  }
+
+  // ---- Watches
+
+  @Override
+  public Future<WatchStream> watch(WatchOptions options) {
+    return watches.watch(options);
+  }
+
+  @Override
+  public Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss) {
+    return watches.watch(options, onLoss);
+  }
+
+  @Override
+  public MirrorStream mirror(WatchOptions options) {
+    return watches.mirror(options);
+  }
+
+  // ---- Leases and sessions
+
+  @Override
+  public Future<Lease> lease(long ttlSeconds) {
+    return leases.grant(ttlSeconds, KeptLease.Use.PLAIN).map(lease -> lease);
+  }
+
+  @Override
+  public Future<Void> givenUp(Lease lease) {
+    return ClientContext.toCaller(((KeptLease) lease).givenUp());
+  }
+
+  @Override
+  public Future<LeaseInfo> expiringLease(long ttlSeconds) {
+    return channel.send(LinkCalls.grantLease(ttlSeconds)).map(LeaseStatus::info);
+  }
+
+  @Override
+  public Future<StandingLease> standingLease(long ttlSeconds) {
+    return locks.standingLease(ttlSeconds);
+  }
+
+  @Override
+  public ReadStream<LeaseInfo> keepAlive(String leaseId) {
+    return new RenewalStream(channel, leaseId);
+  }
+
+  @Override
+  public Future<BalsaClient> exactlyOnce(long ttlSeconds) {
+    ClientContext own = new ClientContext(clientContext.scheduler());
+    return clientContext.call(
+        () -> leases.grant(ttlSeconds, KeptLease.Use.PLAIN, own).map(lease -> session(own, lease)));
+  }
+
+  private BalsaClient session(ClientContext own, KeptLease lease) {
+    Session session = new Session(own, link, lease);
+    StandardClient client = new StandardClient(new Channel(own, link, session), session::end);
+    sessions.add(client);
+    lease.ended().onComplete(none -> sessions.remove(client));
+    return client;
+  }
+
+  @Override
+  public InternalClient inSessions(long ttlSeconds) {
+    Sender writer = new CommandSession(clientContext, link, leases, ttlSeconds);
+    return new StandardClient(new Channel(clientContext, link, writer), this::close);
+  }
+
+  // ---- Recipes
+
+  @Override
+  public Future<BalsaLock> lock(String name, LockOptions options) {
+    return lock(name, options, Promise.promise().future());
+  }
+
+  @Override
+  public Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop) {
+    return locks.lock(() -> RecipeKeys.lock(name), options, stop);
+  }
+
+  @Override
+  public Election election(String name) {
+    return locks.election(RecipeKeys.election(name));
+  }
+
+  @Override
+  public Future<Leadership> campaign(
+      String name, Buffer value, LockOptions options, Future<?> stop) {
+    return locks.campaign(RecipeKeys.election(name), value, options, stop);
+  }
+
+  @Override
+  public ReadStream<KeyValue> leaders(String name) {
+    return locks.leaders(RecipeKeys.election(name));
+  }
+
+  @Override
+  public Counter counter(String name) {
+    return counterAt(RecipeKeys.counter(name));
+  }
+
+  @Override
+  public Counter counterAt(String key) {
+    return numbers.counter(key);
+  }
+
+  @Override
+  public Latch latch(String name) {
+    return numbers.latch(RecipeKeys.latch(name));
+  }
+
+  @Override
+  public Service service(String name) {
+    return new KeyService(watches, leases, RecipeKeys.service(name));
+  }
+
+  // ---- Closing
+
+  @Override
+  public Future<Void> close() {
+    return clientContext.release(
+        () -> {
+          if (closed == null) {
+            Promise<Void> ended = Promise.promise();
+            closed = ended.future(); // A holder that is told may close the client too.
+            end().onComplete(ended);
+          }
+          return closed;
+        });
+  }
+
+  @Override
+  public Future<Void> abort(String reason) {
+    clientContext
+        .scheduler()
+        .run(
+            () -> {
+              if (closed == null) {
+                RefusedException why = ClientErrors.closed(reason);
+                fail(why);
+                lose(why);
+              }
+            });
+    return close();
+  }
+
+  private void fail(RefusedException why) {
+    clientContext.fail(why);
+    sessions.forEach(session -> session.fail(why));
+  }
+
+  private void lose(RefusedException why) {
+    // A session leaves the set when its lease is lost, so it is closed here.
+    List<StandardClient> open = List.copyOf(sessions);
+    leases.lose(why);
+    for (StandardClient session : open) {
+      session.lose(why);
+      session.close();
+    }
+  }
+
+  /** Closes the link now, so that a close which waits for the cluster ends. */
+  Future<Void> release() {
+    return release.get();
+  }
+
+  private Future<Void> end() {
+    clientContext.close();
+    commands.end();
+    List<Future<?>> ending = new ArrayList<>(watches.cut());
+    List.copyOf(sessions).forEach(session -> ending.add(session.close()));
+    return Leases.settled(ending)
+        .compose(none -> leases.end())
+        .compose(none -> release())
+        .otherwiseEmpty();
+  }
+}

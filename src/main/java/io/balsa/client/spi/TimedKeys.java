@@ -1,0 +1,46 @@
+package io.balsa.client.spi;
+
+import io.balsa.client.DeleteOptions;
+import io.balsa.client.DeleteResult;
+import io.balsa.client.GetOptions;
+import io.balsa.client.KeyValue;
+import io.balsa.client.PutOptions;
+import io.balsa.client.PutResult;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.LinkCalls;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+
+/** Calls about keys that all end by one deadline. Any thread. */
+public final class TimedKeys {
+  private final Channel channel;
+  private final Deadline deadline;
+
+  TimedKeys(Channel channel, Deadline deadline) {
+    this.channel = channel;
+    this.deadline = deadline;
+  }
+
+  /** Completes with null if the key does not exist. */
+  public Future<KeyValue> get(Buffer key) {
+    return send(LinkCalls.get(key, new GetOptions()));
+  }
+
+  public Future<PutResult> put(Buffer key, Buffer value, PutOptions options) {
+    return send(LinkCalls.put(key, value, options));
+  }
+
+  public Future<DeleteResult> delete(Buffer key, DeleteOptions options) {
+    return send(LinkCalls.delete(key, options));
+  }
+
+  public Future<DeleteResult> deletePrefix(Buffer prefix) {
+    return send(LinkCalls.deletePrefix(prefix));
+  }
+
+  private <T> Future<T> send(LinkCall<T> call) {
+    return channel.send(call.until(deadline));
+  }
+}

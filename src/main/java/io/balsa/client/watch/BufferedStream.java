@@ -1,0 +1,233 @@
+package io.balsa.client.watch;
+
+import io.balsa.client.core.Scheduler;
+import io.vertx.core.Handler;
+import io.vertx.core.streams.ReadStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * A stream that buffers its items until the reader asks for them, and delivers them on one
+ * scheduler. The subclass must bound the number of items.
+ *
+ * <p>Items are added on the scheduler; all other methods may be called on any thread.
+ *
+ * @param <T> what is buffered
+ * @param <R> what the reader gets
+ * @param <S> the type of the stream for the reader
+ */
+public abstract class BufferedStream<T, R, S extends ReadStream<R>> implements ReadStream<R> {
+  protected final Scheduler scheduler;
+  // The fields below are guarded by items.
+  private final Deque<T> items = new ArrayDeque<>();
+  private Handler<R> handler;
+  private Handler<Throwable> exceptionHandler;
+  private Handler<Void> endHandler;
+  private long demand = Long.MAX_VALUE;
+  private boolean isDraining; // Or scheduled to.
+  private boolean isEnded;
+  private Throwable failure;
+  private boolean isFailureReported;
+
+  /** An open stream, which flows as soon as it has a handler. */
+  protected BufferedStream(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /** This stream, for the reader. */
+  protected abstract S self();
+
+  /** Converts an item just before it is delivered; on the scheduler. */
+  protected abstract R deliver(T item);
+
+  /** Whether the end handler is called after a failure too. */
+  protected boolean endsAfterFailure() {
+    return true;
+  }
+
+  /** Called when the reader sets its handler to null. */
+  protected abstract void stop();
+
+  @Override
+  public S handler(Handler<R> handler) {
+    if (handler == null) {
+      stop();
+      return self();
+    }
+    synchronized (items) {
+      this.handler = handler;
+      schedule();
+    }
+    return self();
+  }
+
+  @Override
+  public S exceptionHandler(Handler<Throwable> handler) {
+    synchronized (items) {
+      exceptionHandler = handler;
+      schedule();
+    }
+    return self();
+  }
+
+  @Override
+  public S endHandler(Handler<Void> handler) {
+    synchronized (items) {
+      endHandler = handler;
+      schedule();
+    }
+    return self();
+  }
+
+  @Override
+  public S pause() {
+    synchronized (items) {
+      demand = 0;
+    }
+    return self();
+  }
+
+  @Override
+  public S resume() {
+    return fetch(Long.MAX_VALUE);
+  }
+
+  @Override
+  public S fetch(long amount) {
+    if (amount < 0) {
+      throw new IllegalArgumentException("fetch: found " + amount + ", expected 0 or more");
+    }
+    synchronized (items) {
+      demand += Math.min(amount, Long.MAX_VALUE - demand);
+      schedule();
+    }
+    return self();
+  }
+
+  protected final boolean hasExceptionHandler() {
+    synchronized (items) {
+      return exceptionHandler != null;
+    }
+  }
+
+  /** A step whose failure is passed on: Vert.x would only log it, and the stream would stall. */
+  protected static <E> Handler<E> guarded(Handler<E> step, Handler<Throwable> onFailure) {
+    return input -> {
+      try {
+        step.handle(input);
+      } catch (RuntimeException | Error e) {
+        onFailure.handle(e);
+      }
+    };
+  }
+
+  protected final boolean isEmpty() {
+    synchronized (items) {
+      return items.isEmpty();
+    }
+  }
+
+  protected final void add(T item) {
+    synchronized (items) {
+      if (isEnded) {
+        return;
+      }
+      items.add(item);
+      if (isDraining) {
+        return;
+      }
+      isDraining = true;
+    }
+    drain();
+  }
+
+  /** Ends the stream after the buffered items; the failure is null if there was none. */
+  protected final void end(Throwable failure) {
+    synchronized (items) {
+      if (!isEnded) {
+        isEnded = true;
+        this.failure = failure;
+        schedule();
+      }
+    }
+  }
+
+  /** Ends the stream without the buffered items. */
+  final void endNow(Throwable failure) {
+    synchronized (items) {
+      items.clear();
+      end(failure);
+    }
+  }
+
+  /** Drops the buffered items. */
+  protected final void clear() {
+    synchronized (items) {
+      items.clear();
+    }
+  }
+
+  /** Drops the buffered items and calls no handler any more. */
+  protected final void detach() {
+    synchronized (items) {
+      items.clear();
+      isEnded = true;
+      handler = null;
+      exceptionHandler = null;
+      endHandler = null;
+    }
+  }
+
+  private void schedule() {
+    if (!isDraining) {
+      isDraining = true;
+      scheduler.later(() -> drain());
+    }
+  }
+
+  private void drain() {
+    while (true) {
+      T item;
+      Handler<R> receiver;
+      synchronized (items) {
+        item = handler == null || demand == 0 ? null : items.poll();
+        if (item == null) {
+          isDraining = false;
+          break;
+        }
+        if (demand != Long.MAX_VALUE) {
+          demand--;
+        }
+        receiver = handler;
+      }
+      scheduler.dispatch(deliver(item), receiver);
+    }
+    reportEnd();
+  }
+
+  private void reportEnd() {
+    Throwable cause;
+    Handler<Throwable> failed = null;
+    Handler<Void> ended = null;
+    synchronized (items) {
+      if (!isEnded || handler == null || !items.isEmpty()) {
+        return;
+      }
+      cause = failure;
+      if (cause != null && !isFailureReported && exceptionHandler != null) {
+        failed = exceptionHandler;
+        isFailureReported = true;
+      }
+      if (cause == null || endsAfterFailure()) {
+        ended = endHandler;
+        endHandler = null;
+      }
+    }
+    if (failed != null) {
+      scheduler.dispatch(cause, failed);
+    }
+    if (ended != null) {
+      scheduler.dispatch(null, ended);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.balsa.client.watch;
+
+import io.balsa.client.Change;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.WatchStream;
+import io.balsa.client.core.ClientErrors;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+
+/** Waits until a key is deleted. Confined to the client's scheduler. */
+public final class DeletionWatch {
+  private final Promise<Boolean> deleted = Promise.promise();
+  private WatchStream watch; // Null until it is open.
+
+  /**
+   * Starts to wait, through any outage.
+   *
+   * @param from the first revision at which the key may have been deleted
+   */
+  public DeletionWatch(Watches watches, Buffer key, long from) {
+    this(watches, key, from, Outage.ENDLESS);
+  }
+
+  /** The same for a waiter that has no lease whose loss would end its wait. */
+  public DeletionWatch(Watches watches, Buffer key, long from, long outageMillis) {
+    WatchOptions options =
+        new WatchOptions().setKey(key).setFrom(from).setOutageMillis(outageMillis);
+    Outage.retry(watches.channel(), outageMillis, () -> watches.watch(options), () -> !isOver())
+        .onSuccess(this::opened)
+        .onFailure(deleted::tryFail);
+  }
+
+  /** True if the key was deleted; false if the history is compacted and the key must be read. */
+  public Future<Boolean> deleted() {
+    return deleted.future();
+  }
+
+  /** Stops waiting. */
+  public void cancel() {
+    complete(false);
+  }
+
+  private boolean isOver() {
+    return deleted.future().isComplete();
+  }
+
+  private void opened(WatchStream opened) {
+    watch = opened;
+    if (isOver()) {
+      watch.close();
+      return;
+    }
+    watch
+        .exceptionHandler(
+            failure -> {
+              if (ClientErrors.isCompacted(failure)) {
+                complete(false);
+              } else {
+                deleted.tryFail(failure);
+              }
+            })
+        .endHandler(none -> deleted.tryFail(ClientErrors.closed()))
+        .handler(
+            event -> {
+              if (event.changes().stream().anyMatch(Change::isDelete)) {
+                complete(true);
+              }
+            });
+  }
+
+  /** Closes the watch first: a caller that goes on holds no watch any more. */
+  private void complete(boolean isDeleted) {
+    if (watch == null) {
+      deleted.tryComplete(isDeleted);
+    } else {
+      watch.close().onComplete(closed -> deleted.tryComplete(isDeleted));
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.balsa.client.watch;
+
+import io.balsa.client.KeyValue;
+import io.balsa.client.RangeOptions;
+import io.balsa.client.RangeResult;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.LinkCalls;
+
+/** All items of a range at one revision. Reads a page when the reader has taken the last one. */
+public final class ItemStream extends PlainStream<KeyValue> {
+  private final PageReader pages;
+  // Used on the scheduler only.
+  private int unread; // Items of the page.
+  private boolean hasNext;
+
+  public ItemStream(Channel channel, RangeOptions options) {
+    super(channel.context());
+    this.pages = new PageReader(page -> channel.send(LinkCalls.range(page)), options);
+  }
+
+  @Override
+  protected void start() {
+    read();
+  }
+
+  private void read() {
+    if (!isOver) {
+      pages.next().onSuccess(this::take).onFailure(this::end);
+    }
+  }
+
+  private void take(RangeResult page) {
+    unread = page.items().size();
+    hasNext = page.next() != null;
+    page.items().forEach(this::add);
+    if (!hasNext) {
+      end(null);
+    }
+  }
+
+  @Override
+  protected KeyValue deliver(KeyValue item) {
+    if (--unread == 0 && hasNext) {
+      scheduler.later(() -> read());
+    }
+    return item;
+  }
+}

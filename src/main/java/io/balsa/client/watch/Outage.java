@@ -1,0 +1,44 @@
+package io.balsa.client.watch;
+
+import io.balsa.client.RefusedException;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Retry;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.Link;
+import io.balsa.data.Text;
+import io.vertx.core.Future;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** How long a stream may be without a member: see {@link WatchOptions#setOutageMillis}. */
+public final class Outage {
+  /** The limit of the link. */
+  public static final long USUAL = 0;
+
+  /** For a stream whose failure nobody would hear of: it had better go on later. */
+  public static final long ENDLESS = Long.MAX_VALUE;
+
+  private Outage() {}
+
+  static long limitMillis(Link link, long wantedMillis) {
+    return wantedMillis == USUAL ? link.outageMillis() : wantedMillis;
+  }
+
+  /** As {@link Retry#until}, on the caller's scheduler, while the client and the caller last. */
+  public static <T> Future<T> retry(
+      Channel channel, long wantedMillis, Supplier<Future<T>> request, BooleanSupplier isWanted) {
+    Scheduler caller = channel.scheduler().ofCaller();
+    return Retry.until(
+        caller,
+        Deadline.in(limitMillis(channel.link(), wantedMillis), caller),
+        failure -> !channel.context().isClosed() && !caller.hasEnded() && isWanted.getAsBoolean(),
+        request);
+  }
+
+  static RefusedException failure(long millis, String reason) {
+    return ClientErrors.unavailable(Text.format("watch: not served for %d ms: %s", millis, reason));
+  }
+}

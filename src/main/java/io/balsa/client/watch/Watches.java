@@ -1,0 +1,108 @@
+package io.balsa.client.watch;
+
+import io.balsa.client.MirrorStream;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.WatchStream;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.link.Channel;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The open watches of one client, which end when it is closed. Any thread. */
+public final class Watches {
+  private final Channel channel;
+  // Each with the hook that ends it with the verticle that reads it. In order, for the simulator.
+  private final Map<ResumingWatch, Scheduler.Pending> open = new LinkedHashMap<>();
+
+  public Watches(Channel channel) {
+    this.channel = channel;
+  }
+
+  public Channel channel() {
+    return channel;
+  }
+
+  /** As {@link io.balsa.client.BalsaClient#watch}. */
+  public Future<WatchStream> watch(WatchOptions options) {
+    return watch(options, reason -> {});
+  }
+
+  /** The same; {@code onLoss} gets the reason once for each outage, on the stream's scheduler. */
+  public Future<WatchStream> watch(WatchOptions options, Consumer<String> onLoss) {
+    return resuming(options, onLoss).map(watch -> watch);
+  }
+
+  Future<ResumingWatch> resuming(WatchOptions options, Consumer<String> onLoss) {
+    return channel.context().admit(() -> begin(new WatchOptions(options), onLoss));
+  }
+
+  private Future<ResumingWatch> begin(WatchOptions options, Consumer<String> onLoss) {
+    Scheduler reader = channel.context().schedulerOfCaller();
+    Promise<ResumingWatch> placed = ClientContext.promise();
+    if (reader.hasEnded()) {
+      placed.fail(ClientErrors.streamClosed());
+      return placed.future();
+    }
+    ResumingWatch watch =
+        new ResumingWatch(channel.context(), reader, channel.link(), options, onLoss, this::forget);
+    synchronized (open) {
+      open.put(watch, reader.onEnd(watch::cut));
+    }
+    reader.run(
+        () ->
+            firstRevision(options)
+                .compose(
+                    first ->
+                        channel.context().isClosed()
+                            ? Future.failedFuture(channel.context().closedError())
+                            : watch.open(first))
+                .onFailure(failure -> watch.cut())
+                .map(watch)
+                .onComplete(placed));
+    return placed.future();
+  }
+
+  /** Resolves "now" to a revision, so that the watch can resume before its first event. */
+  private Future<Long> firstRevision(WatchOptions options) {
+    return options.getFrom() == 0
+        ? channel
+            .context()
+            .admit(() -> ResumingWatch.revision(channel.link(), options))
+            .map(now -> now + 1)
+        : Future.succeededFuture(options.getFrom());
+  }
+
+  private void forget(ResumingWatch watch) {
+    Scheduler.Pending hook;
+    synchronized (open) {
+      hook = open.remove(watch);
+    }
+    if (hook != null) {
+      hook.cancel();
+    }
+  }
+
+  /** As {@link io.balsa.client.BalsaClient#mirror}. */
+  public MirrorStream mirror(WatchOptions options) {
+    if (options.getFrom() != 0) {
+      throw ClientErrors.invalid(
+          "from: found " + options.getFrom() + ", expected none: a mirror begins with all items");
+    }
+    return new RangeMirror(this, new WatchOptions(options));
+  }
+
+  /** Ends them all, because the client is closed. */
+  public List<Future<Void>> cut() {
+    List<ResumingWatch> all;
+    synchronized (open) {
+      all = List.copyOf(open.keySet());
+    }
+    return all.stream().map(ResumingWatch::cut).toList();
+  }
+}

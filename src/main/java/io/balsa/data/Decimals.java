@@ -1,0 +1,35 @@
+package io.balsa.data;
+
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+
+/** The numbers of counters and latches: 64 bits with a sign, as decimal text. */
+public final class Decimals {
+  /** The length of the longest. */
+  public static final int BYTES_MAX = 20;
+
+  private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,19}");
+
+  private Decimals() {}
+
+  /** Empty if the bytes are something else. */
+  public static OptionalLong parse(Bytes value) {
+    String text = value.length() <= BYTES_MAX ? value.asUtf8().orElse("") : "";
+    try {
+      return DECIMAL.matcher(text).matches()
+          ? OptionalLong.of(Long.parseLong(text))
+          : OptionalLong.empty();
+    } catch (NumberFormatException tooLarge) {
+      return OptionalLong.empty();
+    }
+  }
+
+  public static Bytes format(long number) {
+    return Bytes.utf8(Long.toString(number));
+  }
+
+  /** Whether the sum fits in 64 bits. */
+  public static boolean fits(long number, long delta) {
+    return delta < 0 ? number >= Long.MIN_VALUE - delta : number <= Long.MAX_VALUE - delta;
+  }
+}

@@ -1,0 +1,83 @@
+package io.balsa.mvcc;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Decimals;
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.OpResult;
+import io.balsa.mvcc.command.Result;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Applies a put that adds to a number. Its refusals are answers, so that a session remembers them:
+ * a delayed attempt must not be applied after its caller was told that it was refused.
+ */
+final class Addition implements Store.Applying {
+  private final Store store;
+  private final Op.Put put;
+  private final Once once;
+  private boolean isWaiting;
+
+  /**
+   * Begins one.
+   *
+   * @param once under which the answer is remembered, or null
+   */
+  Addition(Store store, Op.Put put, Once once) {
+    this.store = store;
+    this.put = put;
+    this.once = once;
+  }
+
+  @Override
+  public Result step(Effort effort) {
+    Version newest = store.tree().locate(put.key());
+    boolean exists = newest != null && !newest.isDeletion();
+    OptionalLong before = exists ? OptionalLong.empty() : OptionalLong.of(0);
+    if (exists && newest.length <= Decimals.BYTES_MAX) {
+      Optional<Bytes> value = store.items().value(newest);
+      isWaiting = value.isEmpty();
+      if (isWaiting) {
+        return null;
+      }
+      before = Decimals.parse(value.get());
+    }
+    effort.spend(put.key().length());
+    OpResult answer =
+        before.isPresent()
+            ? add(newest, exists, before.getAsLong())
+            : OpResult.Answered.refused(
+                Refusal.NOT_A_NUMBER,
+                "the value of " + put.key() + " is not a decimal number of 64 bits");
+    long revision = store.revisionAfterCommit();
+    if (once != null) {
+      store.remember(once, revision, answer);
+    }
+    return new Result.Written(revision, answer);
+  }
+
+  private OpResult add(Version newest, boolean exists, long before) {
+    long delta = Decimals.parse(put.value()).orElseThrow();
+    boolean stopsAtZero = put.mode() == Op.Put.Mode.ADD_UNTIL_ZERO;
+    long base = stopsAtZero ? Math.max(0, before) : before;
+    if (!Decimals.fits(base, delta)) {
+      return OpResult.Answered.refused(
+          Refusal.COUNTER_OVERFLOW,
+          Text.format("%s is %d: adding %d does not fit 64 bits", put.key(), before, delta));
+    }
+    if (!stopsAtZero || base + delta > 0) {
+      store.put(newest, put.key(), Decimals.format(base + delta), 0);
+    } else if (exists) {
+      store.delete(newest);
+    }
+    return new OpResult.Answered(null, Decimals.format(before));
+  }
+
+  @Override
+  public boolean isWaiting() {
+    return isWaiting;
+  }
+}

@@ -1,0 +1,72 @@
+package io.balsa.cli;
+
+import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.Leadership;
+import io.balsa.client.LockOptions;
+import io.balsa.kit.TempMember;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** {@code lock}, with one member. */
+class LockCommandTest {
+  @TempMember private static MemberCommands cluster;
+
+  private static BalsaClient client() {
+    return BalsaClient.create(
+        cluster.vertx, new BalsaClientOptions().setEndpoints(List.of(cluster.url)));
+  }
+
+  @Test
+  void listsHoldersAndWaitersAndPassesALockOn() {
+    BalsaClient first = client();
+    BalsaClient second = client();
+    BalsaLock held = await(first.lock("job", new LockOptions().setHolder("web-1")));
+    BalsaLock other = await(first.lock("job2", new LockOptions().setHolder("web-1")));
+    Future<BalsaLock> waiter = second.lock("job", new LockOptions().setHolder("web\u001b-2"));
+    until(() -> cluster.run("lock", "list").out().lines().count() == 4);
+
+    assertThat(cluster.run("lock", "list", "job").out().lines())
+        .satisfiesExactly(
+            head -> assertThat(head).matches("NAME +STATE +TOKEN +LEASE +VALUE"),
+            holds ->
+                assertThat(holds).matches("job +holds +" + held.fencingToken() + " +\\w+ +web-1"),
+            waits -> assertThat(waits).matches("job +waits .+-2").doesNotContain("\u001b"));
+    assertThat(cluster.run("lock", "break", "job").exitCode())
+        .as("without confirmation")
+        .isNotZero();
+    assertThat(waiter.isComplete()).isFalse();
+
+    assertThat(cluster.run("lock", "break", "job", "--yes").out())
+        .isEqualTo("applied: job taken from web-1\n");
+
+    assertThat(failure(held.ended())).hasMessageContaining("was deleted");
+    await(waiter);
+    assertThat(other.ended().isComplete()).isFalse();
+    await(Future.all(first.close(), second.close()));
+  }
+
+  @Test
+  void deposesALeaderAndRefusesANameThatNobodyHolds() {
+    BalsaClient client = client();
+    Leadership led =
+        await(client.election("boss").campaign(Buffer.buffer("me"), new LockOptions()));
+
+    assertThat(cluster.run("lock", "break", "boss", "--yes"))
+        .isEqualTo(new Console(4, "", "balsa: refused: nobody holds boss\n"));
+    assertThat(cluster.run("lock", "list", "--election", "--json").out())
+        .contains("\"name\":\"boss\"", "\"state\":\"holds\"");
+    assertThat(cluster.run("lock", "break", "--election", "boss", "--yes").exitCode()).isZero();
+
+    assertThat(failure(led.ended())).hasMessageContaining("was deleted");
+    await(client.close());
+  }
+}

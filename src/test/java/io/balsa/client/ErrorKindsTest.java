@@ -1,0 +1,42 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.data.Refusal;
+import io.balsa.protocol.RefusalCodes;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ErrorKindsTest {
+  private static List<String> constants() throws IllegalAccessException {
+    List<String> kinds = new ArrayList<>();
+    for (Field field : ErrorKinds.class.getFields()) {
+      kinds.add((String) field.get(null));
+    }
+    return kinds;
+  }
+
+  @Test
+  void theManualListsExactlyTheConstants() throws Exception {
+    List<String> listed =
+        Pattern.compile("(?m)^\\| `([a-z-]+)` \\|")
+            .matcher(Files.readString(Path.of("docs", "errors.md")))
+            .results()
+            .map(row -> row.group(1))
+            .toList();
+
+    assertThat(listed).containsExactlyInAnyOrderElementsOf(constants());
+  }
+
+  @Test
+  void eachRefusalOfAMemberHasAConstant() throws Exception {
+    assertThat(Stream.of(Refusal.values()).map(refusal -> RefusalCodes.of(refusal).kind()))
+        .isSubsetOf(constants());
+  }
+}

@@ -1,0 +1,120 @@
+package io.balsa.sim;
+
+import io.balsa.client.LeaseInfo;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Deadline;
+import io.balsa.client.link.LeaseStatus;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.OnceKey;
+import io.balsa.engine.request.Reply;
+import io.balsa.protocol.RequestKind;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Mistakes of a client, planted between its protocols and their link. */
+enum ClientFlaw {
+  NONE(""),
+  /** A session repeats an addition without its idempotency key. */
+  REPEATS_WITHOUT_KEY("the counter is"),
+  /** A waiter leaves without using up the idempotency key that creates its key. */
+  DOES_NOT_USE_UP_CREATION("not served|orphaned key"),
+  /** A renewal counts as soon as it is sent. */
+  TRUSTS_SENT_RENEWALS("was not told|was told only"),
+  /** A holder observes only its lease. */
+  IGNORES_ITS_KEY("does not know"),
+  /** A request for a lock takes the answer "waiting" for "first". */
+  STOPS_WAITING("was not told|token"),
+  /** Each attempt of a session gets a deadline of its own. */
+  RESTARTS_ITS_DEADLINE("took");
+
+  /** A pattern for the violation that shows it. */
+  final String symptom;
+
+  ClientFlaw(String symptom) {
+    this.symptom = symptom;
+  }
+
+  /** The link of a client with this flaw. */
+  Link plant(Link link) {
+    return this == NONE ? link : new Flawed(this, link);
+  }
+
+  private static final class Flawed implements Link {
+    private final ClientFlaw flaw;
+    private final Link link;
+    private final Map<String, LeaseStatus> leases = new HashMap<>();
+
+    Flawed(ClientFlaw flaw, Link link) {
+      this.flaw = flaw;
+      this.link = link;
+    }
+
+    @Override
+    public <T> Future<T> send(LinkCall<T> call) {
+      RequestKind kind = call.kind();
+      JsonObject document = call.remote().document().get();
+      if (flaw == REPEATS_WITHOUT_KEY && kind == RequestKind.ADD) {
+        return link.send(with(call, null, call.deadline()));
+      }
+      if (flaw == RESTARTS_ITS_DEADLINE) {
+        return link.send(with(call, call.once(), Deadline.NEVER));
+      }
+      if (flaw == DOES_NOT_USE_UP_CREATION
+          && kind == RequestKind.TXN
+          && call.once() != null
+          && document.encode().contains("\"delete\"")) {
+        return Future.succeededFuture();
+      }
+      if (flaw == STOPS_WAITING && kind == RequestKind.LOCK_WAIT) {
+        return link.send(call)
+            .map(
+                place ->
+                    place == Reply.LockPlace.State.WAITING
+                        ? call.local()
+                            .result()
+                            .apply(new Reply.LockPlace(Reply.LockPlace.State.FIRST, 0))
+                        : place);
+      }
+      if (flaw == IGNORES_ITS_KEY && kind == RequestKind.LEASE_GET) {
+        return Future.failedFuture(ClientErrors.timeout("not asked"));
+      }
+      Future<T> answer = link.send(call).andThen(this::remember);
+      if (flaw == TRUSTS_SENT_RENEWALS && kind == RequestKind.LEASE_KEEP_ALIVE) {
+        LeaseInfo lease = leases.get(document.getString("id")).info();
+        return Future.succeededFuture(call.remote().result().apply(lease.toJson()));
+      }
+      return answer;
+    }
+
+    private void remember(AsyncResult<?> answer) {
+      if (answer.result() instanceof LeaseStatus status) {
+        leases.put(status.info().id(), status);
+      }
+    }
+
+    private static <T> LinkCall<T> with(LinkCall<T> call, OnceKey once, Deadline deadline) {
+      return new LinkCall<>(
+          call.kind(), call.effect(), call.remote(), call.local(), once, deadline);
+    }
+
+    @Override
+    public long timeoutMillis() {
+      return link.timeoutMillis();
+    }
+
+    @Override
+    public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
+      return link.watch(options, sink);
+    }
+
+    @Override
+    public Future<Void> close() {
+      return link.close();
+    }
+  }
+}

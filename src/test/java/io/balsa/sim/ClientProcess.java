@@ -1,0 +1,226 @@
+package io.balsa.sim;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
+import io.balsa.client.Change;
+import io.balsa.client.KeyValue;
+import io.balsa.client.LockOptions;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.recipe.RecipeKeys;
+import io.balsa.client.spi.InternalClient;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** An application on the shipped client: it locks, leads, counts and mirrors, over and over. */
+final class ClientProcess {
+  private static final String LOCK = "job";
+  private static final String ELECTION = "scheduler";
+  static final List<String> QUEUES = List.of(RecipeKeys.lock(LOCK), RecipeKeys.election(ELECTION));
+  static final String COUNTER = "sum";
+  static final String MIRRORED = "balsa/settings/";
+  static final long TTL_SECONDS = 5;
+
+  private static final long SESSION_SECONDS = 4;
+
+  final String name;
+  final ClientScheduler scheduler;
+  final ClientLink link;
+  final Map<String, String> mirror = new TreeMap<>();
+
+  private final ClientWorld world;
+  private final InternalClient client;
+  private final Random random;
+  private final LockOptions options = new LockOptions().setTtlSeconds(TTL_SECONDS);
+  private final Set<String> served = new HashSet<>(); // The kinds of calls that have succeeded.
+  private BalsaClient session; // Null for none.
+  private long newestLeader; // The token that the observer has seen last.
+
+  ClientProcess(ClientWorld world, String name, long seed, boolean meetsOldMembers) {
+    this.world = world;
+    this.name = name;
+    this.random = new Random(seed);
+    this.scheduler = new ClientScheduler(world.timeline, random.nextLong());
+    this.link = new ClientLink(world.timeline, scheduler, name, random.nextLong(), meetsOldMembers);
+    this.client = InternalClient.over(scheduler, world.flaw.plant(link));
+    options.setHolder(name);
+  }
+
+  void begin() {
+    anchor();
+    repeat(this::lock);
+    repeat(this::lock);
+    repeat(this::lead);
+    repeat(this::add);
+    repeat(this::add);
+    repeat(this::write);
+    client
+        .mirror(WatchOptions.ofPrefix(MIRRORED))
+        .endHandler(none -> world.require(false, "the mirror of %s has ended", name))
+        .exceptionHandler(failure -> world.require(false, "the mirror of %s: %s", name, failure))
+        .handler(event -> event.changes().forEach(this::apply));
+    client
+        .leaders(ELECTION)
+        .exceptionHandler(failure -> world.require(false, "the observer of %s: %s", name, failure))
+        .handler(this::observe);
+  }
+
+  void forgetProgress() {
+    served.clear();
+  }
+
+  /** What has not succeeded since {@link #forgetProgress}. */
+  Stream<String> unserved() {
+    return Stream.of(LOCK, ELECTION, COUNTER)
+        .filter(kind -> !served.contains(kind))
+        .map(kind -> name + " is not served: " + kind);
+  }
+
+  private void observe(KeyValue leader) {
+    long token = leader.createRevision();
+    // A restore brings an earlier leader back.
+    world.require(
+        token >= newestLeader || !world.isDisturbed(),
+        "%s sees leader %d after %d",
+        name,
+        token,
+        newestLeader);
+    newestLeader = token;
+  }
+
+  /** A lock of its own keeps the shared lease alive, so that an orphaned key stays. */
+  private void anchor() {
+    client
+        .lock(name, options)
+        .onSuccess(
+            held -> world.holds.granted(name, this, held.key(), held.fencingToken(), held.ended()))
+        .compose(BalsaLock::ended)
+        .onComplete(lost -> scheduler.after(100, this::anchor));
+  }
+
+  private void repeat(Supplier<Future<?>> step) {
+    scheduler.after(
+        1 + random.nextInt(1_500),
+        () ->
+            (world.isWorking() ? step.get() : Future.succeededFuture())
+                .onComplete(done -> repeat(step)));
+  }
+
+  private Future<Void> sleep(long millis) {
+    Promise<Void> over = Promise.promise();
+    scheduler.after(millis, over::complete);
+    return over.future();
+  }
+
+  /** Waits for ever, for a time, or not at all. */
+  private Future<?> lock() {
+    int waitMillis = 1 + random.nextInt(3_000);
+    Future<BalsaLock> acquired =
+        switch (random.nextInt(4)) {
+          case 0 -> timed("lock", Integer.MAX_VALUE, client.lock(LOCK, options));
+          case 1 -> timed("tryLock", 0, client.lock(LOCK, options, Future.succeededFuture()));
+          case 2 ->
+              timed(
+                  "tryLock with a time", waitMillis, client.lock(LOCK, options, sleep(waitMillis)));
+          default ->
+              timed(
+                  "lock with a time",
+                  waitMillis,
+                  client.lock(LOCK, new LockOptions(options).setWaitMillis(waitMillis)));
+        };
+    return acquired.compose(
+        held -> hold(LOCK, held.key(), held.fencingToken(), held.ended(), held::unlock));
+  }
+
+  private Future<?> lead() {
+    return timed(
+            "campaign",
+            Integer.MAX_VALUE,
+            client.election(ELECTION).campaign(Buffer.buffer(name), options))
+        .compose(led -> hold(ELECTION, led.key(), led.fencingToken(), led.ended(), led::resign));
+  }
+
+  private Future<?> hold(
+      String what, String key, long token, Future<Void> ended, Supplier<Future<Void>> release) {
+    served.add(what);
+    ClientHolds.Hold hold = world.holds.granted(what, this, key, token, ended);
+    boolean isLong = world.isDisturbed() && random.nextInt(8) == 0;
+    return sleep(random.nextInt(isLong ? 12_000 : 100))
+        .compose(
+            none -> {
+              world.holds.released(hold);
+              return timed("release", 0, release.get());
+            });
+  }
+
+  private Future<?> add() {
+    if (random.nextInt(4) == 0) {
+      return timed("plain increment", 0, world.counts.count(client.counter(COUNTER).increment()));
+    }
+    BalsaClient mine = session;
+    if (mine == null) {
+      return timed("exactlyOnce", 0, client.exactlyOnce(SESSION_SECONDS))
+          .onSuccess(opened -> session = opened);
+    }
+    long beyondMillis = SESSION_SECONDS * 1_000 - ClientLink.TIMEOUT_MILLIS;
+    return timed("increment", beyondMillis, world.counts.count(mine.counter(COUNTER).increment()))
+        .onSuccess(sum -> served.add(COUNTER))
+        .onFailure(
+            failure -> {
+              if (ClientErrors.isLeaseNotFound(failure)) {
+                session = null;
+              }
+            });
+  }
+
+  private Future<?> write() {
+    String key = MIRRORED + random.nextInt(5);
+    return random.nextInt(3) == 0
+        ? timed("delete", 0, client.delete(key))
+        : timed("put", 0, client.put(key, name + random.nextLong()));
+  }
+
+  private void apply(Change change) {
+    if (change.isDelete()) {
+      mirror.remove(change.item().keyText());
+    } else {
+      mirror.put(change.item().keyText(), change.item().text());
+    }
+  }
+
+  /** Judges that a call ends within the request timeout and so much more. */
+  private <T> Future<T> timed(String what, long moreMillis, Future<T> call) {
+    long since = world.timeline.now() - scheduler.pausedNanos();
+    double limit = (ClientLink.TIMEOUT_MILLIS + moreMillis + 10) / (1 - ClientScheduler.DRIFT_MAX);
+    world.pending.add(call);
+    return call.andThen(
+        outcome -> {
+          world.pending.remove(call);
+          long millis = (world.timeline.now() - scheduler.pausedNanos() - since) / Timeline.MILLIS;
+          world.timeline.note(millis);
+          if (outcome.cause() instanceof BalsaException failure) {
+            world.failures.put(
+                failure.kind(),
+                "%s at %d ms"
+                    .formatted(failure.getMessage(), world.timeline.now() / Timeline.MILLIS));
+          }
+          world.require(millis <= limit, "%s of %s took %d ms", what, name, millis);
+          world.require(
+              outcome.succeeded() || outcome.cause() instanceof BalsaException,
+              "%s of %s failed with %s",
+              what,
+              name,
+              outcome.cause());
+        });
+  }
+}

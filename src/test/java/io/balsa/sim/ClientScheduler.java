@@ -1,0 +1,107 @@
+package io.balsa.sim;
+
+import io.balsa.client.core.Scheduler;
+import io.vertx.core.Handler;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.random.RandomGenerator;
+
+/** The process of a shipped client: one event loop, with a clock that drifts, and pauses. */
+final class ClientScheduler implements Scheduler {
+  static final double DRIFT_MAX = 0.03;
+
+  private final Timeline timeline;
+  private final SimClock clock;
+  private final Random random;
+  private final Deque<Runnable> tasks = new ArrayDeque<>();
+  private long pausedUntil = Long.MIN_VALUE / 2;
+  private long pausedNanos;
+
+  ClientScheduler(Timeline timeline, long seed) {
+    this.timeline = timeline;
+    this.random = new Random(seed);
+    this.clock = new SimClock(timeline, random.nextLong()); // It may overflow, as nanoTime may.
+    clock.setRate(1 + DRIFT_MAX * (2 * random.nextDouble() - 1));
+  }
+
+  void pause(long nanos) {
+    if (timeline.now() >= pausedUntil) {
+      pausedUntil = timeline.now() + nanos;
+      pausedNanos += nanos;
+    }
+  }
+
+  /** The end of the last pause, which may be in the future. */
+  long pausedUntil() {
+    return pausedUntil;
+  }
+
+  /** The length of all pauses so far. */
+  long pausedNanos() {
+    return pausedNanos;
+  }
+
+  @Override
+  public long nanos() {
+    return clock.nanos();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return true;
+  }
+
+  @Override
+  public void later(Runnable action) {
+    tasks.add(action);
+    timeline.after(Timeline.MICROS, this::runNext);
+  }
+
+  private void runNext() {
+    if (timeline.now() < pausedUntil) {
+      timeline.at(pausedUntil, this::runNext);
+    } else {
+      tasks.remove().run();
+    }
+  }
+
+  @Override
+  public Pending after(long millis, Runnable action) {
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    Runnable due =
+        () -> {
+          if (!isCancelled.get()) {
+            action.run();
+          }
+        };
+    timeline.after(clock.really(Math.max(1, millis) * Timeline.MILLIS), () -> later(due));
+    return () -> isCancelled.set(true);
+  }
+
+  @Override
+  public Scheduler ofCaller() {
+    return this;
+  }
+
+  @Override
+  public <T> void dispatch(T item, Handler<T> handler) {
+    handler.handle(item);
+  }
+
+  @Override
+  public boolean hasEnded() {
+    return false;
+  }
+
+  @Override
+  public Pending onEnd(Runnable action) {
+    return Pending.NONE;
+  }
+}

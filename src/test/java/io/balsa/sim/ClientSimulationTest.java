@@ -1,0 +1,85 @@
+package io.balsa.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.ErrorKinds;
+import io.balsa.kit.Seed;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The shipped client under faults. {@code -Dsim.seed=N} repeats one seed, {@code -Dsim.minutes=M}
+ * tries fresh seeds for so long.
+ */
+class ClientSimulationTest {
+  private static final double MINUTES =
+      Double.parseDouble(System.getProperty("sim.minutes", "0.05"));
+  private static final int SEEDS_MAX = 60;
+
+  private static Optional<Throwable> failure(ClientWorld world) {
+    try {
+      world.run();
+      return Optional.empty();
+    } catch (RuntimeException | AssertionError e) {
+      return Optional.of(e);
+    }
+  }
+
+  @Test
+  void freshSeeds() {
+    Long one = Long.getLong("sim.seed");
+    long first = one != null ? one : Seed.of(ClientSimulationTest.class) & Integer.MAX_VALUE;
+    long end = System.nanoTime() + (long) (MINUTES * 60e9);
+    long seed = first;
+    do {
+      Optional<Throwable> failure = failure(new ClientWorld(seed, ClientFlaw.NONE));
+      if (failure.isPresent()) {
+        throw new AssertionError("-Dsim.seed=" + seed + ": " + failure.get(), failure.get());
+      }
+      seed++;
+    } while (one == null && System.nanoTime() - end < 0);
+    System.out.printf("%d seeds from %d passed%n", seed - first, first);
+  }
+
+  @Test
+  void oneSeedGivesOneRun() {
+    long seed = 15; // An old cluster, whose quota fills, is restored.
+    ClientWorld first = new ClientWorld(seed, ClientFlaw.NONE);
+    ClientWorld second = new ClientWorld(seed, ClientFlaw.NONE);
+    first.run();
+    second.run();
+
+    assertThat(second.timeline.digest()).isEqualTo(first.timeline.digest());
+    assertThat(first.holds.losses).isPositive();
+    assertThat(first.failures).containsKey(ErrorKinds.SPACE_EXCEEDED);
+  }
+
+  /** The seeds before it find nothing and take a second each. */
+  private static long firstSeed(ClientFlaw flaw) {
+    return switch (flaw) {
+      case IGNORES_ITS_KEY -> 4;
+      case DOES_NOT_USE_UP_CREATION -> 17;
+      default -> 1;
+    };
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void findsAPlantedFlaw(ClientFlaw flaw) {
+    Optional<String> found =
+        LongStream.range(firstSeed(flaw), firstSeed(flaw) + SEEDS_MAX)
+            .boxed()
+            .flatMap(
+                seed ->
+                    failure(new ClientWorld(seed, flaw))
+                        .map(cause -> "seed " + seed + ": " + cause)
+                        .stream())
+            .findFirst();
+
+    System.out.println(flaw + ": " + found);
+    assertThat(found).hasValueSatisfying(text -> assertThat(text).containsPattern(flaw.symptom));
+  }
+}

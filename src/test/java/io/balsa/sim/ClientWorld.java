@@ -1,0 +1,244 @@
+package io.balsa.sim;
+
+import io.balsa.client.recipe.RecipeKeys;
+import io.balsa.data.Bytes;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.mvcc.command.KeyRange;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Shipped clients against simulated members. Beside the members' faults, clients pause, their
+ * clocks drift, their connections stall in one direction or both, and an operator breaks locks and
+ * fills the quota. Every fourth seed has only broken locks, so that a holder must know of it within
+ * a second. Every third ends with a restore, and every fifth has the cluster version of 0.3.0.
+ */
+final class ClientWorld {
+  private static final int OLD_RELEASE = 3;
+  private static final int RECOVERY_SECONDS_MAX = 30;
+  private static final int SETTLE_SECONDS_MAX = 60;
+  // An election, the next renewal, and the margin before the revocation.
+  private static final long RESTORE_NOTICE_NANOS = 7 * Timeline.SECONDS;
+
+  private enum Disturbance {
+    BREAK_LOCK,
+    PAUSE,
+    STALL_ANSWERS,
+    STALL_REQUESTS,
+    CUT,
+    DELAY_WRITE,
+    FILL_QUOTA
+  }
+
+  final Timeline timeline;
+  final ClientFlaw flaw;
+  final ClientHolds holds = new ClientHolds(this);
+  final ClientCounts counts = new ClientCounts(this);
+  final Set<Future<?>> pending = new HashSet<>();
+  final Map<String, String> failures = new TreeMap<>(); // The last of each kind.
+  private final long seed;
+  private final Random random;
+  private final boolean isCalm;
+  private final List<ClientProcess> processes = new ArrayList<>();
+  private final List<Disturbance> disturbances = new ArrayList<>();
+  private final ClientOperator operator;
+  private Simulation cluster;
+  private boolean isDisturbed = true;
+  private boolean isWorking = true;
+  private Bytes backup; // Null until it is taken.
+  private String violation; // The first; null for none.
+
+  ClientWorld(long seed, ClientFlaw flaw) {
+    this.seed = seed;
+    this.flaw = flaw;
+    this.random = new Random(seed * 0x9e3779b97f4a7c15L);
+    this.isCalm = seed % 4 == 0;
+    // No margin covers a member whose clock is much too fast.
+    List<Fault> plan =
+        Simulation.ofNoClients(seed, Origin.fresh(), null).plan().stream()
+            .filter(fault -> fault.kind() != Fault.Kind.CLOCK_RATE)
+            .filter(fault -> random.nextInt(4) < seed % 4)
+            .toList();
+    boolean isOld = seed % 5 == 0;
+    int release = isOld ? OLD_RELEASE : ClusterVersion.LATEST;
+    this.cluster =
+        Simulation.ofNoClients(seed, Origin.fresh(ClientOperator.QUOTA_BYTES, release), plan);
+    this.timeline = cluster.timeline;
+    for (int i = 0; i < 4; i++) {
+      processes.add(
+          new ClientProcess(this, "p" + i, random.nextLong(), isOld && random.nextBoolean()));
+    }
+    processes.forEach(process -> process.link.connectTo(cluster));
+    // Few kinds in each run: a lost lease would remove the keys that another kind has orphaned.
+    disturbances.add(isCalm ? Disturbance.BREAK_LOCK : Disturbance.DELAY_WRITE);
+    Stream.of(Disturbance.values())
+        .filter(
+            kind ->
+                !isCalm
+                    && (kind == Disturbance.FILL_QUOTA ? seed % 4 == 3 : random.nextInt(3) == 0))
+        .forEach(disturbances::add);
+    operator = new ClientOperator(cluster, random.nextLong());
+    cluster.add(operator);
+  }
+
+  /** Futures swallow what their handlers throw, so a violation is thrown by the timeline. */
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
+  void require(boolean holds, String format, Object... values) {
+    if (!holds && violation == null) {
+      violation =
+          "at %d ms: ".formatted(timeline.now() / Timeline.MILLIS) + format.formatted(values);
+      timeline.after(
+          0,
+          () -> {
+            throw new Violation(violation);
+          });
+    }
+  }
+
+  /** Whether clients begin further calls. */
+  boolean isWorking() {
+    return isWorking;
+  }
+
+  /** Whether more faults may come. */
+  boolean isDisturbed() {
+    return isDisturbed;
+  }
+
+  void run() {
+    processes.forEach(process -> process.scheduler.after(2_000, process::begin));
+    timeline.after(4 * Timeline.SECONDS, this::disturb);
+    cluster.runFaults();
+    isDisturbed = false;
+    runUntil(SETTLE_SECONDS_MAX, cluster::unsettled);
+    // The longest stall, or a write of ballast that it has held back.
+    timeline.runUntil(timeline.now() + ClientLink.STALL_MILLIS_MAX * Timeline.MILLIS);
+    operator.free();
+    if (seed % 3 == 0) {
+      restore();
+    }
+    processes.forEach(ClientProcess::forgetProgress);
+    runUntil(RECOVERY_SECONDS_MAX, this::unserved);
+    isWorking = false;
+    runUntil(SETTLE_SECONDS_MAX, this::leftovers);
+    counts.judge(counter());
+  }
+
+  /** Runs until there are no complaints. */
+  private void runUntil(int secondsMax, Supplier<List<String>> complaints) {
+    for (int second = 0; second < secondsMax && !complaints.get().isEmpty(); second++) {
+      timeline.runUntil(timeline.now() + Timeline.SECONDS);
+    }
+    Violation.unless(
+        complaints.get().isEmpty(),
+        "after %d s: %s; the last failures: %s",
+        secondsMax,
+        complaints.get(),
+        failures.values());
+  }
+
+  private void disturb() {
+    if (!isDisturbed) {
+      return;
+    }
+    List<ClientHolds.Hold> held = holds.believed();
+    ClientHolds.Hold hold = held.isEmpty() ? null : held.get(random.nextInt(held.size()));
+    ClientProcess victim =
+        hold == null || random.nextBoolean()
+            ? processes.get(random.nextInt(processes.size()))
+            : hold.holder;
+    long nanos = random.nextInt(ClientLink.STALL_MILLIS_MAX) * Timeline.MILLIS;
+    switch (disturbances.get(random.nextInt(disturbances.size()))) {
+      case BREAK_LOCK -> breakLock(hold);
+      case PAUSE -> victim.scheduler.pause(nanos);
+      case STALL_ANSWERS -> victim.link.stallAnswers(nanos);
+      case STALL_REQUESTS -> victim.link.stallRequests(nanos);
+      case CUT -> victim.link.cut();
+      case DELAY_WRITE -> victim.link.delayNextWrite(nanos);
+      case FILL_QUOTA -> operator.fill(nanos / 2);
+    }
+    timeline.after(random.nextInt(1_500) * Timeline.MILLIS, this::disturb);
+  }
+
+  private void breakLock(ClientHolds.Hold hold) {
+    if (hold != null) {
+      operator.breakLock(
+          holds, hold, () -> requireTold(isCalm ? List.of(hold) : List.of(), Timeline.SECONDS));
+    }
+  }
+
+  private void requireTold(List<ClientHolds.Hold> lost, long withinNanos) {
+    for (ClientHolds.Hold hold : lost) {
+      timeline.after(
+          withinNanos,
+          () ->
+              require(
+                  !hold.isBelieved(),
+                  "%s does not know that %s is gone",
+                  hold.holder.name,
+                  hold.key()));
+    }
+  }
+
+  /** Replaces the cluster by one from a recent backup, while the clients run on. */
+  private void restore() {
+    timeline.runUntil(timeline.now() + Timeline.SECONDS);
+    operator.backUp(file -> backup = file);
+    runUntil(SETTLE_SECONDS_MAX, () -> backup == null ? List.of("no backup") : List.of());
+    timeline.runUntil(timeline.now() + random.nextInt(3_000) * Timeline.MILLIS);
+    cluster.running().forEach(SimMember::removed);
+    cluster = Simulation.ofNoClients(seed, cluster.origin.restoredFrom(backup), List.of());
+    holds.restored();
+    counts.restored(counter());
+    requireTold(holds.believed(), RESTORE_NOTICE_NANOS);
+    processes.forEach(process -> process.link.connectTo(cluster));
+    cluster.startMembers();
+    timeline.runUntil(timeline.now() + RESTORE_NOTICE_NANOS);
+  }
+
+  private long counter() {
+    String key = RecipeKeys.counter(ClientProcess.COUNTER);
+    return Long.parseLong(stored(key).getOrDefault(key, "0"));
+  }
+
+  private Map<String, String> stored(String prefix) {
+    Map<String, String> items = new TreeMap<>();
+    cluster
+        .oracle
+        .current(KeyRange.prefix(Bytes.utf8(prefix)))
+        .forEach(
+            item ->
+                items.put(item.key().asUtf8().orElseThrow(), item.value().asUtf8().orElseThrow()));
+    return items;
+  }
+
+  private List<String> unserved() {
+    return processes.stream().flatMap(ClientProcess::unserved).toList();
+  }
+
+  private List<String> leftovers() {
+    List<String> found = new ArrayList<>();
+    if (!pending.isEmpty()) {
+      found.add(pending.size() + " calls never end");
+    }
+    for (String queue : ClientProcess.QUEUES) {
+      stored(queue).forEach((key, owner) -> found.add("orphaned key " + key + " of " + owner));
+    }
+    Map<String, String> mirrored = stored(ClientProcess.MIRRORED);
+    for (ClientProcess process : processes) {
+      if (!process.mirror.equals(mirrored)) {
+        found.add(
+            "the mirror of %s has %s, not %s".formatted(process.name, process.mirror, mirrored));
+      }
+    }
+    return found;
+  }
+}
