@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LockTest {
   private static final long TTL_SECONDS = 4; // Outlasts a renewal on a busy machine.
   private static final int ROUNDS = Integer.getInteger("lock.rounds", 4);
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  // A wait may include the start of three JVMs, beside members that are cold too.
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @RegisterExtension final Servers servers = new Servers();
   @TempVertx private Vertx vertx;
@@ -70,7 +71,7 @@ class LockTest {
 
     for (int round = 0; round < ROUNDS; round++) {
       int seen = records.size();
-      until("all three hold the lock in turn", () -> holders(records, seen) == 3);
+      until("all three hold the lock in turn", LIMIT, () -> holders(records, seen) == 3);
       Record last = records.get(records.size() - 1);
       String victim = last.holder().substring(0, 1);
       Process process = processes.get(victim);
