@@ -52,7 +52,7 @@ final class LocalQueues {
       waiting -= queue.size();
       queue.forEach(next -> next.refuse(outage));
     } else if (hadTurn) {
-      queue.iterator().next().takeTurn();
+      queue.iterator().next().takeTurn(request.wasGranted());
     }
   }
 }

@@ -73,15 +73,22 @@ final class QueuedLock implements BalsaLock, Leadership {
     return acquired.future();
   }
 
-  /** In a later turn: the holder before it may release at once, and failures must not recurse. */
-  void takeTurn() {
+  /**
+   * The request before it holds the lock or has failed.
+   *
+   * @param atOnce so that it shares a batch with a release; not after a failure, which may recur
+   */
+  void takeTurn(boolean atOnce) {
     hasTurn = true;
-    scheduler.later(
-        () -> {
-          if (isWaiting()) {
-            enqueue(true);
-          }
-        });
+    if (!atOnce) {
+      scheduler.later(() -> takeTurn(true));
+    } else if (isWaiting()) {
+      enqueue(true);
+    }
+  }
+
+  boolean wasGranted() {
+    return acquired.future().succeeded();
   }
 
   /** Fails a request that has not had its turn. */
