@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -79,8 +80,12 @@ class SessionCounterTest {
     Map<String, Future<PutResult>> puts = new ConcurrentHashMap<>();
     AtomicBoolean enough = new AtomicBoolean();
     List<Future<Void>> loops = new ArrayList<>();
+    List<BalsaClient> clients = // All are open before the load begins.
+        IntStream.range(0, CLIENTS)
+            .mapToObj(i -> i % 2 == 0 ? client() : await(client().exactlyOnce(60)))
+            .toList();
     for (int i = 0; i < CLIENTS; i++) {
-      BalsaClient used = i % 2 == 0 ? client() : await(client().exactlyOnce(60));
+      BalsaClient used = clients.get(i);
       String prefix = (i % 2 == 0 ? "plain/" : "session/") + i + "/";
       loops.add(Future.future(done -> putInBatches(used, prefix, 0, puts, enough, done)));
     }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /** An operator beside the shipped clients, who breaks locks, fills the quota and takes backups. */
 final class ClientOperator extends SimClient {
-  static final long QUOTA_BYTES = 64 << 10;
+  static final long QUOTA_BYTES = 192 << 10; // The answers of a session take up to 12 KiB.
   private static final long TIMEOUT_MILLIS = 2_000;
   private static final String BALLAST = "balsa/ballast/";
 
@@ -47,7 +47,7 @@ final class ClientOperator extends SimClient {
 
   /** Writes ever smaller values until not even a lock's key has room, and deletes them later. */
   void fill(long nanos) {
-    fill((int) QUOTA_BYTES / 2, timeline.now() + nanos);
+    fill((int) QUOTA_BYTES / 3, timeline.now() + nanos);
   }
 
   private void fill(int bytes, long until) {
