@@ -4,6 +4,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Change;
+import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LockOptions;
 import io.balsa.client.WatchOptions;
@@ -216,7 +217,9 @@ final class ClientProcess {
           }
           world.require(millis <= limit, "%s of %s took %d ms", what, name, millis);
           world.require(
-              outcome.succeeded() || outcome.cause() instanceof BalsaException,
+              outcome.succeeded()
+                  || (outcome.cause() instanceof BalsaException failure
+                      && !failure.kind().equals(ErrorKinds.CLIENT_CLOSED)),
               "%s of %s failed with %s",
               what,
               name,

@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 public final class DeletionWatch {
   private final Promise<Boolean> deleted = Promise.promise();
   private WatchStream watch; // Null until it is open.
+  private boolean isClosing;
 
   /**
    * Starts to wait, through any outage.
@@ -60,7 +61,12 @@ public final class DeletionWatch {
                 deleted.tryFail(failure);
               }
             })
-        .endHandler(none -> deleted.tryFail(ClientErrors.closed()))
+        .endHandler(
+            none -> {
+              if (!isClosing) { // It is called after a compaction too.
+                deleted.tryFail(ClientErrors.closed());
+              }
+            })
         .handler(
             event -> {
               if (event.changes().stream().anyMatch(Change::isDelete)) {
@@ -71,6 +77,7 @@ public final class DeletionWatch {
 
   /** Closes the watch first: a caller that goes on holds no watch any more. */
   private void complete(boolean isDeleted) {
+    isClosing = true;
     if (watch == null) {
       deleted.tryComplete(isDeleted);
     } else {

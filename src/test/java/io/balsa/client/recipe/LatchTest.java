@@ -2,6 +2,7 @@ package io.balsa.client.recipe;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.failure;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,6 +71,21 @@ class LatchTest {
     await(client.latch("order").countDown());
 
     assertThat(await(watchesAtTheEnd)).isZero();
+    await(other.close());
+  }
+
+  @Test
+  void aWaiterGoesOnWhenItsWatchIsCompacted() throws Exception {
+    await(client.latch("compacted").trySet(1));
+    FaultyLink link = member.faultyLink();
+    link.compacted = 1;
+    BalsaClient other = member.client(link);
+    Future<Void> opened = other.latch("compacted").await();
+    until(() -> link.openings.get() > 0);
+
+    await(client.latch("compacted").countDown());
+
+    await(opened);
     await(other.close());
   }
 
