@@ -24,6 +24,7 @@ public final class Http2Channel {
   }
 
   /** Closes it at once. Vert.x would first wait for the streams, which a silent peer never ends. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The connection's close handler is told.
   public void abort() {
     http2.close();
   }
