@@ -69,6 +69,11 @@ public record TestMember(Vertx vertx, BalsaOptions options, Balsa balsa) {
         .toList();
   }
 
+  /** Returns when {@code /readyz} says so. A sole member then has the latest cluster version. */
+  public void awaitReady() {
+    Await.until(() -> Http.get(port(), "/readyz").statusCode() == 200);
+  }
+
   /** Its first client port. */
   public int port() {
     return balsa.clientPorts().get(0);

@@ -130,7 +130,11 @@ public final class Replica {
     requests.serveReads();
     parts.machines.step();
     if (!state.isStopped()) {
-      if (!publication.isDone()) { // Readiness waits for it, so it does not wait for a tick.
+      // Readiness waits for these, so they do not wait for a tick.
+      if (state.isRaisingVersionAlone()) {
+        cluster.propose(this::proposeOwn);
+      }
+      if (!publication.isDone()) {
         publication.propose(this::proposeOwn);
       }
       propose();

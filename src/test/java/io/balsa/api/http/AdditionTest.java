@@ -3,7 +3,6 @@ package io.balsa.api.http;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.kit.Await;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
@@ -22,7 +21,7 @@ class AdditionTest {
 
   @BeforeAll
   static void awaitClusterVersion() {
-    Await.until(() -> send(member, JsonObject.of("key", "first", "delta", 1)).statusCode() == 200);
+    member.awaitReady();
   }
 
   private static HttpResponse<String> send(TestMember to, JsonObject body, String... headers) {

@@ -21,6 +21,7 @@ final class MemberLinks {
   MemberLinks(TestMember member) {
     this.vertx = member.vertx();
     this.member = member;
+    member.awaitReady(); // Until then its cluster is too old for additions.
   }
 
   /** Starts the member of another cluster in the same Vert.x. */

@@ -9,11 +9,15 @@ import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.WatchEvent;
+import io.balsa.raft.message.ConfState;
+import io.balsa.raft.message.EntryId;
+import io.balsa.raft.message.Snapshot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +78,26 @@ class ClusterAgreementTest {
     solo.commitNotice(2, new Envelope.Release(3));
     pass(2);
     assertThat(agreement().clusterVersion()).isEqualTo(3);
+  }
+
+  @Test
+  void aSoleMemberIsReadyOnlyAtItsLatestVersionWhichNeedsNoTick() {
+    Snapshot genesis = new Snapshot(new EntryId(1, 1), ConfState.ofVoters(List.of(1L)));
+    ReplicaOptions options = SoloReplica.options();
+    options.release = ClusterVersion.LATEST;
+    solo =
+        new SoloReplica(
+            options,
+            StateMachine.genesis(genesis, List.of(SoloReplica.info(1))),
+            SoloReplica.FIRST_NUMBER);
+    solo.leader(1, 1);
+    assertThat(solo.status().ready()).containsExactly("the cluster version is not raised yet");
+
+    solo.commitProposed();
+    solo.commitProposed();
+
+    assertThat(agreement().clusterVersion()).isEqualTo(ClusterVersion.LATEST);
+    assertThat(solo.status().ready()).isEmpty();
   }
 
   @Test

@@ -167,6 +167,13 @@ public final class ReplicaState {
     return !isCatchingUp() && applied().term() == view.term();
   }
 
+  /** Whether it is the only member, and so is about to raise the cluster version to its own. */
+  public boolean isRaisingVersionAlone() {
+    return cluster().version() < options.release
+        && view.isLeader()
+        && membership().members().size() == 1;
+  }
+
   /** The id that clients see. */
   public long clusterId() {
     return machine.cluster().clusterId(options.clusterId);

@@ -197,6 +197,9 @@ public final class StatusReport {
     if (state.knowsLeader() && listed != null && !listed.clientUrls().equals(own.clientUrls())) {
       reasons.add("the member's client URLs are not published yet");
     }
+    if (state.isRaisingVersionAlone()) {
+      reasons.add("the cluster version is not raised yet");
+    }
     if (state
         .machines()
         .legacy()
