@@ -240,6 +240,30 @@ class AdaptersTest {
     }
   }
 
+  @Test
+  void leaderThatIsCutOffStepsDownBeforeItsSuccessorLeads() {
+    FaultyProxy proxy = FaultyProxy.start(server.vertx(), server.port());
+    try (BalsaStore other = BalsaStore.connect(server.url())) {
+      Contexts.client(proxy.url())
+          .withPropertyValues("balsa.lock.ttl=15s")
+          .withUserConfiguration(LeaderConfiguration.class)
+          .withBean(Terms.class)
+          .run(
+              context -> {
+                List<Long> events = context.getBean(Terms.class).events;
+                until(() -> !events.isEmpty());
+
+                proxy.freeze();
+
+                FencedLock successor = other.lock("importer");
+                successor.lock();
+                assertThat(events).endsWith(Terms.REVOKED);
+                successor.unlock();
+                proxy.thaw();
+              });
+    }
+  }
+
   /** Records the fencing token of each leadership. */
   static final class Terms {
     static final long REVOKED = -1;
