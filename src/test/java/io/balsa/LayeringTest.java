@@ -229,6 +229,7 @@ class LayeringTest {
                   "cli.server",
                   "client",
                   "client.core",
+                  "client.recipe.RecipeKeys",
                   "client.spi",
                   "client.watch.PageReader",
                   "protocol.NodeListing",

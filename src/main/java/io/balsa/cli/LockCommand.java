@@ -5,6 +5,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
+import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.data.Text;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -24,8 +25,6 @@ import picocli.CommandLine.Spec;
 /** {@code balsa lock}. */
 @Command(name = "lock", description = "List and break the locks and elections of Java clients.")
 final class LockCommand {
-  private static final String LOCKS = "balsa/lock/";
-  private static final String ELECTIONS = "balsa/election/";
   private static final String NAME = "NAME";
   private static final String JSON = "--json";
   private static final String JSON_HELP = "Print JSON.";
@@ -121,7 +120,7 @@ final class LockCommand {
   private static Map<String, List<KeyValue>> queues(
       Cluster cluster, boolean isElection, String name)
       throws CommandException, InterruptedException {
-    String root = isElection ? ELECTIONS : LOCKS;
+    String root = isElection ? RecipeKeys.ELECTIONS : RecipeKeys.LOCKS;
     Map<String, List<KeyValue>> queues = new TreeMap<>();
     cluster.follow(
         cluster.client().scan(name == null ? root : root + name + "/"),

@@ -16,12 +16,8 @@ final class ClusterErrors {
 
   private ClusterErrors() {}
 
-  static RefusedException invalid(String detail) {
-    return ClientErrors.refused(INVALID, ErrorKinds.INVALID, detail);
-  }
-
   static RefusedException addressTooLong(String address) {
-    return invalid(
+    return ClientErrors.invalid(
         Text.format(
             "address: found %d characters, expected at most %d",
             address.length(), ConsumerGroups.ADDRESS_CHARACTERS_MAX));

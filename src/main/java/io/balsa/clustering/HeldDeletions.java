@@ -62,7 +62,7 @@ final class HeldDeletions implements ClusterMirror.Reader {
       held.clear();
     }
     if (!loop.isClosing()) {
-      loop.after(CHECK_MILLIS, this::check);
+      loop.scheduler().after(CHECK_MILLIS, this::check);
     }
   }
 }

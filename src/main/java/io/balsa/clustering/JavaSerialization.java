@@ -1,5 +1,6 @@
 package io.balsa.clustering;
 
+import io.balsa.client.core.ClientErrors;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,7 +20,7 @@ record JavaSerialization(AllowList allowed, ClassLoader loader) {
     try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
       out.writeObject(value);
     } catch (IOException e) {
-      throw ClusterErrors.invalid("cannot serialize a " + value.getClass().getName() + ": " + e);
+      throw ClientErrors.invalid("cannot serialize a " + value.getClass().getName() + ": " + e);
     }
     return bytes.toByteArray();
   }

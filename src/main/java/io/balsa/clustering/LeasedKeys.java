@@ -8,6 +8,7 @@ import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
 import io.balsa.client.lock.StandingLease;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
@@ -155,16 +156,16 @@ final class LeasedKeys {
       bytes += value == null ? 0 : value.length();
     }
     lastFailure = "no response";
-    attempt(loop.after(STALL_MILLIS, () -> stall(TIMEOUT, ErrorKinds.TIMEOUT)));
+    attempt(loop.scheduler().after(STALL_MILLIS, () -> stall(TIMEOUT, ErrorKinds.TIMEOUT)));
   }
 
-  private void attempt(long stallTimer) {
+  private void attempt(Scheduler.Pending stallTimer) {
     lease
         .get()
         .compose(this::write)
         .onSuccess(
             none -> {
-              loop.cancel(stallTimer);
+              stallTimer.cancel();
               backoff.reset();
               if (stall != null) {
                 stall = null;

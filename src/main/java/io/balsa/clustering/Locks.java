@@ -4,6 +4,7 @@ import io.balsa.client.BalsaLock;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -37,11 +38,12 @@ final class Locks {
     long limitMillis = Math.min(timeoutMillis, Long.MAX_VALUE - GRACE_MILLIS) + GRACE_MILLIS;
     Promise<Lock> acquired = Promise.promise();
     Promise<Void> timedOut = Promise.promise();
-    long timeout = loop.after(timeoutMillis, timedOut::tryComplete);
+    Scheduler.Pending timeout = loop.scheduler().after(timeoutMillis, timedOut::tryComplete);
     if (timeoutMillis <= 0) {
       timedOut.complete();
     }
-    long limit = loop.after(limitMillis, () -> acquired.tryFail(unanswered(name, limitMillis)));
+    Scheduler.Pending limit =
+        loop.scheduler().after(limitMillis, () -> acquired.tryFail(unanswered(name, limitMillis)));
     // A caller cannot wait for its release, and must not find its own key in the way.
     releases
         .getOrDefault(prefix, Future.succeededFuture())
@@ -65,8 +67,8 @@ final class Locks {
         .onComplete(
             none -> {
               waiting--;
-              loop.cancel(timeout);
-              loop.cancel(limit);
+              timeout.cancel();
+              limit.cancel();
             });
   }
 

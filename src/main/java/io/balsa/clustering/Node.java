@@ -9,6 +9,7 @@ import io.balsa.client.Txn;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.ProcessName;
+import io.balsa.client.core.Scheduler;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Text;
 import io.balsa.protocol.NodeListing;
@@ -69,7 +70,7 @@ final class Node {
 
   /** Completes when this node sees itself in the cluster. After a failure, it must leave. */
   Future<Void> join(Function<Vertx, Future<Connection>> connect) {
-    long timer = loop.after(options.getJoinTimeoutMillis(), this::giveUp);
+    Scheduler.Pending timer = loop.scheduler().after(options.getJoinTimeoutMillis(), this::giveUp);
     ProcessName.get(loop.scheduler())
         .onSuccess(name -> process = name)
         .compose(name -> onLoop(connect.apply(loop.vertx())))
@@ -79,7 +80,7 @@ final class Node {
         .onFailure(joined::tryFail);
     return joined
         .future()
-        .onComplete(none -> loop.cancel(timer))
+        .onComplete(none -> timer.cancel())
         .onSuccess(
             none ->
                 LOG.info(

@@ -86,15 +86,6 @@ final class PrivateLoop implements Caller {
     }
   }
 
-  /** Runs an action on the loop after a time. Must be called on the loop. */
-  long after(long millis, Runnable action) {
-    return vertx().setTimer(Math.max(1, millis), timer -> action.run());
-  }
-
-  void cancel(long timer) {
-    vertx().cancelTimer(timer);
-  }
-
   /** True from the beginning of {@link #close}. */
   boolean isClosing() {
     return isClosing.get();

@@ -2,6 +2,7 @@ package io.balsa.clustering;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.core.Backoff;
+import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
@@ -60,13 +61,13 @@ final class ReadBarrier {
   private void read() {
     isReading = true;
     Promise<Void> round = takeNext();
-    long timer = loop.after(WAIT_MILLIS_MAX, () -> cutOff(round));
+    Scheduler.Pending timer = loop.scheduler().after(WAIT_MILLIS_MAX, () -> cutOff(round));
     client
         .get(versionKey)
         .compose(version -> catchUp(version == null ? 0 : version.modRevision()))
         .onComplete(
             outcome -> {
-              loop.cancel(timer);
+              timer.cancel();
               caughtUp = null;
               if (outcome.failed()) {
                 cutOff(round);
@@ -90,8 +91,9 @@ final class ReadBarrier {
     wanted = modRevision;
     Promise<Void> promise = Promise.promise();
     caughtUp = promise;
-    long timer = loop.after(ROUND_MILLIS_MAX, () -> promise.tryFail("the mirror is behind"));
-    return promise.future().onComplete(none -> loop.cancel(timer));
+    Scheduler.Pending timer =
+        loop.scheduler().after(ROUND_MILLIS_MAX, () -> promise.tryFail("the mirror is behind"));
+    return promise.future().onComplete(none -> timer.cancel());
   }
 
   private void cutOff(Promise<Void> round) {

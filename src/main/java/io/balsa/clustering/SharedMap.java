@@ -1,5 +1,6 @@
 package io.balsa.clustering;
 
+import io.balsa.client.core.ClientErrors;
 import io.balsa.clustering.StoredMap.Decision;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -158,7 +159,7 @@ final class SharedMap<K, V> implements AsyncMap<K, V> {
   private <T> Future<T> call(
       K key, V value, long ttlMillis, BiFunction<Buffer, Buffer, Future<T>> operation) {
     if (ttlMillis < 1) {
-      return failed(ClusterErrors.invalid("ttl: found " + ttlMillis + ", expected 1 ms or more"));
+      return failed(ClientErrors.invalid("ttl: found " + ttlMillis + ", expected 1 ms or more"));
     }
     try {
       Buffer name = codec.encodeKey(key);

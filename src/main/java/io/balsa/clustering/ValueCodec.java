@@ -1,6 +1,7 @@
 package io.balsa.clustering;
 
 import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.Json;
@@ -107,7 +108,7 @@ record ValueCodec(AllowList allowed, ClassLoader loader) {
           ? tagged("object", object.toBuffer())
           : tagged("array", ((JsonArray) json).toBuffer());
     } catch (EncodeException e) {
-      throw ClusterErrors.invalid(e.getMessage());
+      throw ClientErrors.invalid(e.getMessage());
     }
   }
 

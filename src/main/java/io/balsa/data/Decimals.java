@@ -28,6 +28,11 @@ public final class Decimals {
     return Bytes.utf8(Long.toString(number));
   }
 
+  /** The sum for a latch, which stops at zero. A negative number counts as zero. */
+  public static long sumUntilZero(long number, long delta) {
+    return Math.max(0, Math.max(0, number) + delta);
+  }
+
   /** Whether the sum fits in 64 bits. */
   public static boolean fits(long number, long delta) {
     return delta < 0 ? number >= Long.MIN_VALUE - delta : number <= Long.MAX_VALUE - delta;

@@ -2,6 +2,7 @@ package io.balsa.jdk;
 
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.lang.ref.WeakReference;
@@ -51,9 +52,9 @@ final class Contender<T extends Hold> {
             giveUp.tryComplete();
           }
           long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, waitNanos)) + 1;
-          long timer = loop.vertx().setTimer(millis, id -> giveUp.tryComplete());
+          Scheduler.Pending timer = loop.scheduler().after(millis, giveUp::tryComplete);
           return attempt(giveUp.future())
-              .andThen(done -> loop.vertx().cancelTimer(timer))
+              .andThen(done -> timer.cancel())
               .map(hold -> Optional.of(guarded(hold, site)))
               .recover(
                   failure ->

@@ -62,14 +62,14 @@ final class Addition implements Store.Applying {
   private OpResult add(Version newest, boolean exists, long before) {
     long delta = Decimals.parse(put.value()).orElseThrow();
     boolean stopsAtZero = put.mode() == Op.Put.Mode.ADD_UNTIL_ZERO;
-    long base = stopsAtZero ? Math.max(0, before) : before;
-    if (!Decimals.fits(base, delta)) {
+    if (!(stopsAtZero && before <= 0) && !Decimals.fits(before, delta)) {
       return OpResult.Answered.refused(
           Refusal.COUNTER_OVERFLOW,
           Text.format("%s is %d: adding %d does not fit 64 bits", put.key(), before, delta));
     }
-    if (!stopsAtZero || base + delta > 0) {
-      store.put(newest, put.key(), Decimals.format(base + delta), 0);
+    long sum = stopsAtZero ? Decimals.sumUntilZero(before, delta) : before + delta;
+    if (!stopsAtZero || sum > 0) {
+      store.put(newest, put.key(), Decimals.format(sum), 0);
     } else if (exists) {
       store.delete(newest);
     }

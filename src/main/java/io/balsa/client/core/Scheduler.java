@@ -54,8 +54,13 @@ public interface Scheduler {
 
   /** Completes on this scheduler, after the next delay of the backoff. */
   default Future<Void> pause(Backoff backoff) {
+    return pause(backoff.nextMillis(random()));
+  }
+
+  /** Completes on this scheduler, after this time. */
+  default Future<Void> pause(long millis) {
     Promise<Void> over = Promise.promise();
-    after(backoff.nextMillis(random()), over::complete);
+    after(millis, over::complete);
     return over.future();
   }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Adds to one number for all callers of a client. Additions that arrive during a write are combined
@@ -104,7 +105,7 @@ final class AdditionBatcher {
 
     /** Only reads if the additions cancel out. */
     private Future<Void> compareAndSet() {
-      return number.update(this::applyInOrder, deadline);
+      return number.update(this::applyInOrder, deadline).mapEmpty();
     }
 
     /**
@@ -123,7 +124,7 @@ final class AdditionBatcher {
       }
     }
 
-    private long applyInOrder(long before) {
+    private OptionalLong applyInOrder(long before) {
       answers.clear();
       long sum = before;
       for (Addition next : additions) {
@@ -134,7 +135,7 @@ final class AdditionBatcher {
           answers.add(() -> next.promise().fail(overflow));
         }
       }
-      return sum;
+      return sum == before ? OptionalLong.empty() : OptionalLong.of(sum);
     }
 
     private long accept(long before, Addition addition) {

@@ -14,9 +14,9 @@ import io.balsa.client.link.LinkCalls;
 import io.balsa.data.Bytes;
 import io.balsa.data.Decimals;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.List;
-import java.util.function.LongUnaryOperator;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
 
 /**
  * A key whose value is a number of 64 bits in decimal text; 0 if the key is missing.
@@ -43,7 +43,7 @@ record NumberKey(Channel channel, String key, boolean stopsAtZero) {
 
   /** The number after an addition that is allowed. */
   long sum(long number, long delta) {
-    return stopsAtZero ? Math.max(0, Math.max(0, number) + delta) : number + delta;
+    return stopsAtZero ? Decimals.sumUntilZero(number, delta) : number + delta;
   }
 
   /** Reads the number, linearizable. */
@@ -70,38 +70,39 @@ record NumberKey(Channel channel, String key, boolean stopsAtZero) {
     return channel.send(LinkCalls.txn(txn).until(deadline)).map(TxnResult::succeeded);
   }
 
-  /** Applies a rule by compare-and-set; again after each conflict, until the deadline. */
-  Future<Void> update(LongUnaryOperator rule, Deadline deadline) {
+  /**
+   * Applies a rule by compare-and-set; again after each conflict, until the deadline.
+   *
+   * @param rule gives the next number, or nothing to leave the key alone
+   * @return whether the number was set
+   */
+  Future<Boolean> update(LongFunction<OptionalLong> rule, Deadline deadline) {
     return update(rule, deadline, Backoff.ofConflicts());
   }
 
-  private Future<Void> update(LongUnaryOperator rule, Deadline deadline, Backoff backoff) {
+  private Future<Boolean> update(
+      LongFunction<OptionalLong> rule, Deadline deadline, Backoff backoff) {
     return read(deadline)
         .compose(
             seen -> {
-              long next = rule.applyAsLong(seen.number());
-              return next == seen.number()
-                  ? Future.succeededFuture(true)
-                  : set(seen.modRevision(), next, deadline);
-            })
-        .compose(
-            isDone ->
-                isDone
-                    ? Future.succeededFuture()
-                    : afterConflict(deadline, backoff)
-                        .compose(none -> update(rule, deadline, backoff)));
+              OptionalLong next = rule.apply(seen.number());
+              if (next.isEmpty()) {
+                return Future.succeededFuture(false);
+              }
+              return set(seen.modRevision(), next.getAsLong(), deadline)
+                  .compose(
+                      isSet ->
+                          isSet ? Future.succeededFuture(true) : again(rule, deadline, backoff));
+            });
   }
 
-  /** Waits before the next attempt; fails if there is no time for one. */
-  Future<Void> afterConflict(Deadline deadline, Backoff backoff) {
+  private Future<Boolean> again(
+      LongFunction<OptionalLong> rule, Deadline deadline, Backoff backoff) {
     Scheduler scheduler = channel.scheduler();
     long millis = backoff.nextMillis(scheduler.random());
-    if (millis >= deadline.remainingMillis()) {
-      return Future.failedFuture(ClientErrors.timeout(key + ": other clients kept changing it"));
-    }
-    Promise<Void> paused = Promise.promise();
-    scheduler.after(millis, paused::complete);
-    return paused.future();
+    return millis >= deadline.remainingMillis()
+        ? Future.failedFuture(ClientErrors.timeout(key + ": other clients kept changing it"))
+        : scheduler.pause(millis).compose(none -> update(rule, deadline, backoff));
   }
 
   private Seen seen(TxnResult read) {

@@ -5,16 +5,22 @@ import io.balsa.data.Names;
 
 /** The keys of locks, elections, counters, latches and services, under a prefix of their own. */
 public final class RecipeKeys {
+  /** The prefix of all locks. */
+  public static final String LOCKS = "balsa/lock/";
+
+  /** The prefix of all elections. */
+  public static final String ELECTIONS = "balsa/election/";
+
   private RecipeKeys() {}
 
   /** The prefix of the keys of all holders and waiters of a lock. */
   public static String lock(String name) {
-    return "balsa/lock/" + checked("lock", name) + "/";
+    return LOCKS + checked("lock", name) + "/";
   }
 
   /** The prefix of the keys of all candidates. */
   public static String election(String name) {
-    return "balsa/election/" + checked("election", name) + "/";
+    return ELECTIONS + checked("election", name) + "/";
   }
 
   public static String counter(String name) {
