@@ -54,11 +54,11 @@ public interface Scheduler {
 
   /** Completes on this scheduler, after the next delay of the backoff. */
   default Future<Void> pause(Backoff backoff) {
-    return pause(backoff.nextMillis(random()));
+    return delay(backoff.nextMillis(random()));
   }
 
   /** Completes on this scheduler, after this time. */
-  default Future<Void> pause(long millis) {
+  default Future<Void> delay(long millis) {
     Promise<Void> over = Promise.promise();
     after(millis, over::complete);
     return over.future();

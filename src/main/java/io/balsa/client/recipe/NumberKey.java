@@ -102,7 +102,7 @@ record NumberKey(Channel channel, String key, boolean stopsAtZero) {
     long millis = backoff.nextMillis(scheduler.random());
     return millis >= deadline.remainingMillis()
         ? Future.failedFuture(ClientErrors.timeout(key + ": other clients kept changing it"))
-        : scheduler.pause(millis).compose(none -> update(rule, deadline, backoff));
+        : scheduler.delay(millis).compose(none -> update(rule, deadline, backoff));
   }
 
   private Seen seen(TxnResult read) {
