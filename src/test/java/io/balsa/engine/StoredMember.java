@@ -25,7 +25,8 @@ public final class StoredMember {
 
   private static SimulatedFileSystem disk(int keys, int members) throws StorageException {
     EngineCluster cluster = new EngineCluster(1);
-    cluster.snapshotEntries = keys + 1; // The first is that of the new leader.
+    // The first entry is the new leader's. A sole member adds its release and the upgrade.
+    cluster.snapshotEntries = keys + (members == 1 ? 3 : 1);
     cluster.founders(members);
     for (int i = 0; i < keys; i++) {
       cluster.call(cluster.leader(), write("key" + i, "%0100d".formatted(i)));
