@@ -118,7 +118,7 @@ final class ClientWorld {
     timeline.after(4 * Timeline.SECONDS, this::disturb);
     cluster.runFaults();
     isDisturbed = false;
-    runUntil(SETTLE_SECONDS_MAX, cluster::unsettled);
+    awaitSettled();
     // The longest stall, or a write of ballast that it has held back.
     timeline.runUntil(timeline.now() + ClientLink.STALL_MILLIS_MAX * Timeline.MILLIS);
     operator.free();
@@ -130,6 +130,11 @@ final class ClientWorld {
     isWorking = false;
     runUntil(SETTLE_SECONDS_MAX, this::leftovers);
     counts.judge(counter());
+  }
+
+  private void awaitSettled() {
+    long index = cluster.oracle.lastIndex();
+    runUntil(SETTLE_SECONDS_MAX, () -> cluster.unsettled(index));
   }
 
   /** Runs until there are no complaints. */

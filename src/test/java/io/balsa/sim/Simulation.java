@@ -271,6 +271,11 @@ final class Simulation {
 
   /** Why the cluster is not well yet. */
   List<String> unsettled() {
+    return unsettled(oracle.lastIndex());
+  }
+
+  /** The same while clients write: it is enough that the members have reached this entry. */
+  List<String> unsettled(long index) {
     List<String> reasons = new ArrayList<>();
     if (leader() == null) {
       reasons.add("no leader");
@@ -285,7 +290,7 @@ final class Simulation {
       SimMember member = members.get(id);
       if (member == null || !member.isRunning()) {
         reasons.add("member %x does not run".formatted(id));
-      } else if (member.replica().appliedIndex() < oracle.lastIndex()) {
+      } else if (member.replica().appliedIndex() < index) {
         reasons.add("member %x is behind".formatted(id));
       }
     }
