@@ -885,7 +885,7 @@
           <reportsDirectory>${test.reports}</reportsDirectory>
           <!-- The same order on every machine, with the long simulation first. -->
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-XX:+EnableDynamicAgentLoading ${test.jvm} -Xmx${test.heap} -Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber} ${hazelcast.access}</argLine>
+          <argLine>-XX:+EnableDynamicAgentLoading -XX:MarkSweepDeadRatio=0 ${test.jvm} -Xmx${test.heap} -Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber} ${hazelcast.access}</argLine>
           <systemPropertyVariables>
             <test.fork>${surefire.forkNumber}</test.fork>
             <balsa.jar>${test.jar}</balsa.jar>

@@ -241,9 +241,14 @@ public final class ReplicaClient {
     writeShare = batch.writeShare();
     for (Answers.Answer answer : batch.answers()) {
       Promise<Reply> promise = waiting.remove(answer.number());
+      Reply reply = answer.reply();
+      if (reply instanceof Reply.Held held) { // The request leaves after this turn.
+        reply = held.reply();
+        call(new Request.AnswerClose(held.answer()), 0, Credentials.TRUSTED);
+      }
       if (promise != null) {
         try {
-          promise.complete(answer.reply());
+          promise.complete(reply);
         } catch (RuntimeException | Error e) { // The rest of the batch is for other callers.
           report(e);
         }

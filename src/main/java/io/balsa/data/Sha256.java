@@ -1,5 +1,6 @@
 package io.balsa.data;
 
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
@@ -9,6 +10,11 @@ public final class Sha256 {
   public static final int BYTES = 32;
 
   private Sha256() {}
+
+  /** The first 64 bits of the hash of a text. */
+  public static long prefix(String text) {
+    return ByteBuffer.wrap(digest().digest(Bytes.utf8(text).toArray())).getLong();
+  }
 
   /** A new digest, which has no bytes yet. */
   public static MessageDigest digest() {

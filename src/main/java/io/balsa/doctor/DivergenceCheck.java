@@ -36,10 +36,42 @@ final class DivergenceCheck {
                           ofMember(facts, commands, member, index),
                           facts.report(member).stream())));
     }
+    if (!findings.isEmpty() && !hasSoundMajority(facts)) {
+      return List.of(withCause(withoutSoundMajority(commands), facts.reports().stream()));
+    }
     if (facts.reports().stream().anyMatch(report -> report.hashes().undecided())) {
       findings.add(withCause(withoutMajority(), facts.reports().stream()));
     }
     return findings;
+  }
+
+  /** Whether the voters that nobody reports as diverged are a majority. */
+  private static boolean hasSoundMajority(ClusterFacts facts) {
+    List<Member> voters = facts.members().stream().filter(member -> !member.learner()).toList();
+    long sound =
+        voters.stream()
+            .filter(
+                voter ->
+                    facts.reports().stream()
+                        .noneMatch(report -> report.hashes().diverged().containsKey(voter.id())))
+            .count();
+    return sound > voters.size() / 2;
+  }
+
+  /** Their logs are the only record of the right state, so none of them may be emptied. */
+  private static Finding withoutSoundMajority(Commands commands) {
+    return new Finding(
+        CRITICAL,
+        CERTAIN,
+        NAME,
+        "Half of the voters or more have diverged, and reject client requests. Most likely they"
+            + " were restarted with a release or a state machine that replays the log differently",
+        List.of(
+            Step.todo("Do not remove or empty any member. Stop them, and copy each data directory"),
+            Step.todo("Start them with the release and the code that they ran before"),
+            Step.todo(
+                "If that fails, restore a backup, or accept the state of one member with "
+                    + commands.recover("").text())));
   }
 
   /**

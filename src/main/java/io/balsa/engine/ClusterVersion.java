@@ -7,7 +7,8 @@ package io.balsa.engine;
  *
  * <p>Version 3 limits what a write may read ({@link io.balsa.mvcc.WorkLimits}), and adds the {@link
  * Envelope.Notice}s and the {@link MachineEntry}s. Version 4 has the outcomes of machines' commands
- * in the log, in place of the commands, and additions to numbers.
+ * in the log, in place of the commands, additions to numbers, owners of sessions, and a limit on
+ * the answers that sessions remember.
  */
 public final class ClusterVersion {
   /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */

@@ -74,6 +74,14 @@ public record MemoryBudget(long bytes, long largestRequestBytes) {
     return Math.min(growing, Math.max(128 * MIB, percent(5)));
   }
 
+  /**
+   * Client connections, without their calls. It is no share: most members have few connections, and
+   * the headroom holds those.
+   */
+  public long connectionBytes() {
+    return percent(25);
+  }
+
   private long percent(int percent) {
     return bytes / 100 * percent;
   }

@@ -1,5 +1,6 @@
 package io.balsa.engine;
 
+import io.balsa.data.Bookings;
 import io.balsa.data.Checks;
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.mvcc.Effort;
@@ -12,6 +13,7 @@ public final class ReplicaOptions {
 
   public MemoryBudget budget = new MemoryBudget(2L << 30);
 
+  public Bookings bookings = new Bookings(); // Of the APIs.
   public int release = ClusterVersion.LATEST; // The highest cluster version that it reports.
 
   public boolean peerUrlsChanged = true; // Whether those of self replace the ones in the log.
@@ -166,6 +168,12 @@ public final class ReplicaOptions {
     this.pendingBytesMax =
         Math.min(pendingBytesMax, budget.requestBytes() / 4); // Each is held twice.
 
+    return this;
+  }
+
+  /** With the accounts that the status adds to its own. */
+  public ReplicaOptions withBookings(Bookings ofApis) {
+    bookings = ofApis;
     return this;
   }
 }

@@ -40,7 +40,11 @@ public sealed interface ValueInput {
    * Read a part of a snapshot for another member, with its values in it; the answer is {@link
    * PeerInput.SnapshotAnswer}.
    */
-  record Export(long ticket, EntryId last, long offset, int bytesMax) implements ValueInput {}
+  record Export(long ticket, long member, EntryId last, long offset, int bytesMax)
+      implements ValueInput {}
+
+  /** Snapshots up to this index may be exported; later ones wait. No answer. */
+  record Trusted(long index) implements ValueInput {}
 
   /** Delete these segments; nobody needs a value in them. No answer. */
   record Delete(List<Long> segments) implements ValueInput {

@@ -2,6 +2,7 @@ package io.balsa.member;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.config.MemberConfig;
+import io.balsa.data.Bookings;
 import io.balsa.data.LeaderPriority;
 import io.balsa.data.Version;
 import io.balsa.engine.LogMemory;
@@ -19,7 +20,7 @@ import java.security.SecureRandom;
 import java.util.SplittableRandom;
 
 /** Derives the options of each part of a member from its configuration and its memory budget. */
-record MemberOptions(MemberConfig config, Identity identity) {
+record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) {
   // Log entries kept behind a snapshot for members that lag a little.
   private static final long CATCH_UP_ENTRIES_MAX = 5_000;
   // G1 allocates larger objects separately, which is slow.
@@ -29,6 +30,10 @@ record MemberOptions(MemberConfig config, Identity identity) {
   private static final int ENTRY_EXTRA_BYTES = 64 << 10;
   private static final long SNAPSHOT_LOG_BYTES_MIN = 8L << 20;
   private static final long SNAPSHOT_LOG_BYTES_MAX = 64L << 20;
+
+  MemberOptions(MemberConfig config, Identity identity) {
+    this(config, identity, new Bookings());
+  }
 
   RaftLoopOptions raft() {
     MemberConfig.Timing timing = config.timing();
@@ -78,6 +83,7 @@ record MemberOptions(MemberConfig config, Identity identity) {
             config.timing().electionMillis(),
             config.autoCompaction())
         .withBudget(config.budget())
+        .withBookings(bookings)
         .withMachines(config.machines())
         .withMachineTimeoutMillis(config.timing().machineMillis())
         .withPromotion(
@@ -106,6 +112,7 @@ record MemberOptions(MemberConfig config, Identity identity) {
             standard.watchesMax(),
             standard.stallMillis(),
             standard.drainMillis())
+        .withBookings(bookings)
         .withSignedTokens(config.signedTokens().orElse(null));
   }
 
@@ -115,19 +122,23 @@ record MemberOptions(MemberConfig config, Identity identity) {
   ApiOptions api(MemberTls tls, int instances) {
     MemberConfig.Limits limits = config.limits();
     MemoryBudget budget = config.budget();
-    return ApiOptions.of(
-            config.listenClientUrls(), tls.client(), Version.TEXT, metrics(limits.quotaBytes()))
-        .withRequestLimits(
-            limits.requestBytesMax(), limits.txnOpsMax(), config.timing().requestMillis())
-        .withWatchProgress(config.timing().watchProgressMillis())
-        .withMaxStreams(limits.streamsMax())
-        .withSignedTokens(config.signedTokens().orElse(null))
-        .withWebAccess(config.web().advertisedAs(config.advertiseClientUrls()))
-        .within(
-            budget.requestBytes() / 2,
-            budget.answerBytes() / 2,
-            budget.watchBytes() / 2,
-            instances);
+    ApiOptions options =
+        ApiOptions.of(
+                config.listenClientUrls(), tls.client(), Version.TEXT, metrics(limits.quotaBytes()))
+            .withRequestLimits(
+                limits.requestBytesMax(), limits.txnOpsMax(), config.timing().requestMillis())
+            .withWatchProgress(config.timing().watchProgressMillis())
+            .withMaxStreams(limits.streamsMax())
+            .withSignedTokens(config.signedTokens().orElse(null))
+            .withWebAccess(config.web().advertisedAs(config.advertiseClientUrls()))
+            .within(
+                budget.requestBytes() / 2,
+                budget.answerBytes() / 2,
+                budget.watchBytes() / 2,
+                budget.connectionBytes(),
+                instances);
+    bookings.add(options.memory()::use);
+    return options;
   }
 
   static PrometheusMeterRegistry metrics(long quotaBytes) {

@@ -15,6 +15,8 @@ final class Leases {
     private final long ttlSeconds;
     private long renewals;
     private long remainingSeconds;
+    private long owner;
+    private long keyBytes;
     private final TreeSet<Bytes> keys = new TreeSet<>();
 
     Entry(Lease lease) {
@@ -22,16 +24,18 @@ final class Leases {
       ttlSeconds = lease.ttlSeconds();
       renewals = lease.renewals();
       remainingSeconds = lease.remainingSeconds();
+      owner = lease.owner();
     }
 
     Lease lease() {
-      return new Lease(id, ttlSeconds, renewals, remainingSeconds);
+      return new Lease(id, ttlSeconds, renewals, remainingSeconds, owner);
     }
   }
 
   // Estimates for a heap below 32 GB; a lease with the clock that each member keeps for it.
   private static final long LEASE_BYTES = 320;
   private static final long KEY_PLACE_BYTES = 40; // Without the key, which counts once.
+  private static final long LISTED_KEY_BYTES = 64; // In an answer, beside its own.
 
   private final Map<Long, Entry> entries = new TreeMap<>();
   private long attachedKeys;
@@ -90,6 +94,12 @@ final class Leases {
     return entry == null ? List.of() : List.copyOf(entry.keys);
   }
 
+  /** The heap of a list of a lease's keys; 0 if there is no such lease. */
+  long keyBytes(long id) {
+    Entry entry = entries.get(id);
+    return entry == null ? 0 : entry.keyBytes;
+  }
+
   /** The lowest key attached to a lease that exists, or null. */
   Bytes firstKey(long id) {
     return entries.get(id).keys.ceiling(Bytes.EMPTY);
@@ -115,6 +125,10 @@ final class Leases {
     entries.get(id).remainingSeconds = remainingSeconds;
   }
 
+  void own(long id, long owner) {
+    entries.get(id).owner = owner;
+  }
+
   /** Its keys must be detached. */
   void end(long id) {
     entries.remove(id);
@@ -125,6 +139,7 @@ final class Leases {
     Entry entry = id == 0 ? null : entries.get(id);
     if (entry != null && entry.keys.add(key)) {
       attachedKeys++;
+      entry.keyBytes += LISTED_KEY_BYTES + key.length();
       attachedKeyBytes += Version.heapBytes(key.length());
     }
   }
@@ -133,6 +148,7 @@ final class Leases {
     Entry entry = id == 0 ? null : entries.get(id);
     if (entry != null && entry.keys.remove(key)) {
       attachedKeys--;
+      entry.keyBytes -= LISTED_KEY_BYTES + key.length();
       attachedKeyBytes -= Version.heapBytes(key.length());
     }
   }

@@ -12,8 +12,8 @@ import java.util.Set;
  * Finds the puts whose values lie at given places. Key and revision of a put name its value on
  * every member; a place does so only on one.
  *
- * <p>It walks in small steps while commands and compactions go on, and reads no value. It must be
- * stepped to its end. One thread only, that of the store.
+ * <p>It walks in small steps while commands and compactions go on, and reads no value. One thread
+ * only, that of the store.
  */
 public final class PlaceSearch {
   private static final int LOOK_UP_VERSIONS_MAX = 100_000;
@@ -37,11 +37,7 @@ public final class PlaceSearch {
    * @return whether there is more to do
    */
   public boolean step(int versionsMax) {
-    boolean isDone = walk.step(new Step(versionsMax)) || sought.isEmpty();
-    if (isDone) {
-      walk.close();
-    }
-    return !isDone;
+    return !walk.step(new Step(versionsMax)) && !sought.isEmpty();
   }
 
   /** The puts found so far. In the end, no version of the store has one of the other places. */

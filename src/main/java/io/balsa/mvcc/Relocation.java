@@ -63,9 +63,6 @@ public final class Relocation {
     } else {
       step.alive.forEach(this::settle);
     }
-    if (isDone && !waiting) {
-      walk.close();
-    }
     return waiting || !isDone;
   }
 
@@ -80,7 +77,7 @@ public final class Relocation {
     if (found.value() != null) {
       place = store.items().add(found.value());
       if (found.isChange()) {
-        store.history().chunk(walk.compactRevision()).setPlace(version, place);
+        store.history().chunk(store.compactRevision()).setPlace(version, place);
       } else {
         store.setPlace(version, found.newer(), place);
       }

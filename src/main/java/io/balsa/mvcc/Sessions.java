@@ -31,6 +31,11 @@ final class Sessions {
     private long bytes() {
       return OBJECT_BYTES + Version.heapBytes(result.length());
     }
+
+    /** Unlike the estimate, the same in all releases. */
+    private long longBytes() {
+      return result.length() > Once.SHORT_ANSWER_BYTES_MAX ? result.length() : 0;
+    }
   }
 
   /** Of a lease that has made no write. */
@@ -42,6 +47,16 @@ final class Sessions {
   // changed: a snapshot may be reading it.
   private final TreeMap<Long, Answer[]> sessions = new TreeMap<>();
   private long bytes;
+  private long longBytes;
+  private long longBytesMax = Long.MAX_VALUE;
+
+  void limitLongAnswers(long max) {
+    longBytesMax = max;
+  }
+
+  boolean contains(long session) {
+    return sessions.containsKey(session);
+  }
 
   /** The estimated heap, in bytes. */
   long bytes() {
@@ -90,7 +105,28 @@ final class Sessions {
     Answer answer =
         new Answer(once.sequence(), revision, small ? OpResultCodec.encode(result) : Bytes.EMPTY);
     add(once.session(), answer);
-    return answer;
+    return longBytes > longBytesMax ? forgetLongAnswers(once) : answer;
+  }
+
+  /**
+   * Gets below the limit with the results of this write's session, the oldest first: its owner is
+   * least likely to repeat those, and other sessions lose nothing. Returns the write's answer.
+   */
+  private Answer forgetLongAnswers(Once once) {
+    Answer[] answers = sessions.get(once.session()); // Made just now: no snapshot has it.
+    for (int i = 0; i < answers.length && longBytes > longBytesMax; i++) {
+      if (answers[i].longBytes() > 0) {
+        count(answers[i], -1);
+        answers[i] = new Answer(answers[i].sequence, answers[i].revision, Bytes.EMPTY);
+        count(answers[i], 1);
+      }
+    }
+    return answers[place(answers, once.sequence())];
+  }
+
+  private void count(Answer answer, int sign) {
+    bytes += sign * answer.bytes();
+    longBytes += sign * answer.longBytes();
   }
 
   /** Adds an answer that is new, to a session that need not be here yet. */
@@ -104,8 +140,11 @@ final class Sessions {
     after[place - forgotten] = answer;
     System.arraycopy(before, place, after, place - forgotten + 1, before.length - place);
     sessions.put(session, after);
-    bytes += answer.bytes() + (before.length == 0 ? SESSION_BYTES : 0);
-    bytes -= forgotten == 0 ? 0 : before[0].bytes();
+    bytes += before.length == 0 ? SESSION_BYTES : 0;
+    count(answer, 1);
+    if (forgotten == 1) {
+      count(before[0], -1);
+    }
   }
 
   /** Forgets a session, if it is here. */
@@ -114,7 +153,7 @@ final class Sessions {
     if (answers != null) {
       bytes -= SESSION_BYTES;
       for (Answer answer : answers) {
-        bytes -= answer.bytes();
+        count(answer, -1);
       }
     }
   }
@@ -141,7 +180,7 @@ final class Sessions {
               + answer.revision
               + ": its answer was larger than "
               + Once.ANSWER_BYTES_MAX
-              + " bytes and is not remembered");
+              + " bytes, or sessions had no memory left for it, and is not remembered");
     }
     try {
       return new Written(answer.revision, OpResultCodec.decode(answer.result));

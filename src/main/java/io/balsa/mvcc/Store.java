@@ -41,6 +41,7 @@ public final class Store {
   private static final int EFFECT_LEASE_CHECKPOINT = 8;
   private static final int EFFECT_MACHINE_RESULT = 9;
   private static final int EFFECT_MACHINE_REFUSAL = 10;
+  private static final int EFFECT_LEASE_OWNER = 11;
 
   // What the deletion of a key takes in the history: beside its bytes, or beside what the tree
   // takes.
@@ -189,6 +190,33 @@ public final class Store {
     return sessions.remembers(once);
   }
 
+  /** Whether a write has used this lease as its session. */
+  public boolean isSession(long lease) {
+    return sessions.contains(lease);
+  }
+
+  /** Gives a lease an owner, if it exists and has none. Between commands. */
+  public void claim(long id, long owner) {
+    Lease lease = leases.get(id);
+    if (lease != null && lease.owner() == 0) {
+      leases.own(id, owner);
+      hash.add(EFFECT_LEASE_OWNER).add(id).add(owner);
+    }
+  }
+
+  /**
+   * Limits the long answers that all sessions remember together, see {@link Once}. It changes what
+   * commands mean, so it must follow from the log alone.
+   */
+  public void limitLongAnswers(long bytes) {
+    sessions.limitLongAnswers(bytes);
+  }
+
+  /** Of {@link #indexBytes}, what sessions remember. */
+  public long sessionBytes() {
+    return sessions.bytes();
+  }
+
   /** The revision of the last change, 1 before the first. */
   public long revision() {
     return revision;
@@ -278,9 +306,9 @@ public final class Store {
         tree.heapBytes() + DELETION_BYTES_BEYOND_TREE * keys());
   }
 
-  /** Whether deleted keys are in the index that a compaction to the present revision frees. */
-  public boolean hasDeletionsToCompact() {
-    return history.held().deletions > history.lastDeletions().deletions;
+  /** About what deleted keys take of the index until they are compacted. */
+  public long deletedKeyBytes() {
+    return history.held().deletionBytes;
   }
 
   /**
@@ -335,6 +363,11 @@ public final class Store {
   /** The keys attached to the lease, in order; none if there is no such lease. */
   public List<Bytes> leaseKeys(long id) {
     return leases.keys(id);
+  }
+
+  /** The heap that a list of these keys takes. */
+  public long leaseKeyBytes(long id) {
+    return leases.keyBytes(id);
   }
 
   /** All leases in the order of their ids. */

@@ -21,6 +21,7 @@ public final class StoreLoader {
   private long hash;
   private long leasesMissing;
   private long remainingSeconds; // Of the lease that comes now; 0 where nothing is recorded.
+  private long owner; // The same.
   private long session; // The lease whose answers come now.
   private int answersMissing;
   private long lastSequence;
@@ -76,6 +77,11 @@ public final class StoreLoader {
           "no lease behind what is recorded of one",
           kind,
           StoreSnapshot.LEASE);
+      require(
+          owner == 0 || (section(kind) == StoreSnapshot.LEASE && kind != StoreSnapshot.OWNER),
+          "no lease behind its owner",
+          kind,
+          StoreSnapshot.LEASE);
       lastKind = kind;
       read(kind, reader);
     }
@@ -108,6 +114,7 @@ public final class StoreLoader {
   private void read(int kind, ByteReader reader) throws MalformedException {
     switch (kind) {
       case StoreSnapshot.HEADER -> readHeader(reader);
+      case StoreSnapshot.OWNER -> readOwner(reader);
       case StoreSnapshot.REMAINING -> readRemaining(reader);
       case StoreSnapshot.LEASE, StoreSnapshot.SESSION ->
           readLease(reader, kind == StoreSnapshot.SESSION);
@@ -128,7 +135,10 @@ public final class StoreLoader {
   /** All kinds of leases may alternate, and of changes; otherwise the kinds come in order. */
   private static int section(int kind) {
     return switch (kind) {
-      case StoreSnapshot.REMAINING, StoreSnapshot.SESSION, StoreSnapshot.ANSWER ->
+      case StoreSnapshot.OWNER,
+          StoreSnapshot.REMAINING,
+          StoreSnapshot.SESSION,
+          StoreSnapshot.ANSWER ->
           StoreSnapshot.LEASE;
       case StoreSnapshot.COMPACTED_DELETE, StoreSnapshot.COMPACTED_GONE ->
           StoreSnapshot.COMPACTED_PUT;
@@ -157,6 +167,11 @@ public final class StoreLoader {
     leasesMissing = reader.varint();
   }
 
+  private void readOwner(ByteReader reader) throws MalformedException {
+    owner = reader.varint();
+    require(owner != 0, "owner of a lease is nobody", owner, 1);
+  }
+
   private void readRemaining(ByteReader reader) throws MalformedException {
     remainingSeconds = reader.varint();
     require(remainingSeconds >= 1, "recorded time of a lease below 1", remainingSeconds, 1);
@@ -175,6 +190,8 @@ public final class StoreLoader {
     }
     require(!store.leaseTable().contains(lease.id()), "lease given twice", lease.id(), 0);
     store.leaseTable().restore(lease);
+    store.leaseTable().own(lease.id(), owner);
+    owner = 0;
     leasesMissing--;
     if (hasAnswers) {
       long answers = reader.varint();

@@ -42,6 +42,7 @@ public final class StoreSnapshot implements AutoCloseable {
   static final int ANSWER = 12;
   static final int REMAINING = 13; // What is recorded of the lease that follows.
   static final int COMPACTED_GONE = 14; // A put that the same transaction deleted again.
+  static final int OWNER = 15; // Of the lease that follows, before what is recorded of it.
 
   private static final int RECORD_BYTES_MAX = 64; // Without key and value.
   private static final int STEPS_MAX = 32 * 1024; // Versions that are looked at: some 8 ms.
@@ -230,6 +231,9 @@ public final class StoreSnapshot implements AutoCloseable {
   }
 
   private void writeLease(Lease lease, int answers) {
+    if (lease.owner() != 0) {
+      slice.u8(OWNER).varint(lease.owner());
+    }
     if (lease.remainingSeconds() != lease.ttlSeconds()) {
       slice.u8(REMAINING).varint(lease.remainingSeconds());
     }

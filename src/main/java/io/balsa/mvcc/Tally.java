@@ -4,14 +4,14 @@ package io.balsa.mvcc;
 final class Tally {
   long bytes; // See Version#bytes.
   long versions;
-  long deletions; // Among the versions.
+  long deletionBytes; // Among the bytes.
   long values; // That are not empty.
   long valueBytes;
 
   void add(Tally other) {
     bytes += other.bytes;
     versions += other.versions;
-    deletions += other.deletions;
+    deletionBytes += other.deletionBytes;
     values += other.values;
     valueBytes += other.valueBytes;
   }
@@ -19,7 +19,7 @@ final class Tally {
   void subtract(Tally other) {
     bytes -= other.bytes;
     versions -= other.versions;
-    deletions -= other.deletions;
+    deletionBytes -= other.deletionBytes;
     values -= other.values;
     valueBytes -= other.valueBytes;
   }
@@ -48,6 +48,6 @@ final class Tally {
   void addDeletion(Version deletion) {
     bytes += deletion.bytes() + deletion.keyBytes();
     versions++;
-    deletions++;
+    deletionBytes += deletion.bytes() + deletion.keyBytes();
   }
 }

@@ -4,7 +4,7 @@ import io.balsa.data.Bytes;
 
 /**
  * Walks along every version that can be read or watched, in steps while commands and compactions go
- * on. It keeps the history from being freed until {@link #close}.
+ * on. It holds up no compaction: what is compacted before the walk comes to it is left out.
  *
  * <p>It reads memory in order: the newest version of each key, then the version that each change
  * has replaced, from the compact revision to the one at which the keys were done. Last come the
@@ -31,34 +31,40 @@ final class VersionWalk {
   record Mark(Bytes keyAt, long revision, int changes, long position) {}
 
   private final Store store;
-  private final long compactRevision;
 
+  private long compactRevision; // As of the last step.
   private Bytes keyAt = Bytes.EMPTY; // The lowest key that is not yet done; null behind the last.
   private long lastRevision; // At which the keys were done.
 
   // The next change: its revision, how many of that are done, and its position.
-  private long revision;
+  private long revision = 1;
   private int changes;
   private long position;
 
   VersionWalk(Store store) {
     this.store = store;
-    compactRevision = store.compactRevision();
-    revision = compactRevision + 1;
-    store.sweep().hold(compactRevision);
-  }
-
-  /** That of the store when the walk began. */
-  long compactRevision() {
-    return compactRevision;
   }
 
   /** Returns whether the walk is at its end. */
   boolean step(Visitor visitor) {
+    followCompaction();
     return takeKeys(visitor) && takeHistory(visitor) && takeChanges(compactRevision, visitor);
   }
 
+  /** Begins anew in a revision that is compacted, or among the changes of a compact revision. */
+  private void followCompaction() {
+    if (compactRevision != store.compactRevision()) {
+      compactRevision = store.compactRevision();
+      if (revision <= compactRevision || revision > lastRevision) {
+        revision = Math.max(revision, compactRevision + 1);
+        changes = 0;
+        position = 0;
+      }
+    }
+  }
+
   Mark mark() {
+    followCompaction();
     return new Mark(keyAt, revision, changes, position);
   }
 
@@ -67,11 +73,6 @@ final class VersionWalk {
     revision = mark.revision;
     changes = mark.changes;
     position = mark.position;
-  }
-
-  /** Call it once. */
-  void close() {
-    store.sweep().release(compactRevision);
   }
 
   private boolean takeKeys(Visitor visitor) {

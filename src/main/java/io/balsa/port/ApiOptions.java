@@ -239,11 +239,14 @@ public record ApiOptions(
    * @param requestBytes for open calls and their bodies
    * @param answerBytes for answers that sockets have not taken
    * @param watchBytes for open watches and their undelivered events
+   * @param connectionBytes for connections, without their calls
    * @param loops the number of event loops that divide the shares among them
    */
-  public ApiOptions within(long requestBytes, long answerBytes, long watchBytes, int loops) {
+  public ApiOptions within(
+      long requestBytes, long answerBytes, long watchBytes, long connectionBytes, int loops) {
     long bodyBytes = 2L * request.maxBytes; // A transaction in base64.
-    PortMemory shares = new PortMemory(requestBytes, answerBytes, watchBytes, loops, bodyBytes);
+    PortMemory shares =
+        new PortMemory(requestBytes, answerBytes, watchBytes, connectionBytes, loops, bodyBytes);
     return new ApiOptions(
         listen,
         tls,

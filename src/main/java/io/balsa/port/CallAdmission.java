@@ -2,6 +2,7 @@ package io.balsa.port;
 
 import static io.balsa.port.netty.OpenStreams.STREAM_BYTES;
 
+import io.balsa.data.Bookings;
 import io.balsa.data.Text;
 import io.balsa.protocol.Problem;
 import io.balsa.protocol.ProblemException;
@@ -42,6 +43,16 @@ public final class CallAdmission {
     this.memory = memory;
     this.requestsMax = requestsMax;
     this.watchesMax = watchesMax;
+  }
+
+  /** Any thread; another than the event loop may see an earlier figure. */
+  int requests() {
+    return requests;
+  }
+
+  /** What is booked now, also by other event loops. Any thread. */
+  public Bookings.Use use() {
+    return memory.use();
   }
 
   // ---- Requests
@@ -110,12 +121,16 @@ public final class CallAdmission {
 
   // ---- Watches
 
-  /** Counts a long call, with its first watch, until {@link #leaveWatch()}. */
-  public void enterWatch() {
+  /**
+   * Counts a long call, with its first watch, until {@link #leaveLongCall}.
+   *
+   * @param requestBytes what it keeps of its request, beyond an ordinary one
+   */
+  public void enterLongCall(long requestBytes) {
     if (isStopping) {
       throw new ProblemException(Problem.stopping(false));
     }
-    enterWatch(true, LONG_CALL_BYTES);
+    enterWatch(true, LONG_CALL_BYTES + requestBytes);
     memory.streams.release(STREAM_BYTES); // Its stream is paid for here.
   }
 
@@ -133,8 +148,8 @@ public final class CallAdmission {
   }
 
   /** A long call has ended. */
-  public void leaveWatch() {
-    leaveWatch(true, LONG_CALL_BYTES);
+  public void leaveLongCall(long requestBytes) {
+    leaveWatch(true, LONG_CALL_BYTES + requestBytes);
     memory.streams.used.addAndGet(STREAM_BYTES);
   }
 

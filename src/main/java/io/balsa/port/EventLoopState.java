@@ -20,6 +20,10 @@ public record EventLoopState(
     PortMemory memory = options.memory();
     long idleMillis = options.timeouts().idleMillis();
     ResponsePool responses = new ResponsePool(memory);
+    CallAdmission admission =
+        new CallAdmission(
+            options.inFlight().maxRequests(), options.inFlight().maxWatches(), memory);
+    memory.add(admission, responses);
     ClientConnections connections = new ClientConnections(idleMillis);
     EncodedEvents encoded = new EncodedEvents(responses);
     replica.answerProbes();
@@ -36,8 +40,7 @@ public record EventLoopState(
         vertx,
         options,
         replica,
-        new CallAdmission(
-            options.inFlight().maxRequests(), options.inFlight().maxWatches(), memory),
+        admission,
         responses,
         encoded,
         connections,

@@ -5,6 +5,10 @@ import static io.balsa.port.netty.OpenStreams.STREAM_BYTES;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
+import io.balsa.port.netty.ConnectionMemory;
+import io.balsa.port.netty.RequestHead;
+import io.balsa.protocol.Problem;
+import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -44,24 +48,29 @@ public abstract class InboundCall {
   protected final HttpServerRequest request;
   protected final HttpServerResponse response;
   private final ClientConnection client;
+  private final UnreadBody body = new UnreadBody();
+  private final int headBytes; // Beyond those of an ordinary request.
   private State state = State.ARRIVED;
   private long heldBytes;
+  private long copiedBytes; // Included in heldBytes; a long call keeps them.
+  private long keptBytes; // Of a long call's request.
   private long slowBytes; // Included in heldBytes: the rest of the request has yet to arrive.
   private Awaited awaited = Awaited.NOTHING;
   private long awaitedSinceNanos;
   private Runnable atEnd; // Null for none.
   private boolean isWrite;
   private boolean invited; // The client was sent 100 (Continue).
-  private Buffer body; // Null if there are no unread bytes.
-  private boolean bodyCopied; // The buffer is our own, so that more can be appended.
-  private int bodyRead; // The first bytes of the buffer, which were read.
 
   protected InboundCall(EventLoopState loop, HttpServerRequest request) {
     this.loop = loop;
     this.request = request;
     this.response = request.response();
     this.client = loop.connections().of(request.connection());
+    this.headBytes = RequestHead.extraBytes(request);
     client.begin();
+    if (headBytes > 0 && !ConnectionMemory.tryKeepHead(request, headBytes)) {
+      closeAfterAnswer();
+    }
   }
 
   /** The connection of the client. */
@@ -91,7 +100,7 @@ public abstract class InboundCall {
    * @throws io.balsa.protocol.ProblemException if there are too many
    */
   protected final void enter() {
-    loop.admission().enterRequest(client.requests, STREAM_BYTES);
+    loop.admission().enterRequest(client.requests, STREAM_BYTES + headBytes);
     client.requests++;
     state = State.REQUEST;
   }
@@ -102,8 +111,9 @@ public abstract class InboundCall {
    * @throws io.balsa.protocol.ProblemException if there are too many watches, or the server stops
    */
   public final void enterWatch() {
-    loop.admission().enterWatch();
+    loop.admission().enterLongCall(headBytes + copiedBytes);
     leave();
+    keptBytes = headBytes + copiedBytes;
     state = State.WATCH;
     client.longCalls++;
     loop.connections().longCalls.add(this);
@@ -112,10 +122,10 @@ public abstract class InboundCall {
   private void leave() {
     release(heldBytes);
     if (state == State.REQUEST) {
-      loop.admission().leaveRequest(STREAM_BYTES);
+      loop.admission().leaveRequest(STREAM_BYTES + headBytes);
       client.requests--;
     } else if (state == State.WATCH) {
-      loop.admission().leaveWatch();
+      loop.admission().leaveLongCall(keptBytes);
       client.longCalls--;
       loop.connections().longCalls.remove(this);
     }
@@ -151,6 +161,22 @@ public abstract class InboundCall {
   protected final void hold(long bytes) {
     loop.admission().hold(bytes);
     heldBytes += bytes;
+  }
+
+  /**
+   * Holds what a method has made of the request, such as a key from a name, until the call is
+   * closed, also if it is a long call by then.
+   *
+   * @throws ProblemException if there is no room
+   */
+  public final void holdCopies(long bytes) {
+    if (state == State.WATCH) {
+      loop.admission().enterWatch(false, bytes);
+      keptBytes += bytes;
+    } else if (state == State.REQUEST) {
+      hold(bytes);
+      copiedBytes += bytes;
+    }
   }
 
   /** Holds bytes of a request that is still arriving. */
@@ -258,7 +284,8 @@ public abstract class InboundCall {
       client.backlog(loop).remove();
     }
     state = State.CLOSED;
-    body = null;
+    body.skip(body.length());
+    loop.streams().keep(request, headBytes);
     client.end();
     if (atEnd != null) {
       atEnd.run();
@@ -278,54 +305,33 @@ public abstract class InboundCall {
 
   // ---- The body
 
-  /** Adds a part of the body to the unread bytes. The only part, the usual case, is not copied. */
+  /** Adds a part of the body to the unread bytes. */
   protected final void append(Buffer part) {
-    int unread = unreadBytes();
-    if (unread == 0) {
-      body = part;
-      bodyCopied = false;
-      bodyRead = 0;
-      return;
-    }
-    if (bodyRead > 0 || !bodyCopied) { // Drops what was read, or a long stream would pile up.
-      body = Buffer.buffer(2 * (unread + part.length())).appendBuffer(body, bodyRead, unread);
-      bodyCopied = true;
-      bodyRead = 0;
-    }
-    body.appendBuffer(part);
+    body.append(part);
   }
 
   protected final int unreadBytes() {
-    return body == null ? 0 : body.length() - bodyRead;
+    return body.length();
   }
 
   /** The byte at an index, counted from the first unread byte. */
   protected final byte byteAt(int index) {
-    return body.getByte(bodyRead + index);
+    return body.byteAt(index);
   }
 
   /** Four bytes at an index as an unsigned number. */
   protected final long numberAt(int index) {
-    return body.getUnsignedInt(bodyRead + index);
+    return body.numberAt(index);
   }
 
   /** Reads the next bytes. */
   protected final byte[] read(int count) {
-    if (count == 0) {
-      return new byte[0];
-    }
-    byte[] read = body.getBytes(bodyRead, bodyRead + count);
-    skip(count);
-    return read;
+    return body.read(count);
   }
 
   /** Drops the next bytes. */
   protected final void skip(int count) {
-    bodyRead += count;
-    if (unreadBytes() == 0) {
-      body = null;
-      bodyRead = 0;
-    }
+    body.skip(count);
   }
 
   /**
@@ -379,7 +385,7 @@ public abstract class InboundCall {
    */
   protected final Future<Void> endWith(Buffer answer) {
     if (answer != null) {
-      loop.streams().answering(request, answer.length());
+      loop.streams().keep(request, answer.length());
     }
     if (!response.writeQueueFull()) {
       return endNow(answer);
@@ -397,6 +403,19 @@ public abstract class InboundCall {
    */
   protected final Future<Void> send(Buffer part) {
     return inTime(response.write(part));
+  }
+
+  /**
+   * Holds what an answer is made of in the {@link ResponsePool}, until the call is over.
+   *
+   * @throws ProblemException if there is no room
+   */
+  public final void holdAnswer(long bytes) {
+    if (!loop.responses().tryHoldAnswer(bytes)) {
+      throw new ProblemException(
+          Problem.tooManyRequests("other large responses are using the memory"));
+    }
+    whenOver(() -> loop.responses().releaseAnswer(bytes));
   }
 
   /**

@@ -1,5 +1,10 @@
 package io.balsa.port;
 
+import io.balsa.data.Bookings;
+import io.balsa.port.netty.ConnectionMemory;
+import io.balsa.port.netty.OpenStreams;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -44,13 +49,28 @@ public final class PortMemory {
   final Share watches; // With their calls. An eighth of the share is kept for their events.
   final long answerBytesMax; // For each event loop.
   private final long watchBytes;
+  private final ConnectionMemory connections;
+  private final List<ResponsePool> pools = new CopyOnWriteArrayList<>();
+  private final List<CallAdmission> admissions = new CopyOnWriteArrayList<>();
+
+  /** Without a limit on connections. */
+  PortMemory(
+      long requestBytes, long answerBytes, long watchBytes, int loops, long largestBodyBytes) {
+    this(requestBytes, answerBytes, watchBytes, Long.MAX_VALUE, loops, largestBodyBytes);
+  }
 
   /**
    * @param largestBodyBytes has room however small the share is
    */
   PortMemory(
-      long requestBytes, long answerBytes, long watchBytes, int loops, long largestBodyBytes) {
+      long requestBytes,
+      long answerBytes,
+      long watchBytes,
+      long connectionBytes,
+      int loops,
+      long largestBodyBytes) {
     this.loops = loops;
+    this.connections = new ConnectionMemory(connectionBytes);
     this.refusals = new Share("refusals", requestBytes / 8);
     this.calls = new Share("requests", Math.max(requestBytes - refusals.max, largestBodyBytes));
     this.slow = new Share("slow clients", Math.max(calls.max / 2, largestBodyBytes));
@@ -58,6 +78,27 @@ public final class PortMemory {
     this.watches = new Share("watches", watchBytes - watchBytes / 8);
     this.answerBytesMax = Math.min(slow.max, answerBytes / loops);
     this.watchBytes = watchBytes;
+  }
+
+  public ConnectionMemory connections() {
+    return connections;
+  }
+
+  /** Lets {@link #use} see an event loop. */
+  void add(CallAdmission admission, ResponsePool pool) {
+    admissions.add(admission);
+    pools.add(pool);
+  }
+
+  /** What is booked now. The stream of a request in flight counts once. */
+  public Bookings.Use use() {
+    long inFlight = admissions.stream().mapToLong(CallAdmission::requests).sum();
+    long otherStreams = Math.max(0, streams.used.get() - inFlight * OpenStreams.STREAM_BYTES);
+    return new Bookings.Use(
+        connections.usedBytes(),
+        calls.used.get() + otherStreams + refusals.used.get(),
+        pools.stream().mapToLong(ResponsePool::answerBytes).sum(),
+        watches.used.get() + pools.stream().mapToLong(ResponsePool::streamingBytes).sum());
   }
 
   /** What the streaming responses of one event loop may buffer: what open watches leave. */

@@ -39,6 +39,16 @@ public final class ResponsePool {
     this.memory = memory;
   }
 
+  /** Any thread; another than the event loop may see an earlier figure. */
+  long answerBytes() {
+    return answerBytes;
+  }
+
+  /** The same for streams. */
+  long streamingBytes() {
+    return streamingBytes;
+  }
+
   // ---- Answers
 
   /** Counts an answer until {@link #releaseAnswer}; false if there is no room. */

@@ -33,6 +33,8 @@
  *   <tr><th>limit</th><th>where</th><th>protects</th><th>the client sees</th></tr>
  *   <tr><td>150 file descriptors stay free</td><td>{@code DescriptorReserve}</td>
  *       <td>the member's own files</td><td>a new connection is closed</td></tr>
+ *   <tr><td>connections: a quarter of the budget</td><td>{@code ConnectionMemory}</td>
+ *       <td>the heap</td><td>a new connection is closed</td></tr>
  *   <tr><td>16 KiB read per turn from a connection with 64 open calls</td>
  *       <td>{@code ReadShare}</td><td>other clients' latency</td><td>TCP backpressure</td></tr>
  *   <tr><td>a connection's share of open writes</td><td>{@code WriteBacklog}</td>
@@ -47,7 +49,7 @@
  *       <td>{@code CallAdmission}</td><td>latency, other clients</td><td>refused</td></tr>
  *   <tr><td>{@code --max-request-bytes}</td><td>each API, as it reads a body</td>
  *       <td>the heap, the log</td><td>413, or etcd's error</td></tr>
- *   <tr><td>calls and bodies: 7/8 of the request bytes; half of that for slow clients</td>
+ *   <tr><td>calls, heads and bodies: 7/8 of the request bytes; half of that for slow clients</td>
  *       <td>{@code CallAdmission}</td><td>the heap, fast clients</td><td>refused</td></tr>
  *   <tr><td>watches: 1,000,000 per loop, 7/8 of the watch bytes</td>
  *       <td>{@code CallAdmission}</td><td>the heap</td><td>refused</td></tr>

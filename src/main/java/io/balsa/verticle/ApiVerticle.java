@@ -51,6 +51,7 @@ public final class ApiVerticle extends VerticleBase {
                   address.tls() ? options.tls() : null,
                   options.inFlight().maxStreams(),
                   options.timeouts().idleMillis(),
+                  options.memory().connections(),
                   loop::connected)
               .requestHandler(this::handle);
       servers.add(server);

@@ -19,6 +19,7 @@ import io.balsa.mvcc.command.OpResult;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.netty.ClientServer;
+import io.balsa.port.netty.ConnectionMemory;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Context;
@@ -211,7 +212,13 @@ public final class GrpcPuts {
             promise ->
                 loop.runOnContext(
                     none ->
-                        ClientServer.create(vertx, null, Integer.MAX_VALUE, 60_000, each -> {})
+                        ClientServer.create(
+                                vertx,
+                                null,
+                                Integer.MAX_VALUE,
+                                60_000,
+                                new ConnectionMemory(1 << 30),
+                                each -> {})
                             .requestHandler(path.open())
                             .listen(0, "127.0.0.1")
                             .map(

@@ -249,6 +249,18 @@ class ClusterDoctorTest {
   }
 
   @Test
+  void whereNoSoundMajorityIsLeftNobodyIsEmptied() {
+    cluster.process("n1").hashes =
+        new ClusterFacts.Hashes(Map.of("n1id", 412L, "n2id", 412L), false);
+
+    assertThat(cluster.findings()).hasSize(1);
+    assertThat(cluster.findings().get(0).steps())
+        .noneMatch(Step::isCommand)
+        .extracting(Step::text)
+        .anyMatch(step -> step.contains("the release and the code that they ran before"));
+  }
+
+  @Test
   void namesTheMachineThatMayHaveCausedADivergence() {
     String cause =
         "machine tally may not be deterministic: it has run since the last agreement at index 9";

@@ -206,9 +206,10 @@ class DiskHealsTest {
     EngineMember member = cluster.leader();
     putAll(300);
     delete(key -> true);
+    ticks(60); // It records the hash of the new state.
     long applied = member.replica.appliedIndex();
 
-    ticks(150);
+    ticks(90);
 
     assertThat(valueBytes(member)).isZero();
     assertThat(member.replica.appliedIndex()).isEqualTo(applied);
@@ -224,7 +225,7 @@ class DiskHealsTest {
 
     for (int i = 0; i < 20; i++) {
       List<EntryId> snapshots = member.store.snapshots();
-      member.toValues(new ValueInput.Export(i, snapshots.get(snapshots.size() - 1), 0, 1));
+      member.toValues(new ValueInput.Export(i, i, snapshots.get(snapshots.size() - 1), 0, 1));
       ticks(20);
     }
 

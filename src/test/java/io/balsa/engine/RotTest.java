@@ -101,7 +101,7 @@ class RotTest {
       int offset = random.nextInt(leader.files.content(newest).length);
       leader.files.flip(newest, offset, 1 << random.nextInt(8));
       // As the transport reads it.
-      leader.toValues(new ValueInput.Export(1, id(newest.getFileName().toString()), 0, 1 << 28));
+      leader.toValues(new ValueInput.Export(1, 9, id(newest.getFileName().toString()), 0, 1 << 28));
 
       behind.start();
 

@@ -3,6 +3,7 @@ package io.balsa.engine;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Op;
+import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
 import java.io.IOException;
@@ -20,10 +21,15 @@ public final class StoredMember {
 
   /** The disk of a member that has {@code keys} keys, with a value of 100 bytes each. */
   public static SimulatedFileSystem disk(int keys) throws StorageException {
-    return disk(keys, 1);
+    return member(keys, 1).files;
   }
 
-  private static SimulatedFileSystem disk(int keys, int members) throws StorageException {
+  /** The open store of such a member. */
+  public static MemberStore store(int keys) throws StorageException {
+    return member(keys, 1).store;
+  }
+
+  private static EngineMember member(int keys, int members) throws StorageException {
     EngineCluster cluster = new EngineCluster(1);
     // The first entry is the new leader's. A sole member adds its release and the upgrade.
     cluster.snapshotEntries = keys + (members == 1 ? 3 : 1);
@@ -32,7 +38,7 @@ public final class StoredMember {
       cluster.call(cluster.leader(), write("key" + i, "%0100d".formatted(i)));
     }
     cluster.ticks(3); // The snapshot is taken meanwhile.
-    return cluster.leader().files;
+    return cluster.leader();
   }
 
   /** The same as real files in an empty directory. */
@@ -50,7 +56,7 @@ public final class StoredMember {
   }
 
   private static void writeTo(Path directory, int members) throws IOException, StorageException {
-    SimulatedFileSystem disk = disk(50, members);
+    SimulatedFileSystem disk = member(50, members).files;
     for (Path file : disk.allFiles()) {
       Path target = directory.resolve(DIRECTORY.relativize(file).toString());
       Files.createDirectories(target.getParent());

@@ -112,7 +112,7 @@ class ValueRepairTest {
     corrupt(member, 5);
     List<EntryId> snapshots = member.store.snapshots();
 
-    member.toValues(new ValueInput.Export(1, snapshots.get(snapshots.size() - 1), 0, 1 << 24));
+    member.toValues(new ValueInput.Export(1, 9, snapshots.get(snapshots.size() - 1), 0, 1 << 24));
     cluster.until("the snapshot", () -> member.snapshotAnswer != null);
 
     assertThat(member.snapshotAnswer).isInstanceOf(SnapshotIo.Part.class);
@@ -120,11 +120,30 @@ class ValueRepairTest {
   }
 
   @Test
+  void aSnapshotForAnotherMemberWaitsUntilItsStateIsTrusted() throws Exception {
+    List<EntryId> snapshots = member.store.snapshots();
+    EntryId newest = snapshots.get(snapshots.size() - 1);
+    ValueInput export = new ValueInput.Export(1, 9, newest, 0, 1 << 24);
+    member.keeper.handle(new ValueInput.Trusted(newest.index() - 1));
+
+    member.keeper.handle(export);
+    for (int second = 0; second < 60; second++) {
+      assertThat(member.snapshotAnswer).isNull();
+      member.keeper.tryAgain();
+    }
+    assertThat(((SnapshotIo.Failed) member.snapshotAnswer).reason()).contains("not confirmed");
+
+    member.keeper.handle(export);
+    member.keeper.handle(new ValueInput.Trusted(newest.index()));
+    assertThat(member.snapshotAnswer).isInstanceOf(SnapshotIo.Part.class);
+  }
+
+  @Test
   void withoutOtherMembersTheRestIsReadAndTheRepairComesLater() throws Exception {
     cluster.cutOff(member.id);
     corrupt(member, 5);
     List<EntryId> snapshots = member.store.snapshots();
-    member.toValues(new ValueInput.Export(1, snapshots.get(snapshots.size() - 1), 0, 1 << 24));
+    member.toValues(new ValueInput.Export(1, 9, snapshots.get(snapshots.size() - 1), 0, 1 << 24));
     cluster.ticks(40);
     assertThat(cluster.value(member, "key6", true)).isEqualTo(value(6));
     assertThat(damage()).isNotEmpty();

@@ -77,6 +77,24 @@ class RelocationTest {
   }
 
   @Test
+  void holdsUpNoCompaction() {
+    write(put("a"), put("b"));
+    Relocation walk = new Relocation(store, places);
+    walk.step(1, 100);
+    for (int i = 0; i < 20_000; i++) {
+      write(put("b"));
+    }
+    long before = store.historyIndexBytes();
+
+    apply(new Command.Compact(store.revision()));
+    store.compactStep(Integer.MAX_VALUE);
+
+    assertThat(store.historyIndexBytes()).isLessThan(before / 4);
+    assertThat(walk.step(100, 100)).isFalse();
+    assertThat(found).containsOnly(1L, values.last());
+  }
+
+  @Test
   void movesInStepsOfSoManyBytesWhenTheValuesAreAtHand() {
     for (int i = 0; i < 5; i++) {
       write(put("key" + i));

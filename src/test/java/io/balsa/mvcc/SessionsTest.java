@@ -12,6 +12,7 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +59,25 @@ class SessionsTest {
             new Result.Written(
                 1, new OpResult.Txn(false, List.of(new OpResult.Ranged(List.of(), 0, false)))));
     assertThat(value()).isEqualTo("a");
+  }
+
+  @Test
+  void atTheLimitOfLongAnswersASessionForgetsItsOwnOldest() {
+    Op read = new Op.Txn(List.of(), List.of(Op.Range.of(KeyRange.of(KEY), 0, 0, false)), List.of());
+    Whole.apply(store, new Command.LeaseGrant(8, 10));
+    Result put = put(1, "x".repeat(10_000));
+    store.limitLongAnswers(35_000);
+    Command ofOther = new Command.WriteOnce(new Once(8, 1), read);
+    Result other = Whole.apply(store, ofOther);
+
+    List<Result> first = LongStream.rangeClosed(2, 50).mapToObj(n -> write(n, read)).toList();
+
+    assertThat(first).containsOnly(other);
+    assertThat(store.sessionBytes()).isLessThan(40_000);
+    assertThat(List.of(write(50, read), write(49, read), Whole.apply(store, ofOther)))
+        .containsOnly(other);
+    assertThat(put(1, "short answers stay")).isEqualTo(put);
+    assertThat(((Result.Refused) write(48, read)).detail()).contains("was applied before");
   }
 
   @Test
@@ -206,7 +226,7 @@ class SessionsTest {
             new Result.Refused(
                 Refusal.ANSWER_FORGOTTEN,
                 "write 2 of session 7f was applied before, at revision 3: its answer was larger"
-                    + " than 65536 bytes and is not remembered"));
+                    + " than 65536 bytes, or sessions had no memory left for it, and is not remembered"));
     assertThat(value()).isEqualTo("c");
     assertThat(store.liveBytes()).isLessThan(bytes - 69_000);
   }

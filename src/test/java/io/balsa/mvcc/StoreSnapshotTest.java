@@ -254,6 +254,7 @@ class StoreSnapshotTest {
     }
 
     assertThat(loadLease("02 08 0a 01").lease(8)).contains(new Lease(8, 10, 1));
+    assertThat(loadLease("0f 05 0d 03 02 08 0a 01").lease(8)).contains(new Lease(8, 10, 1, 3, 5));
     assertThat(loadLease("0d 03 02 08 0a 01").lease(8)).contains(new Lease(8, 10, 1, 3));
     for (String hostile :
         List.of(

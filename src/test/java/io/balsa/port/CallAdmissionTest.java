@@ -20,7 +20,12 @@ class CallAdmissionTest {
   private static PortMemory ofBudget(long bytes) {
     MemoryBudget budget = new MemoryBudget(bytes);
     return ApiOptions.of(List.of(new Endpoint(false, "127.0.0.1", 0)), null, "", null)
-        .within(budget.requestBytes() / 2, budget.answerBytes() / 2, budget.watchBytes() / 2, 16)
+        .within(
+            budget.requestBytes() / 2,
+            budget.answerBytes() / 2,
+            budget.watchBytes() / 2,
+            budget.connectionBytes(),
+            16)
         .memory();
   }
 
@@ -31,7 +36,7 @@ class CallAdmissionTest {
       CallAdmission loop = loop(small);
       untilRefused(() -> loop.hold(100_000));
       untilRefused(() -> loop.enterRequest(0, STREAM_BYTES));
-      untilRefused(loop::enterWatch);
+      untilRefused(() -> loop.enterLongCall(0));
       ResponsePool pool = new ResponsePool(small);
       assertThat(pool.tryHoldAnswer(200_000)).isTrue();
       assertThat(pool.tryHoldAnswer(200_000)).isFalse();

@@ -33,7 +33,7 @@ final class SimNetwork {
   private static final int CHUNK_BYTES = 1 << 10;
   private static final int MESSAGES_MAX = 20_000;
   private static final double FALSE_ALARMS = 0.01;
-  private static final long STALL_NANOS = 2 * Timeline.SECONDS;
+  private static final long STALL_NANOS = 5 * Timeline.SECONDS; // As in PeerOptions.
 
   private record Link(long from, long to) {}
 
@@ -352,7 +352,9 @@ final class SimNetwork {
         finish(false);
         return;
       }
-      from.toValues(new ValueInput.Export(ticket, install.snapshot().last(), offset, CHUNK_BYTES));
+      from.toValues(
+          new ValueInput.Export(
+              ticket, install.to(), install.snapshot().last(), offset, CHUNK_BYTES));
     }
 
     private void answered(SnapshotIo answer) {

@@ -29,8 +29,13 @@ record SimOptions(
     int messageBytes,
     int valueSegmentBytes,
     int valueBufferBytes) {
-  /** The same cluster, busy and under frequent faults for half a minute. */
-  SimOptions brief() {
+  /**
+   * The same cluster, busy and under frequent faults for half a minute.
+   *
+   * @param catchUpEntriesMin with less memory for its log, a follower takes one append per
+   *     heartbeat
+   */
+  SimOptions brief(long catchUpEntriesMin) {
     return new SimOptions(
         members,
         30 * Timeline.SECONDS,
@@ -39,7 +44,7 @@ record SimOptions(
         keys,
         thinkMillis,
         snapshotEntries,
-        catchUpEntries,
+        Math.max(catchUpEntries, catchUpEntriesMin),
         historyBytes,
         applyEntries,
         messageBytes,

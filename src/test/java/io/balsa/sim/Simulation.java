@@ -28,6 +28,7 @@ final class Simulation {
   private static final long SESSION = 0x5e55;
   private static final long CALM_NANOS = 10 * Timeline.SECONDS;
   private static final long PROBE_NANOS = 5 * Timeline.SECONDS;
+  private static final long CLIENTS_CATCH_UP_ENTRIES = 20; // They never slow down.
   private static final long ACTIVATION_NANOS = 4 * Timeline.SECONDS; // Needs every member.
   private static final int SETTLE_SECONDS_MAX = 120;
 
@@ -106,7 +107,8 @@ final class Simulation {
     this.options =
         testsStore
             ? SimOptions.draw(random, flaw != Flaw.NONE)
-            : SimOptions.draw(random, true).brief();
+            : SimOptions.draw(random, true)
+                .brief(application == null ? CLIENTS_CATCH_UP_ENTRIES : 0);
     List<Fault> drawn =
         Fault.plan(new Random(random.nextLong()), options.faultNanos(), options.meanFaultNanos());
     drawn.removeIf(fault -> !testsStore && fault.time() < ACTIVATION_NANOS);

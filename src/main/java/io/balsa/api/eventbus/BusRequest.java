@@ -19,6 +19,7 @@ record BusRequest(Message<Object> message) {
   private static final Logger LOG = LoggerFactory.getLogger(BusRequest.class);
   private static final int DEPTH_MAX = 200;
   private static final int SCALAR_BYTES = 8;
+  private static final int MESSAGE_BYTES = 1 << 10;
 
   /** The name of the operation. */
   String op() {
@@ -67,12 +68,12 @@ record BusRequest(Message<Object> message) {
   }
 
   /**
-   * About as many bytes as the values in the body take.
+   * About the heap of the message, and of the request that is decoded from it.
    *
    * @throws ProblemException if the body is nested deeper than one over HTTP may be
    */
-  long bytes() {
-    return bytes(message.body(), 0);
+  long heapBytes() {
+    return MESSAGE_BYTES + 2 * bytes(message.body(), 0);
   }
 
   private static long bytes(Object value, int depth) {

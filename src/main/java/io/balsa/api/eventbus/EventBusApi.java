@@ -49,6 +49,7 @@ public final class EventBusApi {
                 : Collector.Limit.inProcess());
     CallAdmission admission =
         new CallAdmission(options.requestsMax(), options.heldBytesMax(), options.watchesMax());
+    options.bookings().add(admission::use);
     kv = new KvRequests(options, collector, admission);
     String control = EventBusNames.WATCH + "." + UUID.randomUUID();
     watches = new WatchRequests(vertx, options, replica, collector, admission, control);

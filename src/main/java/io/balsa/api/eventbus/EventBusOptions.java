@@ -1,5 +1,6 @@
 package io.balsa.api.eventbus;
 
+import io.balsa.data.Bookings;
 import io.balsa.data.Checks;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.port.SignedTokens;
@@ -11,7 +12,7 @@ import io.balsa.port.SignedTokens;
  * @param requestBytesMax the longest value, and the most bytes of all values of a transaction
  * @param requestTimeoutMillis how long a request waits at most
  * @param requestsMax requests in flight, watches aside; more are refused at once
- * @param heldBytesMax bytes of bodies of requests in flight; more are refused at once
+ * @param heldBytesMax the heap of requests in flight; more are refused at once
  * @param watchesMax watches that are open, or whose last events are not answered; more are refused
  * @param windowMessages events of one watch that may be unanswered: far fewer than the 1,000 that a
  *     paused consumer holds before it drops some
@@ -30,7 +31,8 @@ public record EventBusOptions(
     int windowMessages,
     long stallMillis,
     long drainMillis,
-    SignedTokens signedTokens) {
+    SignedTokens signedTokens,
+    Bookings bookings) {
   // A consumer that answers one event in each stall time may take as long as this for the last.
   private static final long STALLS_PER_EVENT = 6;
 
@@ -55,7 +57,8 @@ public record EventBusOptions(
         32,
         10_000,
         5_000,
-        null);
+        null,
+        new Bookings());
   }
 
   /** The same with other limits. */
@@ -71,7 +74,8 @@ public record EventBusOptions(
         windowMessages,
         stallMillis,
         drainMillis,
-        signedTokens);
+        signedTokens,
+        bookings);
   }
 
   /** The same with tokens that are signed; null for those that the members remember. */
@@ -86,7 +90,24 @@ public record EventBusOptions(
         windowMessages,
         stallMillis,
         drainMillis,
-        tokens);
+        tokens,
+        bookings);
+  }
+
+  /** The same options for an API that reports its memory there. */
+  public EventBusOptions withBookings(Bookings ofMember) {
+    return new EventBusOptions(
+        clustered,
+        requestBytesMax,
+        requestTimeoutMillis,
+        requestsMax,
+        heldBytesMax,
+        watchesMax,
+        windowMessages,
+        stallMillis,
+        drainMillis,
+        signedTokens,
+        ofMember);
   }
 
   /** Who shows this token; null for none. */

@@ -44,7 +44,7 @@ final class KvRequests {
   void take(Message<Object> message) {
     BusRequest request = new BusRequest(message);
     try {
-      admit(request, request.bytes());
+      admit(request, Math.min(options.heldBytesMax(), request.heapBytes()));
       ask(request);
     } catch (ProblemException e) {
       leave(request);

@@ -71,7 +71,7 @@ final class WatchRequests {
     if (stopping) {
       throw new ProblemException(Problem.stopping(false));
     }
-    admission.enterWatch();
+    admission.enterLongCall(0);
     WatchDelivery delivery =
         new WatchDelivery(
             vertx,
@@ -87,7 +87,7 @@ final class WatchRequests {
         .onSuccess(none -> request.message().reply(names))
         .onFailure(refusal -> request.fail(((ProblemException) refusal).problem()));
     delivery.ended.future().onSuccess(none -> open.remove(delivery.id));
-    delivery.freed.future().onSuccess(none -> admission.leaveWatch());
+    delivery.freed.future().onSuccess(none -> admission.leaveLongCall(0));
     open.put(delivery.id, delivery);
     delivery.begin();
   }

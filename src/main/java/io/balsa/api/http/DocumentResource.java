@@ -98,7 +98,7 @@ final class DocumentResource {
           asked.request(),
           timeoutMillis,
           Reply.class,
-          reply -> JsonReply.send(exchange, asked.answer().apply(reply)));
+          reply -> JsonReply.send(exchange, reply, asked.answer().apply(reply)));
     }
   }
 

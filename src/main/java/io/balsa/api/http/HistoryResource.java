@@ -25,7 +25,7 @@ final class HistoryResource {
         new Request.History(),
         query.timeoutMillis(requestTimeoutMillis),
         Reply.History.class,
-        reply -> JsonReply.send(exchange, parts(reply, after)));
+        reply -> JsonReply.send(exchange, reply, parts(reply, after)));
   }
 
   private static List<Consumer<JsonWriter>> parts(Reply.History history, long after) {

@@ -1,5 +1,6 @@
 package io.balsa.api.http;
 
+import io.balsa.engine.request.Reply;
 import io.balsa.protocol.JsonText;
 import io.balsa.protocol.JsonWriter;
 import java.util.Iterator;
@@ -8,24 +9,28 @@ import java.util.function.Consumer;
 
 /**
  * A JSON answer that may be long, such as a list of leases: it is made in parts, no faster than the
- * client takes them, so that what a slow client costs does not grow with the answer.
+ * client takes them. Meanwhile the reply that it is made of counts among the unread answers.
  */
 final class JsonReply {
   private static final int PART_BYTES = 32 << 10;
+  private static final int HELD_PARTS = 3; // One at the socket, and the buffer of the next.
   private static final int OK = 200;
 
   private final Exchange exchange;
   private final Iterator<Consumer<JsonWriter>> parts;
+  private final long heldBytes;
   private final JsonText json = new JsonText();
+  private boolean isHeld;
 
-  private JsonReply(Exchange exchange, List<Consumer<JsonWriter>> parts) {
+  private JsonReply(Exchange exchange, Reply reply, List<Consumer<JsonWriter>> parts) {
+    this.heldBytes = reply.heapBytes() + HELD_PARTS * PART_BYTES;
     this.exchange = exchange;
     this.parts = parts.iterator();
   }
 
   /** Answers with one document, of which each of {@code parts} writes a piece. */
-  static void send(Exchange exchange, List<Consumer<JsonWriter>> parts) {
-    new JsonReply(exchange, parts).write();
+  static void send(Exchange exchange, Reply reply, List<Consumer<JsonWriter>> parts) {
+    new JsonReply(exchange, reply, parts).write();
   }
 
   private void write() {
@@ -37,7 +42,10 @@ final class JsonReply {
       parts.next().accept(json);
     }
     if (parts.hasNext() || exchange.response().headWritten()) {
-      exchange.whenOver(() -> {}); // Notices a client that disconnects.
+      if (!isHeld) {
+        exchange.holdAnswer(heldBytes);
+        isHeld = true;
+      }
       exchange.sendPart(json.take()).onComplete(sent -> proceed(sent.succeeded()));
     } else {
       exchange.reply(OK, json);

@@ -123,7 +123,7 @@ final class KeyResource {
                     long revision = ((OpResult.Put) done.result()).revision();
                     exchange.response().putHeader(ETAG, EntityTags.tag(revision));
                   }
-                  JsonReply.send(exchange, ReplyJson.put(done));
+                  JsonReply.send(exchange, done, ReplyJson.put(done));
                 }));
   }
 

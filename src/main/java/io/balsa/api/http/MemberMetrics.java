@@ -19,6 +19,7 @@ import io.balsa.port.MetricsText.Bucket;
 import io.balsa.port.MetricsText.Sample;
 import io.balsa.protocol.HexId;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -57,7 +58,8 @@ final class MemberMetrics {
       page.surroundings(status);
     }
     options.moreMetrics().accept(page.metrics);
-    return Buffer.buffer(page.metrics + options.registry().scrape());
+    String text = page.metrics + options.registry().scrape();
+    return Buffer.buffer(text.getBytes(StandardCharsets.UTF_8)); // Of a string it takes more room.
   }
 
   private void consensus(MemberStatus status, String version) {

@@ -25,6 +25,8 @@ import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
+import io.balsa.raft.tracker.Progress;
+import io.balsa.raft.tracker.ProgressState;
 import io.balsa.storage.DiskUse;
 import io.balsa.storage.Recovered;
 import java.util.ArrayList;
@@ -196,7 +198,7 @@ public final class RaftLoop {
     activity.tick();
     node.tick();
     disks.tick();
-    catchUp.tick(member -> node.isLeader() && activity.isActive(member), diskUse);
+    catchUp.tick(member -> node.isLeader() && needsLog(member), diskUse);
     if (ticks == 1 || ticks % options.ticksPerSecond() == 0) { // The disk may be full at the start.
       out.toDisk(new DiskInput.Report());
     }
@@ -492,6 +494,15 @@ public final class RaftLoop {
         forReplica.add(new ReplicaInput.ReadReady(read.context(), read.index()));
       }
     }
+  }
+
+  /** A silent member may still resume the snapshot that it is being sent. */
+  private boolean needsLog(long member) {
+    if (activity.isActive(member)) {
+      return true;
+    }
+    Progress progress = node.status().progress().get(member);
+    return progress != null && progress.state() == ProgressState.SNAPSHOT;
   }
 
   /** Whether this member leads, and is handing leadership over. */

@@ -5,6 +5,8 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.mvcc.SnapshotFiller;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Puts the values into the content of a snapshot that says where they lie in the files of a member.
@@ -16,13 +18,39 @@ public final class ContentFiller {
 
   private final SnapshotFiller keys = new SnapshotFiller();
   private final ByteWriter part = new ByteWriter(0); // Kept, for it is as large each time.
-  private final ContentFrames frames = new ContentFrames(); // That came in.
+  private final TreeMap<Long, Long> starts = new TreeMap<>(); // Of frames: from output to input.
+  private ContentFrames frames = new ContentFrames(); // That came in.
+  private long accepted;
+  private long produced;
   private boolean begun;
   private boolean waiting;
 
   /** Takes the next bytes of the content, cut anywhere. */
   public void accept(Bytes bytes) {
     frames.accept(bytes);
+    accepted += bytes.length();
+  }
+
+  /** How many bytes have come in. */
+  long accepted() {
+    return accepted;
+  }
+
+  /**
+   * Goes back to the last frame that began at or before this offset of the output. The input must
+   * go on from {@link #accepted}.
+   *
+   * @return the offset at which the output goes on
+   */
+  long rewind(long offset) throws MalformedException {
+    Map.Entry<Long, Long> start = starts.floorEntry(offset);
+    produced = start.getKey();
+    accepted = start.getValue();
+    begun = accepted > 0;
+    waiting = false;
+    frames = new ContentFrames();
+    keys.begin(Bytes.EMPTY);
+    return produced;
   }
 
   /** Whether the last {@link #next} has found values that are not at hand. */
@@ -53,15 +81,18 @@ public final class ContentFiller {
         }
       }
     }
+    produced += part.size();
     return part.size() == 0 ? null : part.toBytes();
   }
 
   /** Goes to the next frame, if it is whole. */
   private boolean beginFrame() throws MalformedException {
+    long start = accepted - frames.remaining();
     Bytes frame = frames.next();
     if (frame == null) {
       return false;
     }
+    starts.put(produced + part.size(), start);
     if (begun) {
       keys.begin(frame);
     } else {

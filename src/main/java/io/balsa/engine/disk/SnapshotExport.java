@@ -14,11 +14,12 @@ import java.util.List;
 final class SnapshotExport implements AutoCloseable {
   private static final int RAW_BYTES = 64 * 1024; // Where they only name places, for much more.
 
+  private static final int SKIP_BYTES = 1 << 20;
+
   private final SnapshotReader file;
   private final ValueFiles values;
   private final ValueFiles.Corruption corruption;
   private final ContentFiller filler = new ContentFiller();
-  private long read; // Of the file.
   private Bytes ready = Bytes.EMPTY; // Filled, and not taken yet.
   private long offset;
 
@@ -37,14 +38,36 @@ final class SnapshotExport implements AutoCloseable {
   }
 
   boolean isAtEnd() {
-    return ready.isEmpty() && filler.isEmpty() && read == file.contentBytes();
+    return ready.isEmpty() && filler.isEmpty() && isFileRead();
+  }
+
+  private boolean isFileRead() {
+    return filler.accepted() == file.contentBytes();
+  }
+
+  /** Goes to an offset; false while a corrupt value is in the way. Going back reads little. */
+  boolean seek(long to) throws StorageException {
+    if (to < offset) {
+      try {
+        offset = filler.rewind(to);
+      } catch (MalformedException e) {
+        throw damaged(e);
+      }
+      ready = Bytes.EMPTY;
+    }
+    while (offset < to && !isAtEnd()) {
+      if (next((int) Math.min(SKIP_BYTES, to - offset)) == null) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
    * The next part, shorter than {@code bytesMax} only at the end; null while a value is corrupt.
    */
   Bytes next(int bytesMax) throws StorageException {
-    while (ready.length() < bytesMax && !(filler.isEmpty() && read == file.contentBytes())) {
+    while (ready.length() < bytesMax && !(filler.isEmpty() && isFileRead())) {
       fill(bytesMax - ready.length());
       if (filler.isWaiting()) {
         return null;
@@ -63,19 +86,21 @@ final class SnapshotExport implements AutoCloseable {
         ready = ready.append(filled);
       } else if (filler.isWaiting()) {
         return;
-      } else if (read == file.contentBytes()) {
+      } else if (isFileRead()) {
         throw new MalformedException("it ends early");
       } else {
-        Bytes raw = file.read(read, RAW_BYTES);
-        read += raw.length();
-        filler.accept(raw);
+        filler.accept(file.read(filler.accepted(), RAW_BYTES));
       }
     } catch (MalformedException e) {
-      throw new DamagedException(
-          Text.format("snapshot: %s cannot be read: %s", file.snapshot().last(), e.getMessage()),
-          "snapshot",
-          read);
+      throw damaged(e);
     }
+  }
+
+  private DamagedException damaged(MalformedException e) {
+    return new DamagedException(
+        Text.format("snapshot: %s cannot be read: %s", file.snapshot().last(), e.getMessage()),
+        "snapshot",
+        filler.accepted());
   }
 
   private List<Bytes> intact(long[] places, int[] lengths) throws StorageException {

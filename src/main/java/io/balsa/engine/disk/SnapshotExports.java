@@ -8,15 +8,12 @@ import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
-import io.balsa.raft.message.EntryId;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,15 +25,22 @@ final class SnapshotExports {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotExports.class);
   private static final int OPEN_MAX = 4;
   private static final int REPAIR_TICKS_MAX = 4;
+  // Longer than a verdict takes. After a failure a newer snapshot is asked for, which waits anew.
+  private static final int VERDICT_TICKS_MAX = 60;
   private static final int IDLE_LOOKS_MAX = 60;
 
-  /** A part that waits for the repair of a value. */
+  private static final String CORRUPT = "a corrupt value of it was not repaired";
+  private static final String DISPUTED = "its state is not confirmed: run balsa doctor";
+
+  /** A part that waits for the repair of a value, or for a verdict on the state. */
   private record Stalled(ValueInput.Export read, int ticks) {}
 
   private final MemberStore store;
   private final Outbox out;
-  private final Deque<SnapshotExport> open = new ArrayDeque<>(); // Used last: at the end.
-  private final List<Stalled> stalled = new ArrayList<>();
+  // By receiver. Used last: at the end.
+  private final Map<Long, SnapshotExport> open = new LinkedHashMap<>();
+  private final Map<Long, Stalled> stalled = new LinkedHashMap<>(); // By receiver.
+  private long trustedIndex = Long.MAX_VALUE; // Until the cluster compares hashes.
   private int idleLooks; // Since one was used.
 
   SnapshotExports(MemberStore store, Outbox out) {
@@ -46,6 +50,10 @@ final class SnapshotExports {
 
   /** Answers with the part that was asked for, once its corrupt values are repaired. */
   void read(ValueInput.Export read) {
+    Stalled earlier = stalled.remove(read.member());
+    if (earlier != null) {
+      giveUp(earlier.read());
+    }
     read(read, 0);
   }
 
@@ -53,21 +61,23 @@ final class SnapshotExports {
     idleLooks = 0;
     SnapshotIo answer;
     try {
-      SnapshotExport export = nearest(read.last(), read.offset());
-      Bytes part = partAt(export, read);
-      if (part == null && ticksWaited < REPAIR_TICKS_MAX && stalled.size() < OPEN_MAX) {
-        keep(export);
-        stalled.add(new Stalled(read, ticksWaited));
+      SnapshotExport export = take(read);
+      boolean isTrusted = read.last().index() <= trustedIndex;
+      Bytes part = isTrusted && export.seek(read.offset()) ? export.next(read.bytesMax()) : null;
+      int ticksMax = isTrusted ? REPAIR_TICKS_MAX : VERDICT_TICKS_MAX;
+      if (part == null && ticksWaited < ticksMax && stalled.size() < OPEN_MAX) {
+        keep(read.member(), export);
+        stalled.put(read.member(), new Stalled(read, ticksWaited));
         return;
       }
       if (part == null || export.isAtEnd()) {
         export.close();
       } else {
-        keep(export);
+        keep(read.member(), export);
       }
       answer =
           part == null
-              ? new SnapshotIo.Failed(read.ticket(), "a corrupt value of it was not repaired")
+              ? new SnapshotIo.Failed(read.ticket(), isTrusted ? CORRUPT : DISPUTED)
               : new SnapshotIo.Part(
                   read.ticket(), export.snapshot(), read.offset(), part, export.isAtEnd());
     } catch (StorageException e) {
@@ -80,50 +90,50 @@ final class SnapshotExports {
     out.toPeers(new PeerInput.SnapshotAnswer(answer));
   }
 
+  /** Its sender has stopped waiting. */
+  private void giveUp(ValueInput.Export read) {
+    String reason = read.last().index() <= trustedIndex ? CORRUPT : DISPUTED;
+    LOG.warn("snapshot not sent index={} reason={}", read.last().index(), reason);
+    out.toPeers(new PeerInput.SnapshotAnswer(new SnapshotIo.Failed(read.ticket(), reason)));
+  }
+
+  /** As {@link ValueInput.Trusted}. */
+  void trust(long index) {
+    trustedIndex = index;
+    resume();
+  }
+
   /** Values were repaired: tries the parts again that wait for some. */
   void resume() {
     retry(0);
   }
 
   private void retry(int ticks) {
-    List<Stalled> again = List.copyOf(stalled);
+    List<Stalled> again = List.copyOf(stalled.values());
     stalled.clear();
     again.forEach(each -> read(each.read(), each.ticks() + ticks));
   }
 
-  /** Takes out the open snapshot that is closest before this offset, or opens another. */
-  private SnapshotExport nearest(EntryId last, long offset) throws StorageException {
-    SnapshotExport nearest =
-        open.stream()
-            .filter(export -> export.snapshot().last().equals(last) && export.offset() <= offset)
-            .max(Comparator.comparingLong(SnapshotExport::offset))
-            .orElse(null);
-    if (nearest == null) {
-      return new SnapshotExport(store.openSnapshot(last), store.values(), this::corrupt);
+  /** Takes out the snapshot that this member reads, or opens it. */
+  private SnapshotExport take(ValueInput.Export read) throws StorageException {
+    SnapshotExport export = open.remove(read.member());
+    if (export != null && export.snapshot().last().equals(read.last())) {
+      return export;
     }
-    open.remove(nearest);
-    return nearest;
-  }
-
-  /** Skips to the part and reads it; null if a corrupt value is in the way. */
-  private static Bytes partAt(SnapshotExport export, ValueInput.Export read)
-      throws StorageException {
-    while (export.offset() < read.offset() && !export.isAtEnd()) {
-      if (export.next((int) Math.min(1 << 20, read.offset() - export.offset())) == null) {
-        return null;
-      }
+    if (export != null) {
+      export.close();
     }
-    return export.next(read.bytesMax());
+    return new SnapshotExport(store.openSnapshot(read.last()), store.values(), this::corrupt);
   }
 
   private void corrupt(long place, int length, DamagedException damage) {
     out.toReplica(new ReplicaInput.Values(new ValueIo.Corrupt(place, length, damage.getMessage())));
   }
 
-  private void keep(SnapshotExport export) throws StorageException {
-    open.addLast(export);
+  private void keep(long member, SnapshotExport export) throws StorageException {
+    open.put(member, export);
     if (open.size() > OPEN_MAX) {
-      open.removeFirst().close();
+      open.remove(open.keySet().iterator().next()).close();
     }
   }
 
@@ -131,14 +141,14 @@ final class SnapshotExports {
    * Those that are being read. They may name values that no snapshot on the disk names any more.
    */
   List<SnapshotExport> reading() {
-    return List.copyOf(open);
+    return List.copyOf(open.values());
   }
 
   /** To be called about once a second: closes snapshots that are not read any more. */
   void tick() throws StorageException {
     retry(1);
     if (!open.isEmpty() && ++idleLooks > IDLE_LOOKS_MAX) {
-      for (SnapshotExport export : open) {
+      for (SnapshotExport export : open.values()) {
         export.close();
       }
       open.clear();

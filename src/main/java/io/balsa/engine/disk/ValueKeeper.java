@@ -108,6 +108,8 @@ public final class ValueKeeper {
       force(force.ticket());
     } else if (input instanceof ValueInput.Export export) {
       exports.read(export);
+    } else if (input instanceof ValueInput.Trusted trusted) {
+      exports.trust(trusted.index());
     } else if (input instanceof ValueInput.Lend lend) {
       lend(lend);
     } else if (input instanceof ValueInput.Repair && exports != null) {

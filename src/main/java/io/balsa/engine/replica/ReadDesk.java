@@ -2,10 +2,12 @@ package io.balsa.engine.replica;
 
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
+import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.AnswerQueue;
+import io.balsa.engine.replica.store.AnswerWork;
 import io.balsa.engine.replica.store.Backups;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.SlowRequests;
@@ -14,11 +16,14 @@ import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Admits reads of this member's state within their limit. A read of more than keys is deferred
- * while an entry is applied in steps.
+ * while an entry is applied in steps. A backup waits until the other members have compared its
+ * state with theirs.
  */
 final class ReadDesk implements ReplicaPart {
   private final ReplicaState state;
@@ -27,7 +32,12 @@ final class ReadDesk implements ReplicaPart {
   private final StateReader reader;
   private final AnswerQueue unanswered;
   private final Backups backups;
+  private final HashChecks checks;
   private final List<ClientRequest> deferred = new ArrayList<>();
+  private final List<Unchecked> unchecked = new ArrayList<>(); // No more than are open.
+
+  /** A backup of the state at an index, which has no verdict yet. */
+  private record Unchecked(ClientRequest asked, AnswerWork first, long index, long untilNanos) {}
 
   ReadDesk(
       ReplicaState state,
@@ -35,13 +45,15 @@ final class ReadDesk implements ReplicaPart {
       SlowRequests slow,
       StateReader reader,
       AnswerQueue unanswered,
-      Backups backups) {
+      Backups backups,
+      HashChecks checks) {
     this.state = state;
     this.answers = answers;
     this.slow = slow;
     this.reader = reader;
     this.unanswered = unanswered;
     this.backups = backups;
+    this.checks = checks;
   }
 
   /** Counts a read that is answered at once. Returns null, or a refusal. */
@@ -80,9 +92,38 @@ final class ReadDesk implements ReplicaPart {
     String address = asked.caller().address();
     Reply refusal = backups.open(address, state.machine(), state.nowNanos());
     if (refusal == null) {
-      unanswered.add(asked, backups.next(address, backups.newest()));
+      long now = state.nowNanos();
+      long waitNanos = Math.min(HashChecks.VERDICT_NANOS_MAX, (asked.deadlineNanos() - now) / 2);
+      AnswerWork first = backups.next(address, backups.newest());
+      Unchecked backup = new Unchecked(asked, first, state.applied().index(), now + waitNanos);
+      if (!tryBegin(backup)) {
+        unchecked.add(backup);
+        checks.urge();
+      }
     }
     return refusal;
+  }
+
+  /** Without a majority there is no verdict, and a backup is needed most. */
+  private boolean tryBegin(Unchecked backup) {
+    boolean mayBegin =
+        checks.isTrusted(backup.index())
+            || !state.knowsLeader()
+            || state.nowNanos() - backup.untilNanos() >= 0;
+    if (mayBegin) {
+      unanswered.add(backup.asked(), backup.first());
+    }
+    return mayBegin;
+  }
+
+  /** Begins to read a list. Returns null, or a refusal. */
+  Reply readList(ClientRequest asked, LongSupplier heapBytes, Supplier<Reply> list) {
+    if (isFull()) {
+      return tooMany();
+    }
+    state.counts().readsServed++;
+    unanswered.add(asked, reader.beginList(asked, heapBytes, list));
+    return null;
   }
 
   /** Keeps a read if an entry is applied in part, and there is room. Returns whether it has. */
@@ -114,6 +155,7 @@ final class ReadDesk implements ReplicaPart {
 
   @Override
   public void tick() {
+    unchecked.removeIf(this::tryBegin);
     long now = state.nowNanos();
     Reply notApplied = new Reply.Refused(Refusal.TIMEOUT, "a large write was not applied in time");
     for (ClientRequest late : takeDeferred(read -> read.isLate(now))) {
@@ -125,5 +167,7 @@ final class ReadDesk implements ReplicaPart {
   @Override
   public void endAll(Reply.Refused refused) {
     takeDeferred(any -> true).forEach(read -> answers.answer(read.caller(), refused));
+    unchecked.forEach(backup -> answers.answer(backup.asked().caller(), refused));
+    unchecked.clear();
   }
 }

@@ -84,6 +84,7 @@ public final class Replica {
         new ReplicaParts(state, recovery, firstNumber, random, this::installed, this::isApplying);
     this.requests = new RequestHandler(parts);
     this.applier = new Applier(parts, this::noticed);
+    followVerdict();
   }
 
   /** Takes one input. */
@@ -139,7 +140,8 @@ public final class Replica {
       }
       propose();
     }
-    if (!applier.isWithinBatch() && !state.cluster().awaitsHistory()) {
+    boolean keepsLog = parts.checks.isReplayWrong() && !state.view().diskFull();
+    if (!applier.isWithinBatch() && !state.cluster().awaitsHistory() && !keepsLog) {
       parts.files.maybeTakeSnapshot();
     }
     sweeping = state.store().compactStep(SWEEP_VERSIONS);

@@ -103,12 +103,12 @@ final class ReplicaParts implements ReplicaPart {
     this.files = new StateFiles(state, values, installed);
     this.hashes = new Hashes(answers);
     this.backups = new Backups(state, index);
-    this.reads = new ReadDesk(state, answers, slow, reader, unanswered, backups);
+    this.reads = new ReadDesk(state, answers, slow, reader, unanswered, backups, checks);
     this.transfers = new TransferDesk(state, answers, reader);
     this.status =
         new StatusReport(
-            state, proposals, answers, memory, watches, lockWaits, machines, quota, index, checks,
-            history, values);
+            state, proposals, answers, memory, backups, watches, lockWaits, machines, quota, index,
+            checks, history, values);
     this.all = inOrder(isApplying);
   }
 

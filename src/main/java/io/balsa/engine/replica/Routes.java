@@ -55,17 +55,24 @@ final class Routes implements Request.Handler<ClientRequest, Reply> {
 
   @Override
   public Reply onLeaseGet(Request.LeaseGet request, ClientRequest asked) {
-    if (request.keys() && parts.reads.defer(asked)) {
-      return null;
+    if (!request.keys()) {
+      Reply refusal = parts.reads.admit(asked);
+      return refusal != null ? refusal : parts.reader.lease(request);
     }
-    Reply refusal = parts.reads.admit(asked);
-    return refusal != null ? refusal : parts.reader.lease(request);
+    return parts.reads.defer(asked)
+        ? null
+        : parts.reads.readList(
+            asked,
+            () -> parts.state.store().leaseKeyBytes(request.id()),
+            () -> parts.reader.lease(request));
   }
 
   @Override
   public Reply onLeaseList(Request.LeaseList request, ClientRequest asked) {
-    Reply refusal = parts.reads.admit(asked);
-    return refusal != null ? refusal : parts.reader.leases(request.byEnd());
+    return parts.reads.readList(
+        asked,
+        () -> parts.state.store().leaseCount() * Reply.Leases.LEASE_BYTES,
+        () -> parts.reader.leases(request.byEnd()));
   }
 
   @Override
@@ -131,8 +138,10 @@ final class Routes implements Request.Handler<ClientRequest, Reply> {
 
   @Override
   public Reply onAuthLook(Request.AuthLook request, ClientRequest asked) {
-    Reply refusal = parts.reads.admit(asked);
-    return refusal != null ? refusal : parts.reader.auth(request, asked.by());
+    return parts.reads.readList(
+        asked,
+        () -> parts.state.auth().answerBytes(request.query()),
+        () -> parts.reader.auth(request, asked.by()));
   }
 
   @Override

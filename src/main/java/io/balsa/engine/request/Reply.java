@@ -12,6 +12,17 @@ import java.util.stream.Stream;
 
 /** The answer of a member to a request. */
 public sealed interface Reply {
+  /** Of a reply that lists leases or their keys, what it keeps in the heap; else 0. */
+  default long heapBytes() {
+    return 0;
+  }
+
+  /**
+   * A long reply, which counts against the budget until {@link Request.AnswerClose} names it. A
+   * {@code ReplicaClient} unwraps it, and closes it once its caller has had it.
+   */
+  record Held(long answer, Reply reply) implements Reply {}
+
   /** {@link Done}, unless the result is a machine's refusal. */
   static Reply of(long revision, OpResult result) {
     return result instanceof OpResult.Answered answer && answer.refusal() != null
@@ -54,6 +65,11 @@ public sealed interface Reply {
    * @param clusterId tells the holder of a lock that the cluster was restored
    */
   record Lease(LeaseState lease, List<io.balsa.data.Bytes> keys, long clusterId) implements Reply {
+    @Override
+    public long heapBytes() {
+      return keys.stream().mapToLong(key -> 64 + key.length()).sum();
+    }
+
     public Lease {
       keys = List.copyOf(keys);
     }
@@ -61,6 +77,14 @@ public sealed interface Reply {
 
   /** All leases. */
   record Leases(List<LeaseState> leases) implements Reply {
+    /** The heap of each, also while an API writes it. */
+    public static final long LEASE_BYTES = 72;
+
+    @Override
+    public long heapBytes() {
+      return leases.size() * LEASE_BYTES;
+    }
+
     public Leases {
       leases = List.copyOf(leases);
     }
@@ -357,8 +381,7 @@ public sealed interface Reply {
    */
   record Diverged(long member, long sinceIndex) {
     /** The steps that heal it. */
-    public static final String CURE =
-        "remove it from the cluster, move its data directory aside and add it as a new member";
+    public static final String CURE = "run balsa doctor before you remove or empty any member";
   }
 
   /** The replication progress of a member, as its leader sees it. */

@@ -8,7 +8,9 @@ import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Compare;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.MachineKeys;
+import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.lease.Lease;
 import java.util.List;
 
 /**
@@ -23,9 +25,39 @@ public record Access(Auth auth, Store store) {
       return check(by, write.op());
     }
     if (command instanceof Command.WriteOnce write) {
-      return check(by, write.op());
+      Refusal refusal = check(by, write.op());
+      return refusal != null ? refusal : checkSession(by, write.once());
     }
     return command instanceof Command.LeaseRevoke revoke ? checkRevoke(by, revoke.id()) : null;
+  }
+
+  /**
+   * Why a write must not use its session, or null. Not even root may use another user's: it would
+   * take a number that the owner is about to use.
+   *
+   * @param once null for none
+   */
+  public Refusal checkSession(Credentials by, Once once) {
+    return once != null && isOfAnother(by, once.session()) ? Refusal.PERMISSION_DENIED : null;
+  }
+
+  private boolean isOfAnother(Credentials by, long lease) {
+    if (!auth.isEnabled() || by.kind() == Credentials.Kind.TRUSTED) {
+      return false;
+    }
+    long owner = store.lease(lease).map(Lease::owner).orElse(0L);
+    return owner != 0 && !(by.isUser() && owner == by.owner());
+  }
+
+  /**
+   * Makes this caller the owner of a lease that it has granted or used as a session just now. The
+   * latter is for a lease from before users were enforced, or from before cluster version 4.
+   */
+  public void claim(Credentials by, long lease) {
+    boolean isKnown = by.isUser() || by.kind() == Credentials.Kind.TRUSTED;
+    if (auth.isEnabled() && isKnown && store.lease(lease).map(Lease::owner).orElse(1L) == 0) {
+      store.claim(lease, by.owner());
+    }
   }
 
   /** Why an operation must not be done, or null. */
@@ -73,8 +105,14 @@ public record Access(Auth auth, Store store) {
     return null;
   }
 
-  /** Why a lease must not be ended, or null: its keys would be deleted. */
+  /**
+   * Why a lease must not be ended, or null: its keys would be deleted. As in etcd, users may share
+   * a lease, but not once it is a session.
+   */
   private Refusal checkRevoke(Credentials by, long lease) {
+    if (store.isSession(lease) && isOfAnother(by, lease) && auth.checkAdmin(by) != null) {
+      return Refusal.PERMISSION_DENIED;
+    }
     return lease == 0 ? null : checkKeys(by, lease, Type.WRITE);
   }
 

@@ -27,6 +27,8 @@ public final class Auth {
 
   private static final AuthAnswer DONE = new AuthAnswer.Done();
 
+  private static final long GRANTED_BYTES_MIN = 1 << 20;
+
   private record Granted(Ranges read, Ranges write) {}
 
   private final TreeMap<String, User> users = new TreeMap<>();
@@ -36,14 +38,16 @@ public final class Auth {
   private long revision = 1;
   private long tokensFrom; // As of a user, for all of them.
   private long hash;
+  private long bytes; // Of users and roles.
+  private long grantedBytes;
 
   /** No users and no roles. */
   public Auth() {}
 
   /** Goes on with what was there before. */
   public Auth(AuthState state) {
-    users.putAll(state.users());
-    roles.putAll(state.roles());
+    state.users().forEach(this::setUser);
+    state.roles().forEach(this::setRole);
     enabled = state.enabled();
     revision = state.revision();
     tokensFrom = state.tokensFrom();
@@ -53,6 +57,16 @@ public final class Auth {
   /** Whether permissions are enforced. */
   public boolean isEnabled() {
     return enabled;
+  }
+
+  /** The estimated heap, in bytes, with the room to cache what each user is granted. */
+  public long heapBytes() {
+    return 2 * bytes;
+  }
+
+  /** By how much a command can enlarge {@link #heapBytes}. */
+  public static long growth(AuthCommand command) {
+    return 2 * AuthBytes.growth(command);
   }
 
   /** How often the state was changed, and 1. */
@@ -164,7 +178,7 @@ public final class Auth {
       return Refusal.USER_EXISTS;
     }
     changed(add);
-    users.put(add.name(), new User(add.hash(), add.noPassword(), List.of(), revision));
+    setUser(add.name(), new User(add.hash(), add.noPassword(), List.of(), revision));
     return null;
   }
 
@@ -172,7 +186,7 @@ public final class Auth {
     if (enabled && delete.name().equals(ROOT)) {
       return Refusal.INVALID_MANAGEMENT;
     }
-    if (users.remove(delete.name()) == null) {
+    if (setUser(delete.name(), null) == null) {
       return Refusal.USER_NOT_FOUND;
     }
     changed(delete);
@@ -185,7 +199,7 @@ public final class Auth {
       return Refusal.USER_NOT_FOUND;
     }
     changed(change);
-    users.put(change.name(), new User(change.hash(), user.noPassword(), user.roles(), revision));
+    setUser(change.name(), new User(change.hash(), user.noPassword(), user.roles(), revision));
     return null;
   }
 
@@ -201,7 +215,7 @@ public final class Auth {
     if (!user.roles().contains(grant.role())) {
       TreeSet<String> all = new TreeSet<>(user.roles());
       all.add(grant.role());
-      users.put(grant.user(), withRoles(user, all));
+      setUser(grant.user(), withRoles(user, all));
       changed(grant);
     }
     return null;
@@ -227,7 +241,7 @@ public final class Auth {
     User user = users.get(name);
     TreeSet<String> left = new TreeSet<>(user.roles());
     if (left.remove(role)) {
-      users.put(name, withRoles(user, left));
+      setUser(name, withRoles(user, left));
     }
   }
 
@@ -239,9 +253,10 @@ public final class Auth {
     if (add.name().isEmpty()) {
       return Refusal.ROLE_EMPTY;
     }
-    if (roles.putIfAbsent(add.name(), List.of()) != null) {
+    if (roles.containsKey(add.name())) {
       return Refusal.ROLE_EXISTS;
     }
+    setRole(add.name(), List.of());
     changed(add);
     return null;
   }
@@ -250,7 +265,7 @@ public final class Auth {
     if (enabled && delete.name().equals(ROOT)) {
       return Refusal.INVALID_MANAGEMENT;
     }
-    if (roles.remove(delete.name()) == null) {
+    if (setRole(delete.name(), null) == null) {
       return Refusal.ROLE_NOT_FOUND;
     }
     List.copyOf(users.keySet()).forEach(user -> takeRole(user, delete.name()));
@@ -276,7 +291,7 @@ public final class Auth {
       after.add(grant.permission());
       after.sort(Comparator.comparing(permission -> permission.keys().key()));
     }
-    roles.put(grant.role(), List.copyOf(after));
+    setRole(grant.role(), List.copyOf(after));
     changed(grant);
     return null;
   }
@@ -291,14 +306,35 @@ public final class Auth {
     if (left.size() == before.size()) {
       return Refusal.PERMISSION_NOT_GRANTED;
     }
-    roles.put(revoke.role(), left);
+    setRole(revoke.role(), left);
     changed(revoke);
     return null;
   }
 
+  /** Replaces a user, or with null removes it; returns the earlier one. */
+  private User setUser(String name, User user) {
+    User before = user == null ? users.remove(name) : users.put(name, user);
+    bytes += user == null ? 0 : AuthBytes.ofUser(name, user);
+    bytes -= before == null ? 0 : AuthBytes.ofUser(name, before);
+    return before;
+  }
+
+  /** The same for a role. */
+  private List<Permission> setRole(String name, List<Permission> role) {
+    List<Permission> before = role == null ? roles.remove(name) : roles.put(name, role);
+    bytes += role == null ? 0 : AuthBytes.ofRole(name, role);
+    bytes -= before == null ? 0 : AuthBytes.ofRole(name, before);
+    return before;
+  }
+
+  private void forgetGranted() {
+    granted.clear();
+    grantedBytes = 0;
+  }
+
   private void changed(AuthCommand command) {
     revision++;
-    granted.clear();
+    forgetGranted();
     note(command);
   }
 
@@ -341,6 +377,14 @@ public final class Auth {
           : new AuthAnswer.Permissions(permissions);
     }
     return DONE;
+  }
+
+  /** The heap that an answer takes for itself. It shares names and permissions with the state. */
+  public long answerBytes(AuthQuery query) {
+    if (query instanceof AuthQuery.Users) {
+      return (long) users.size() * Long.BYTES;
+    }
+    return query instanceof AuthQuery.Roles ? (long) roles.size() * Long.BYTES : 0;
   }
 
   private AuthAnswer password(String name) {
@@ -428,7 +472,11 @@ public final class Auth {
     if (!users.containsKey(name)) {
       return false;
     }
-    Granted all = granted.computeIfAbsent(name, this::granted);
+    Granted all = granted.get(name);
+    if (all == null) {
+      all = granted(name);
+      granted.put(name, all);
+    }
     return (wanted == Permission.Type.READ ? all.read() : all.write()).contains(keys);
   }
 
@@ -442,6 +490,10 @@ public final class Auth {
         users.get(name).roles().stream()
             .flatMap(role -> roles.getOrDefault(role, List.of()).stream())
             .toList();
+    if (grantedBytes > Math.max(bytes, GRANTED_BYTES_MIN)) { // Each user may have all roles.
+      forgetGranted();
+    }
+    grantedBytes += AuthBytes.ofRole(name, all);
     return new Granted(ranges(all, Permission.Type.READ), ranges(all, Permission.Type.WRITE));
   }
 

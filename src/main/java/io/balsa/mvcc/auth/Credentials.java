@@ -1,5 +1,7 @@
 package io.balsa.mvcc.auth;
 
+import io.balsa.data.Sha256;
+
 /**
  * Who asks.
  *
@@ -38,6 +40,14 @@ public record Credentials(Kind kind, String name, long revision) {
   /** Whether they are as {@link #connected} makes them. */
   boolean isConnected() {
     return kind == Kind.CLAIM && revision == Long.MAX_VALUE;
+  }
+
+  /**
+   * Stands for this user in the leases that it owns: never 0, and as short for any name. Trusted
+   * code has the empty name, which no user has.
+   */
+  long owner() {
+    return Sha256.prefix(name) | 1;
   }
 
   /** Whether a user is known. */

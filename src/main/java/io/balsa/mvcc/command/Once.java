@@ -25,10 +25,16 @@ public record Once(long session, long sequence) {
   public static final int WINDOW = 128;
 
   /**
-   * The size of the largest answer that is certainly remembered, by {@link OpResultCodec#bytesMax}.
-   * Of a write whose answer is larger it is known only that it was applied, and when.
+   * The size of the largest answer that is remembered, by {@link OpResultCodec#bytesMax}. Of a
+   * write whose answer is larger it is known only that it was applied, and when.
    */
   public static final int ANSWER_BYTES_MAX = 64 * 1024;
+
+  /**
+   * An encoded answer of this size is certainly remembered. Longer ones have a limit for all
+   * sessions together; at that limit a session forgets its own oldest.
+   */
+  public static final int SHORT_ANSWER_BYTES_MAX = 256;
 
   @Override
   public String toString() {

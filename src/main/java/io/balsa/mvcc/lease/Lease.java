@@ -11,8 +11,14 @@ package io.balsa.mvcc.lease;
  * @param remainingSeconds what it still had when a leader recorded it last, or all of it if none
  *     has since the grant or renewal; 1 or more, never too little. A leader that knows nothing
  *     better gives it so much
+ * @param owner who may use it as a session, see {@code Credentials#owner}; 0 for anybody
  */
-public record Lease(long id, long ttlSeconds, long renewals, long remainingSeconds) {
+public record Lease(long id, long ttlSeconds, long renewals, long remainingSeconds, long owner) {
+  /** A lease without an owner. */
+  public Lease(long id, long ttlSeconds, long renewals, long remainingSeconds) {
+    this(id, ttlSeconds, renewals, remainingSeconds, 0);
+  }
+
   /** A lease that was granted or renewed just now. */
   public Lease(long id, long ttlSeconds, long renewals) {
     this(id, ttlSeconds, renewals, ttlSeconds);

@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
@@ -53,26 +54,28 @@ public final class ClientServer {
       ServerSSLOptions tls,
       long streamsMax,
       long idleMillis,
+      ConnectionMemory memory,
       Handler<HttpConnection> connected) {
     return create(
-        vertx, options(tls, streamsMax, idleMillis), DescriptorReserve.PROCESS, connected);
+        vertx, options(tls, streamsMax, idleMillis), DescriptorReserve.PROCESS, memory, connected);
   }
 
   static HttpServer create(
       Vertx vertx,
       HttpServerOptions options,
       DescriptorReserve descriptors,
+      ConnectionMemory memory,
       Handler<HttpConnection> connected) {
     boolean secure = options.isSsl();
     return AcceptedConnections.server(
-            vertx, options, channel -> accept(channel, descriptors, secure))
+            vertx, options, channel -> descriptors.hasRoom() && accept(channel, memory, secure))
         .exceptionHandler(secure ? logged -> {} : REFUSED) // By REFUSED.watch.
         .invalidRequestHandler(ClientServer::refuseUndecodable)
         .connectionHandler(connection -> connected.handle(prepare(connection)));
   }
 
-  private static boolean accept(Channel channel, DescriptorReserve descriptors, boolean secure) {
-    if (!descriptors.hasRoom()) {
+  private static boolean accept(Channel channel, ConnectionMemory memory, boolean secure) {
+    if (!memory.tryAccept(channel, secure)) {
       return false;
     }
     ReadShare.install(channel);
@@ -86,6 +89,10 @@ public final class ClientServer {
 
   private static HttpConnection prepare(HttpConnection connection) {
     ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+    if (connection.protocolVersion() == HttpVersion.HTTP_2
+        && !ConnectionMemory.tryUpgrade(context.channel())) {
+      context.executor().execute(() -> connection.shutdown(0, TimeUnit.SECONDS));
+    }
     AuthorityRepair.install(context);
     context.pipeline().addBefore(context.name(), null, LastRequests.of(connection));
     // Sends all answers of one turn of the event loop with one system call. Vert.x flushes each

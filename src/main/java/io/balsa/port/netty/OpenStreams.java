@@ -35,7 +35,7 @@ public final class OpenStreams {
 
   private static final Logger LOG = LoggerFactory.getLogger(OpenStreams.class);
   private static final int STREAMS_OF_A_READ = 2_048; // They are open before any is answered.
-  private static final int SMALL_ANSWER_BYTES = 1 << 10; // STREAM_BYTES covers it.
+  private static final int SMALL_BYTES = 1 << 10; // STREAM_BYTES covers it.
   private static final String REASON = "too many calls with unread responses";
 
   private final AtomicLong sharedBytes;
@@ -70,11 +70,11 @@ public final class OpenStreams {
     }
   }
 
-  /** Counts the only answer of a request until its stream ends. */
-  public void answering(HttpServerRequest request, int length) {
-    Account account = length > SMALL_ANSWER_BYTES ? accounts.get(request.connection()) : null;
+  /** Counts the head or the only answer of a request until its stream ends. */
+  public void keep(HttpServerRequest request, int length) {
+    Account account = length > SMALL_BYTES ? accounts.get(request.connection()) : null;
     if (account != null) {
-      account.answering((int) request.streamId(), length);
+      account.keep((int) request.streamId(), length);
     }
   }
 
@@ -87,22 +87,23 @@ public final class OpenStreams {
   private final class Account extends Http2ConnectionAdapter {
     private final ChannelHandlerContext context;
     private final Http2ConnectionHandler http2;
-    private final Http2Connection.PropertyKey answerLength;
-    private long answerBytes;
+    private final Http2Connection.PropertyKey keptLength;
+    private long keptBytes;
     private long counted; // Its part of the bytes of all; 0 once it is being closed.
     private boolean isClosing;
 
     Account(ChannelHandlerContext context, Http2ConnectionHandler http2) {
       this.context = context;
       this.http2 = http2;
-      this.answerLength = http2.connection().newKey();
+      this.keptLength = http2.connection().newKey();
     }
 
-    void answering(int id, int length) {
+    void keep(int id, int length) {
       Http2Stream stream = http2.connection().stream(id);
       if (stream != null) {
-        stream.setProperty(answerLength, length);
-        answerBytes += length;
+        Integer before = stream.getProperty(keptLength);
+        stream.setProperty(keptLength, before == null ? length : before + length);
+        keptBytes += length;
         grown();
       }
     }
@@ -129,8 +130,8 @@ public final class OpenStreams {
       if (!unfinished.isEmpty()) {
         unfinished.remove(stream);
       }
-      Integer length = stream.getProperty(answerLength);
-      answerBytes -= length == null ? 0 : length;
+      Integer length = stream.getProperty(keptLength);
+      keptBytes -= length == null ? 0 : length;
       count();
     }
 
@@ -142,7 +143,7 @@ public final class OpenStreams {
     }
 
     private void count() {
-      long now = http2.connection().numActiveStreams() * STREAM_BYTES + answerBytes;
+      long now = http2.connection().numActiveStreams() * STREAM_BYTES + keptBytes;
       long grown = (isClosing ? 0 : now) - counted;
       counted += grown;
       bytes += grown;

@@ -28,9 +28,11 @@ final class SnapshotDisk {
   }
 
   /** Reads a part; the answer is a {@link SnapshotIo.Part} or {@link SnapshotIo.Failed}. */
-  void read(EntryId last, long offset, int bytesMax, Handler<SnapshotIo> answer) {
+  void read(long member, EntryId last, long offset, int bytesMax, Handler<SnapshotIo> answer) {
     Addresses.send(
-        vertx, addresses.values(), new ValueInput.Export(ticket(answer), last, offset, bytesMax));
+        vertx,
+        addresses.values(),
+        new ValueInput.Export(ticket(answer), member, last, offset, bytesMax));
   }
 
   /** Writes a part; the answer is a {@link SnapshotIo.Written} or {@link SnapshotIo.Failed}. */

@@ -14,11 +14,16 @@ import org.slf4j.LoggerFactory;
  * Sends one snapshot to one member: its head, then its content in parts, starting at the offset
  * that the receiver names. Fails when there is no progress for the stall time; the total time has
  * no limit.
+ *
+ * <p>A transfer that has come far is dialled again after an interruption. If it failed, the raft
+ * loop would offer its newest snapshot, which the receiver must read from the start.
  */
 final class SnapshotSender implements OutboundStream.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
   private static final long REFUSED_PAUSE_MILLIS = 1_000;
+  private static final int RESUMED_PARTS_MIN = 512;
+  private static final int REDIALS_MAX = 6; // In a row, one in each stall time.
 
   private final Vertx vertx;
   private final PeerOptions options;
@@ -30,6 +35,7 @@ final class SnapshotSender implements OutboundStream.Listener {
   private final Consumer<Boolean> done;
   private final long timer;
   private int urlsTried;
+  private int redials;
   private OutboundStream stream;
   private boolean progressed = true; // Since the timer fired last.
   private boolean accepted; // The receiver has named its first offset.
@@ -93,10 +99,14 @@ final class SnapshotSender implements OutboundStream.Listener {
     progressed = true;
     if (progress.durable()) {
       finish(true, "delivered bytes=" + progress.nextOffset());
+    } else if (redials > 0 && progress.nextOffset() == 0) {
+      finish(false, "the receiver has nothing to resume");
     } else if (!accepted) {
       accepted = true;
       offset = progress.nextOffset();
       readNext();
+    } else {
+      redials = 0; // The receiver has written a part.
     }
   }
 
@@ -109,6 +119,9 @@ final class SnapshotSender implements OutboundStream.Listener {
   public void ended(OutboundStream.Cause cause, String reason) {
     if (over) {
       return;
+    }
+    if (cause.isSilence() && isWorthResuming()) {
+      return; // The next check finds the stream closed.
     }
     if (!accepted && cause.isSilence() && ++urlsTried < urls.size()) {
       dial();
@@ -137,12 +150,19 @@ final class SnapshotSender implements OutboundStream.Listener {
       return;
     }
     reading = true;
-    disk.read(message.snapshot().last(), offset, options.chunkBytes(), this::read);
+    OutboundStream asker = stream;
+    disk.read(
+        hello.to(),
+        message.snapshot().last(),
+        offset,
+        options.chunkBytes(),
+        part -> read(part, asker));
   }
 
-  private void read(SnapshotIo answer) {
+  private void read(SnapshotIo answer, OutboundStream asker) {
     reading = false;
-    if (!stream.isOpen()) {
+    if (!asker.isOpen()) {
+      readNext(); // For a later stream.
       return;
     }
     if (!(answer instanceof SnapshotIo.Part part)) {
@@ -158,10 +178,25 @@ final class SnapshotSender implements OutboundStream.Listener {
   }
 
   private void checkProgress() {
-    if (!progressed) {
+    if ((!progressed || !stream.isOpen()) && isWorthResuming()) {
+      redial();
+    } else if (!progressed) {
       finish(false, "no progress for " + options.stallMillis() + " ms");
     }
     progressed = false;
+  }
+
+  private boolean isWorthResuming() {
+    return offset >= (long) RESUMED_PARTS_MIN * options.chunkBytes() && redials < REDIALS_MAX;
+  }
+
+  private void redial() {
+    LOG.info("snapshot to peer={} interrupted offset={}", Long.toHexString(hello.to()), offset);
+    redials++;
+    stream.close();
+    accepted = false;
+    lastRead = false;
+    dial();
   }
 
   private void finish(boolean delivered, String outcome) {

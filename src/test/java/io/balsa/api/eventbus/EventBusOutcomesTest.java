@@ -57,7 +57,7 @@ class EventBusOutcomesTest {
               }
             });
     EventBusOptions options =
-        EventBusOptions.of(false, 1_000, 7_000).withLimits(10, 5_000, 10, 10_000, 100);
+        EventBusOptions.of(false, 1_000, 7_000).withLimits(10, 15_120, 10, 10_000, 100);
     api = await(vertx.deployVerticle(new EventBusApiVerticle(options, ADDRESSES)));
   }
 
@@ -123,7 +123,7 @@ class EventBusOutcomesTest {
     assertRefusedAfter(
         5,
         large,
-        "requests take 5000 bytes, the limit for all clients is 5000, wanted 1000;"
+        "requests take 15120 bytes, the limit for all clients is 15120, wanted 3024;"
             + " try again later, or raise the member's memory budget");
     assertRefusedAfter(10, PUT, "10 requests are in flight, the limit is 10");
   }

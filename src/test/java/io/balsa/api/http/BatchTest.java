@@ -111,7 +111,8 @@ class BatchTest {
 
   @Test
   void unreadAnswersCountAgainstTheBudgetUntilTheirClientIsGone() {
-    server = ApiServer.start(vertx, options -> options.within(64 << 20, 256 << 10, 1 << 20, 1));
+    server =
+        ApiServer.start(vertx, options -> options.within(64 << 20, 256 << 10, 1 << 20, 1 << 30, 1));
     server.client().send("PUT", "/v1/kv/a", body("v".repeat(20_000)));
     byte[] request = body((GET + "\n").repeat(6));
 

@@ -222,7 +222,9 @@ class BusyConnectionTest {
         ApiServer.start(
             vertx,
             options ->
-                options.withRequestLimits(200_000, 128, 7_000).within(4 << 20, 200_000, 0, 1));
+                options
+                    .withRequestLimits(200_000, 128, 7_000)
+                    .within(4 << 20, 200_000, 0, 1 << 30, 1));
     try (RawHttp setter = server.client()) {
       assertThat(setter.send("PUT", "/v1/kv/a", new byte[bytes]).status()).isEqualTo(200);
     }
@@ -277,7 +279,7 @@ class BusyConnectionTest {
                 options
                     .withRequestLimits(1_000, 128, 7_000)
                     .withFlightLimits(1, 10, 1 << 16)
-                    .within(160 << 10, 0, 0, 1));
+                    .within(160 << 10, 0, 0, 1 << 30, 1));
     server.replica.silent = true;
     try (RawHttp holder = server.client()) {
       holder.write("GET", "/v1/kv/a", null);

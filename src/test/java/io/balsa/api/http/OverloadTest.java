@@ -165,7 +165,9 @@ class OverloadTest {
   void refusesBodiesBeyondWhatItHolds() {
     server =
         ApiServer.start(
-            vertx, options -> options.withRequestLimits(1_000, 128, 7_000).within(11_076, 0, 0, 1));
+            vertx,
+            options ->
+                options.withRequestLimits(1_000, 128, 7_000).within(11_076, 0, 0, 1 << 30, 1));
     server.replica.silent = true;
     server.client().write("PUT", "/v1/kv/a", new byte[1_000]);
     until(() -> server.replica.requests.size() == 1);
@@ -185,7 +187,8 @@ class OverloadTest {
     server =
         ApiServer.start(
             vertx,
-            options -> options.withRequestLimits(20_000, 128, 7_000).within(80_000, 0, 0, 1));
+            options ->
+                options.withRequestLimits(20_000, 128, 7_000).within(80_000, 0, 0, 1 << 30, 1));
     RawHttp slow = server.client();
     slow.write("PUT", "/v1/kv/a", null, "Content-Length: 20000");
     slow.write(new byte[19_999]);
@@ -276,7 +279,10 @@ class OverloadTest {
     server =
         ApiServer.start(
             vertx,
-            options -> options.withRequestLimits(20_000, 128, 7_000).within(1 << 20, 20_000, 0, 1));
+            options ->
+                options
+                    .withRequestLimits(20_000, 128, 7_000)
+                    .within(1 << 20, 20_000, 0, 1 << 30, 1));
     RawHttp client = server.client();
     client.send("PUT", "/v1/kv/long", new byte[20_000]); // 120,000 as JSON.
     String half = "x".repeat(10_000);

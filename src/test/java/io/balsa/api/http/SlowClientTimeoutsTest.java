@@ -165,7 +165,7 @@ class SlowClientTimeoutsTest {
   @Test
   void endsALongAnswerThatIsNotReadAndServesWhoWaitsForItsRoom() throws IOException {
     server.close();
-    server = ApiServer.start(vertx, o -> impatient(o).within(8 << 20, 250_000, 0, 1));
+    server = ApiServer.start(vertx, o -> impatient(o).within(8 << 20, 250_000, 0, 1 << 30, 1));
     byte[] value = new byte[1_000_000];
     KeyValue item = new KeyValue(Bytes.utf8("a"), Bytes.wrap(value), 2, 2, 1, 0);
     server.replica.override =

@@ -4,21 +4,29 @@ import static io.balsa.engine.replica.SoloReplica.get;
 import static io.balsa.engine.replica.SoloReplica.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.DiskInput;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.ValueInput;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.raft.message.ConfState;
+import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
+import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Snapshot;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,8 +34,10 @@ import org.junit.jupiter.api.Test;
  * them.
  */
 class ClusterAgreementTest {
-  private final StateMachine state =
-      StateMachine.genesis(SoloReplica.genesis(), SoloReplica.founders());
+  private final HeapValues values = new HeapValues();
+  private StateMachine state =
+      StateMachine.genesis(SoloReplica.genesis(), SoloReplica.founders(), values);
+  private long trusted;
   private SoloReplica solo;
 
   private void start(long leader) {
@@ -82,15 +92,8 @@ class ClusterAgreementTest {
 
   @Test
   void aSoleMemberIsReadyOnlyAtItsLatestVersionWhichNeedsNoTick() {
-    Snapshot genesis = new Snapshot(new EntryId(1, 1), ConfState.ofVoters(List.of(1L)));
-    ReplicaOptions options = SoloReplica.options();
-    options.release = ClusterVersion.LATEST;
-    solo =
-        new SoloReplica(
-            options,
-            StateMachine.genesis(genesis, List.of(SoloReplica.info(1))),
-            SoloReplica.FIRST_NUMBER);
-    solo.leader(1, 1);
+    becomeSole();
+    start(1);
     assertThat(solo.status().ready()).containsExactly("the cluster version is not raised yet");
 
     solo.commitProposed();
@@ -176,12 +179,179 @@ class ClusterAgreementTest {
     check(99, 99);
     pass(2);
 
+    state = fromSnapshot();
     start(2);
     solo.assertRefused(solo.ask(get("k", true)), Refusal.DIVERGED, false);
 
     check(state.stateHash(), state.stateHash());
     pass(2);
     assertThat(solo.value("k")).isEqualTo("v");
+  }
+
+  /** The same state without the checks of its log. */
+  private StateMachine fromSnapshot() {
+    StateMachine.Loader loader = new StateMachine.Loader(state.snapshotName(), values);
+    StateMachine.Content content = state.content(new TreeMap<>());
+    try {
+      while (!content.isAtEnd()) {
+        loader.accept(content.nextPart(1 << 20));
+      }
+      return loader.finish();
+    } catch (MalformedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void twoMembersOfWhichOneHasDivergedDoNotOutvoteTheThird() {
+    startAtLatest(2);
+    solo.commitNotice(2, new Envelope.Diverged(check(99, state.stateHash())));
+
+    check(99, 99);
+
+    assertThat(agreement().diverged()).extracting(Reply.Diverged::member).containsExactly(2L);
+    assertThat(agreement().undecided()).isTrue();
+    assertThat(solo.value("k")).isEqualTo("v");
+  }
+
+  @Test
+  void ifAllHaveDivergedTheyRecoverByAgreeing() {
+    startAtLatest(2);
+    for (long member = 1; member <= 3; member++) {
+      state.cluster().divergedSince().put(member, solo.index);
+    }
+
+    check(state.stateHash(), 99);
+    pass(2);
+
+    assertThat(solo.value("k")).isEqualTo("v");
+  }
+
+  /** Applies a check and its reports, as a start does before there is a replica. */
+  private void replayCheck(Map<Long, Long> reports) {
+    replay(2, new Envelope.Upgrade(ClusterVersion.LATEST));
+    replay(2, new Envelope.HashCheck());
+    long index = state.applied().index();
+    reports.forEach((member, hash) -> replay(member, new Envelope.HashReport(index, hash)));
+  }
+
+  private void replay(long origin, Envelope.Notice notice) {
+    long index = state.applied().index() + 1;
+    Bytes data = Envelope.seal(origin, index, Envelope.encode(notice));
+    state.apply(new Entry(1, index, EntryType.NORMAL, data));
+  }
+
+  private void becomeSole() {
+    Snapshot genesis = new Snapshot(new EntryId(1, 1), ConfState.ofVoters(List.of(1L)));
+    state = StateMachine.genesis(genesis, List.of(SoloReplica.info(1)));
+  }
+
+  @Test
+  void aSoleMemberPutsItsHashIntoTheLogOnceAfterAChange() {
+    becomeSole();
+    start(1);
+    pass(3);
+    solo.call(write("k", "v"));
+
+    pass(60);
+    long quiet = solo.index;
+    pass(100);
+
+    assertThat(state.hashRounds().newest().reports()).containsEntry(1L, state.stateHash());
+    assertThat(solo.index).isEqualTo(quiet);
+  }
+
+  @Test
+  void aSoleMemberWhoseReplayDiffersServesNothingAndKeepsItsLog() {
+    becomeSole();
+    replayCheck(Map.of(1L, 99L));
+
+    start(1);
+
+    solo.assertRefused(solo.ask(get("k", true)), Refusal.DIVERGED, false);
+    solo.snapshotNeeded = true;
+    solo.leader(1, 1);
+    pass(100);
+    assertThat(solo.status().ready()).isNotEmpty();
+    assertThat(solo.take(solo.disk, DiskInput.WriteSnapshot.class)).isEmpty();
+  }
+
+  @Test
+  void aReplayIsWrongIfOneOtherMemberHadTheEarlierHash() {
+    replayCheck(Map.of(1L, 99L, 2L, 99L));
+
+    start(2);
+
+    solo.assertRefused(solo.ask(get("k", true)), Refusal.DIVERGED, false);
+  }
+
+  @Test
+  void aReplayIsRightIfTheMajorityContradictedTheEarlierHash() {
+    replayCheck(Map.of(1L, 99L, 2L, state.stateHash()));
+
+    start(2);
+
+    assertThat(solo.value("k")).isNull();
+  }
+
+  private long trustedIndex() {
+    List<ValueInput.Trusted> told = solo.take(solo.values, ValueInput.Trusted.class);
+    trusted = told.isEmpty() ? trusted : told.get(told.size() - 1).index();
+    return trusted;
+  }
+
+  @Test
+  void aStateMayBeExportedOnceItIsConfirmedAndNotWhileItIsDisputed() {
+    startAtLatest(2);
+    long written = solo.index;
+    pass(1);
+    assertThat(trustedIndex()).isLessThan(written);
+
+    long agreed = check(state.stateHash(), state.stateHash());
+    pass(1);
+    assertThat(trustedIndex()).isGreaterThan(agreed);
+
+    solo.call(write("k", "w"));
+    check(98, 99);
+    pass(100);
+    assertThat(trustedIndex()).isEqualTo(agreed);
+  }
+
+  @Test
+  void withoutAnyReportAStateMayBeExportedAfterThreeSeconds() {
+    startAtLatest(2);
+    long written = solo.index;
+
+    pass(35);
+
+    assertThat(trustedIndex()).isGreaterThanOrEqualTo(written);
+  }
+
+  @Test
+  void aBackupWaitsForTheVerdictOnItsState() {
+    startAtLatest(2);
+    long good = solo.ask(new Request.BackupOpen(), 7_000);
+    pass(3);
+    assertThat(solo.replies).doesNotContainKey(good);
+    check(state.stateHash(), state.stateHash());
+    pass(1);
+    assertThat(solo.replies.get(good)).isInstanceOf(Reply.BackupPart.class);
+
+    solo.call(write("k", "w"));
+    long bad = solo.ask(new Request.BackupOpen(), 7_000);
+    check(99, 99);
+
+    solo.assertRefused(bad, Refusal.DIVERGED, false);
+  }
+
+  @Test
+  void aBackupDoesNotWaitForAMajorityThatIsLost() {
+    startAtLatest(2);
+    solo.leader(0, 2);
+
+    long backup = solo.ask(new Request.BackupOpen(), 7_000);
+
+    assertThat(solo.replies.get(backup)).isInstanceOf(Reply.BackupPart.class);
   }
 
   @Test

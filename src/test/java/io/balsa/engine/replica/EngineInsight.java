@@ -79,7 +79,7 @@ public final class EngineInsight {
         parts(replica).watches.usedBytes(),
         parts(replica).proposals.bytes(),
         !((Deque<?>) get(PARKED, parts(replica).unanswered)).isEmpty(),
-        ((IndexQuota) get(INDEX, parts(replica).unanswered)).compactTo()
+        ((IndexQuota) get(INDEX, parts(replica).unanswered)).compactTo(0)
             > state.store().compactRevision());
   }
 

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -22,7 +24,10 @@ import io.balsa.mvcc.auth.Permission;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Compare;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.MachineKeys;
+import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
@@ -35,7 +40,10 @@ class ReplicaAuthTest {
   private static final KeyRange K = KeyRange.of(Bytes.utf8("k"));
   private static final AuthCommand TAKE_AWAY = new AuthCommand.RoleRevoke("r", K);
 
-  private final SoloReplica solo = new SoloReplica();
+  private final StateMachine state =
+      StateMachine.genesis(SoloReplica.genesis(), SoloReplica.founders());
+  private final SoloReplica solo =
+      new SoloReplica(SoloReplica.options(), state, SoloReplica.FIRST_NUMBER);
   private long call = 1_000_000;
   private Credentials user;
   private String token;
@@ -205,6 +213,83 @@ class ReplicaAuthTest {
         new Request.Write(Op.Put.of(K.key(), Bytes.EMPTY, 7)), user, Refusal.PERMISSION_DENIED);
     assertRefused(new Request.LeaseGet(7, true), user, Refusal.PERMISSION_DENIED);
     assertThat(((Reply.Lease) reply(new Request.LeaseGet(7, false), user)).keys()).isEmpty();
+  }
+
+  private static Request once(long sequence) {
+    return new Request.Write(put("k", "v"), new Once(7, sequence));
+  }
+
+  /** Another user with the same role, in a cluster of this version. */
+  private Credentials colleague(int version) {
+    solo.commitNotice(2, new Envelope.Upgrade(version));
+    commit(new AuthCommand.UserAdd("v", "h", false));
+    commit(new AuthCommand.UserGrantRole("v", "r"));
+    return Credentials.connected("v");
+  }
+
+  @Test
+  void aSessionIsReplayedAndUsedUpByNobodyElse() {
+    Credentials other = colleague(ClusterVersion.LATEST);
+    reply(new Request.Change(new Command.LeaseGrant(7, 60)), user);
+    assertRefused(once(1), other, Refusal.PERMISSION_DENIED);
+    Reply first = reply(once(1), user);
+
+    for (Credentials stranger : List.of(other, Credentials.connected("root"))) {
+      assertRefused(once(1), stranger, Refusal.PERMISSION_DENIED);
+      assertRefused(once(2), stranger, Refusal.PERMISSION_DENIED);
+    }
+
+    assertThat(reply(once(1), user)).isEqualTo(first);
+    assertThat(((Reply.Done) reply(once(2), user)).revision()).isEqualTo(3);
+  }
+
+  @Test
+  void aLeaseIsSharedUntilItIsASessionWhichOnlyItsUserAndRootEnd() {
+    Credentials other = colleague(ClusterVersion.LATEST);
+    Request attach = new Request.Write(Op.Put.of(K.key(), Bytes.EMPTY, 7));
+    Request revoke = new Request.Change(new Command.LeaseRevoke(7));
+    for (Credentials ender : List.of(user, Credentials.connected("root"))) {
+      reply(new Request.Change(new Command.LeaseGrant(7, 60)), user);
+      assertThat(reply(attach, other)).isInstanceOf(Reply.Done.class);
+      reply(once(1), user);
+
+      assertRefused(attach, other, Refusal.PERMISSION_DENIED);
+      assertRefused(revoke, other, Refusal.PERMISSION_DENIED);
+      assertThat(reply(revoke, ender)).isInstanceOf(Reply.LeaseEnded.class);
+    }
+  }
+
+  @Test
+  void aSessionOfTrustedCodeIsNoUsers() {
+    colleague(ClusterVersion.LATEST);
+    reply(new Request.Change(new Command.LeaseGrant(7, 60)), Credentials.TRUSTED);
+
+    assertRefused(once(1), user, Refusal.PERMISSION_DENIED);
+  }
+
+  @Test
+  void aSessionFromBeforeTheUpgradeGetsItsOwnerAtItsNextWrite() {
+    Credentials other = colleague(3);
+    reply(new Request.Change(new Command.LeaseGrant(7, 60)), user);
+    Reply first = reply(once(1), user);
+    assertThat(reply(once(1), other)).as("as members of 0.3.0 apply it").isEqualTo(first);
+
+    solo.commitNotice(2, new Envelope.Upgrade(ClusterVersion.LATEST));
+    reply(once(2), user);
+
+    assertRefused(once(1), other, Refusal.PERMISSION_DENIED);
+  }
+
+  @Test
+  void aCommandIsNotAnsweredFromTheSessionOfAnother() {
+    Credentials other = colleague(ClusterVersion.LATEST);
+    Permission all = new Permission(Permission.Type.READWRITE, new MachineKeys("m").all());
+    commit(new AuthCommand.RoleGrant("r", all));
+    reply(new Request.Change(new Command.LeaseGrant(7, 60)), user);
+    reply(once(1), user);
+
+    assertThat(state.machines().known("m", new Once(7, 1), other, state.store()))
+        .isEqualTo(new Result.Refused(Refusal.PERMISSION_DENIED, "permission denied"));
   }
 
   @Test

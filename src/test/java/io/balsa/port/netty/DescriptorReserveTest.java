@@ -68,7 +68,12 @@ class DescriptorReserveTest {
   void aClientBeyondTheLimitIsClosedAtOnceAndOthersAreServed() throws Exception {
     DescriptorReserve descriptors = new DescriptorReserve(300, open::get, nanos::get);
     HttpServer server =
-        ClientServer.create(vertx, new HttpServerOptions(), descriptors, each -> {})
+        ClientServer.create(
+                vertx,
+                new HttpServerOptions(),
+                descriptors,
+                new ConnectionMemory(1 << 30),
+                each -> {})
             .requestHandler(request -> request.response().end());
     int port = await(server.listen(0, "127.0.0.1")).actualPort();
     try (RawHttp served = new RawHttp(port)) {

@@ -45,7 +45,8 @@ class FlushTogetherTest {
   void answersOfOneTurnLeaveTogether() {
     HttpServer server =
         await(
-            ClientServer.create(vertx, null, REQUESTS, 60_000, this::connected)
+            ClientServer.create(
+                    vertx, null, REQUESTS, 60_000, new ConnectionMemory(1 << 30), this::connected)
                 .requestHandler(request -> take(vertx, request))
                 .listen(0, "127.0.0.1"));
     HttpClient client = held(vertx.createHttpClient(RawGrpc.h2c()));

@@ -12,6 +12,7 @@ import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import io.vertx.core.Vertx;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -109,6 +110,28 @@ class PeerSnapshotTest {
     assertThat(two.written(1)).isEqualTo(content);
     assertThat(two.offsetsWritten()).doesNotHaveDuplicates();
     until("installed", () -> two.received().equals(List.of(install)));
+    proxy.stop();
+  }
+
+  /** After a failure, the raft loop would offer a newer snapshot. */
+  @Test
+  void resumesALongTransferByItself() {
+    TestPeer one = TestPeer.start(vertx, 1);
+    TestPeer two = TestPeer.start(vertx, 2);
+    FaultyProxy proxy = FaultyProxy.start(vertx, two.port());
+    one.knows(Map.of(2L, List.of(proxy.url())));
+    byte[] content = content(560 * CHUNK);
+    two.holdWritesFrom(520L * CHUNK);
+    one.send(install(one, 100, content));
+    until("a late part waits", () -> two.writesHeld() == 1);
+
+    proxy.cut();
+    two.releaseWrites();
+
+    until("reported", () -> one.count(DELIVERED) == 1);
+    assertThat(one.count(FAILED)).isZero();
+    assertThat(Arrays.equals(two.written(1), content)).as("the same content").isTrue();
+    assertThat(two.offsetsWritten()).doesNotHaveDuplicates();
     proxy.stop();
   }
 

@@ -97,6 +97,7 @@ public final class ElectionService {
   }
 
   private static void leader(UnaryCall call, LeaderRequest request) {
+    call.holdCopies(LockWaiter.NAME_COPIES * request.getName().size());
     LockWaiter.ask(
         call,
         new Request.Read(LockWaiter.front(LockWaiter.prefix(bytes(request.getName()))), false),

@@ -28,6 +28,7 @@ public final class HealthWatch implements StreamMethod.Session {
   @Override
   public void take(byte[] message) throws InvalidProtocolBufferException {
     if (service == null) {
+      call.holdCopies(2L * message.length);
       service = HealthCheckRequest.parseFrom(message).getService();
       check();
       timer = call.loop().vertx().setPeriodic(CHECK_MILLIS, id -> call.run(this::check));

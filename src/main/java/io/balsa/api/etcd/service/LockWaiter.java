@@ -41,6 +41,9 @@ import java.util.function.LongConsumer;
  * </ul>
  */
 final class LockWaiter {
+  /** In the request, the prefix, the end of its range, the key and its copy in a result. */
+  static final long NAME_COPIES = 5;
+
   private static final long OWN_LEASE_SECONDS = 60;
   private static final long WAIT_MILLIS = 120_000; // Then it is asked again.
   private static final long NO_TIMER = -1;
@@ -71,6 +74,7 @@ final class LockWaiter {
    * @param lost the error if the key is deleted before it is in front
    */
   LockWaiter(UnaryCall call, Bytes name, Bytes value, long lease, StatusException lost) {
+    call.holdCopies(NAME_COPIES * name.length() + (value == null ? 0 : 2L * value.length()));
     this.call = call;
     this.prefix = prefix(name);
     this.key = prefix.append(Bytes.utf8(Long.toString(lease, 16)));

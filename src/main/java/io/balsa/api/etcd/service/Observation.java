@@ -44,6 +44,7 @@ public final class Observation implements StreamMethod.Session {
   public void take(byte[] message) throws InvalidProtocolBufferException {
     if (prefix == null) {
       Bytes name = Bytes.wrap(LeaderRequest.parseFrom(message).getName().toByteArray());
+      call.holdCopies(LockWaiter.NAME_COPIES * name.length());
       prefix = LockWaiter.prefix(name);
       look();
     }

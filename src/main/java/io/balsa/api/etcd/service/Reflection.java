@@ -15,8 +15,10 @@ import io.balsa.api.etcd.proto.reflection.ServerReflectionResponse;
 import io.balsa.api.etcd.proto.reflection.ServiceResponse;
 import io.balsa.api.etcd.proto.v3electionpb.V3Election;
 import io.balsa.api.etcd.proto.v3lockpb.V3Lock;
+import io.balsa.api.etcd.transport.Errors;
 import io.balsa.api.etcd.transport.StreamCall;
 import io.balsa.api.etcd.transport.StreamMethod;
+import io.balsa.client.lease.Session;
 import io.balsa.protocol.GrpcCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +29,8 @@ import java.util.TreeMap;
 /** The service {@code grpc.reflection}: describes all services for tools such as grpcurl. */
 public final class Reflection implements StreamMethod {
   public static final String PREFIX = "/grpc.reflection.";
+
+  private static final int REQUEST_BYTES_MAX = 1 << 10; // It names a file or a symbol.
 
   private final Map<String, FileDescriptor> files = new LinkedHashMap<>();
   private final Map<String, FileDescriptor> symbols = new TreeMap<>();
@@ -51,9 +55,31 @@ public final class Reflection implements StreamMethod {
   public Session open(StreamCall call) {
     served().forEach(this::describe);
     return new Session() {
+      private ServerReflectionRequest waiting; // Its answer has no room yet; null for none.
+
       @Override
       public void take(byte[] message) throws InvalidProtocolBufferException {
-        call.send(answer(ServerReflectionRequest.parseFrom(message)));
+        if (message.length > REQUEST_BYTES_MAX) {
+          throw Errors.error(
+              GrpcCode.INVALID_ARGUMENT,
+              "reflection request: " + message.length + " bytes, at most " + REQUEST_BYTES_MAX);
+        }
+        waiting = ServerReflectionRequest.parseFrom(message);
+        write();
+      }
+
+      @Override
+      public boolean isBusy() {
+        return waiting != null;
+      }
+
+      @Override
+      public void write() {
+        ServerReflectionResponse answer = waiting == null ? null : answer(waiting);
+        if (answer != null && call.hasRoomFor(answer.getSerializedSize())) {
+          waiting = null;
+          call.send(answer);
+        }
       }
 
       @Override

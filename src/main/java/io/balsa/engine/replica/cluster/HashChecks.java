@@ -1,13 +1,16 @@
 package io.balsa.engine.replica.cluster;
 
 import io.balsa.engine.Envelope;
+import io.balsa.engine.ValueInput;
+import io.balsa.engine.replica.state.HashRounds;
+import io.balsa.engine.replica.state.HashRounds.Round;
+import io.balsa.engine.replica.state.PastValue;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -20,100 +23,181 @@ import org.slf4j.LoggerFactory;
  * when it starts, or when its own state has changed and no check follows. Every member notes its
  * hash at that entry and reports it. A member whose hash differs from the one that a majority of
  * the voters reports has diverged. It serves no more, and says so in the log, so that all members
- * show it and it remembers it after a restart.
+ * show it and it remembers it after a restart. So has a member whose replay of the log gives
+ * another hash than it reported at the time; for that, a sole member makes checks too.
+ *
+ * <p>A state is <em>trusted</em> once a majority has confirmed it, or nobody has contradicted it
+ * for three seconds. Only then may it leave the member as a snapshot.
  */
 public final class HashChecks implements ReplicaPart {
   private static final Logger LOG = LoggerFactory.getLogger(HashChecks.class);
-  private static final int ROUNDS_MAX = 16;
-  private static final long UNCHECKED_NANOS_MAX = 5_000_000_000L;
 
-  /**
-   * One check.
-   *
-   * @param hashes by member, this one included
-   */
-  private record Round(long index, long ownHash, Map<Long, Long> hashes) {}
+  /** A verdict takes less, unless the majority is lost. */
+  public static final long VERDICT_NANOS_MAX = 3_000_000_000L;
+
+  private static final long UNCHECKED_NANOS_MAX = 5_000_000_000L;
 
   private final ReplicaState state;
   private final long self;
-  private final Deque<Round> rounds = new ArrayDeque<>();
   private final Resend check = new Resend();
   private final Resend verdict = new Resend();
-
+  private final PastValue uncontradicted = new PastValue(VERDICT_NANOS_MAX);
   private long checkedTerm; // Of the last check.
   private boolean hasAsked; // With the state that it started from, or has installed.
+  private boolean isUrged; // Somebody waits for a verdict.
   private boolean isReported = true; // The last round.
   private long checkedNanos; // When its state last was that of a check.
   private long agreedIndex;
   private long divergedIndex; // 0 unless this process has found it.
-  private boolean isUndecided;
+  private boolean isReplayWrong;
+  private Round disputed; // The last check without a majority; null after a later verdict.
+  private long trustedIndex;
+  private long trustedHash;
+  private long toldTrustedIndex = -1; // To the value keeper.
 
+  /** Judges the checks of the log that the start has replayed. */
   public HashChecks(ReplicaState state) {
     this.state = state;
     this.self = state.self();
+    this.checkedNanos = state.nowNanos();
+    this.trustedHash = state.machine().stateHash();
+    rounds().all().forEach(this::judge);
+    followTrust();
+  }
+
+  private HashRounds rounds() {
+    return state.machine().hashRounds();
   }
 
   @Override
   public void storeReplaced(Replacement why) {
     if (why == Replacement.SNAPSHOT) {
-      rounds.clear();
       hasAsked = false;
       isReported = true;
+      disputed = null;
     }
   }
 
   /** A notice was applied just now. */
   public void applied(long origin, Envelope.Notice notice) {
     if (notice instanceof Envelope.HashCheck) {
-      if (rounds.size() == ROUNDS_MAX) {
-        rounds.remove();
-      }
-      long hash = state.machine().stateHash();
-      rounds.add(new Round(state.applied().index(), hash, new TreeMap<>(Map.of(self, hash))));
       checkedTerm = state.applied().term();
       checkedNanos = state.nowNanos();
       hasAsked |= origin == self;
       isReported = false;
-      judge(rounds.getLast());
-    } else if (notice instanceof Envelope.HashReport report && origin != self) {
-      for (Round round : rounds) {
-        if (round.index() == report.index()) {
-          round.hashes().put(origin, report.hash());
-          judge(round);
-        }
-      }
+      judge(rounds().newest());
+    } else if (notice instanceof Envelope.HashReport report
+        && rounds().at(report.index()) != null) {
+      judge(rounds().at(report.index()));
     }
   }
 
   private void judge(Round round) {
-    List<Long> voters = state.membership().confState().voters();
-    Map<Long, Integer> votes = new TreeMap<>();
-    for (long voter : voters) {
-      Long hash = round.hashes().get(voter);
-      if (hash != null && votes.merge(hash, 1, Integer::sum) > voters.size() / 2) {
-        isUndecided = false;
-        decided(round, hash);
-        return;
-      }
+    HashVote vote = new HashVote(state, round);
+    OptionalLong winner = vote.winner();
+    long earlier = round.reports().getOrDefault(self, round.hash());
+    if (earlier != round.hash() && isConfirmed(earlier, round, winner)) {
+      replayDiffers(round, earlier);
+    } else if (winner.isPresent()) {
+      disputed = disputed != null && disputed.index() > round.index() ? disputed : null;
+      decided(round, winner.getAsLong());
+    } else if (vote.isSplit() && round.index() > agreedIndex) {
+      disputed = round;
     }
-    isUndecided |= votes.size() > 1;
+  }
+
+  /** The earlier process may have been the wrong one, but only another member can show that. */
+  private boolean isConfirmed(long earlier, Round round, OptionalLong winner) {
+    if (isAlone()) {
+      return !hasWitness(round, round.hash());
+    }
+    return winner.isPresent() ? winner.getAsLong() == earlier : hasWitness(round, earlier);
+  }
+
+  private boolean hasWitness(Round round, long hash) {
+    return round.reports().entrySet().stream()
+        .anyMatch(report -> report.getKey() != self && report.getValue() == hash);
+  }
+
+  private boolean isAlone() {
+    return state.membership().confState().voters().equals(List.of(self));
+  }
+
+  private void replayDiffers(Round round, long earlier) {
+    if (!isReplayWrong) {
+      isReplayWrong = true;
+      divergedIndex = divergedIndex == 0 ? round.index() : divergedIndex;
+      LOG.error(
+          "replaying the log gives another state than before, not serving member={} index={} hash={}"
+              + " before={} cure=start the previous release and code, or run balsa doctor",
+          Long.toHexString(self),
+          round.index(),
+          Long.toHexString(round.hash()),
+          Long.toHexString(earlier));
+    }
   }
 
   private void decided(Round round, long majorityHash) {
-    if (majorityHash == round.ownHash()) {
+    if (majorityHash == round.hash()) {
+      trustedHash = round.index() > agreedIndex ? round.hash() : trustedHash;
       agreedIndex = Math.max(agreedIndex, round.index());
     } else if (divergedIndex == 0) {
       divergedIndex = round.index();
       LOG.error(
           "state differs from the majority's, no longer serving member={} index={} agreedIndex={}"
-              + " hash={} majority={} cure=remove the member, move its directory aside and let it"
-              + " rejoin",
+              + " hash={} majority={} cure=run balsa doctor",
           Long.toHexString(self),
           divergedIndex,
           agreedIndex,
-          Long.toHexString(round.ownHash()),
+          Long.toHexString(round.hash()),
           Long.toHexString(majorityHash));
     }
+  }
+
+  /** The removal of a member may have ended the dispute. */
+  private boolean isUndecided() {
+    return disputed != null && new HashVote(state, disputed).isSplit();
+  }
+
+  @Override
+  public void tick() {
+    uncontradicted.sample(state.applied().index(), state.nowNanos());
+    followTrust();
+    if (state.cluster().isVersioned() && trustedIndex != toldTrustedIndex) {
+      toldTrustedIndex = trustedIndex;
+      state.out().toValues(new ValueInput.Trusted(trustedIndex));
+    }
+  }
+
+  private void followTrust() {
+    long hash = state.machine().stateHash();
+    if (divergedSince() != 0 || isUndecided()) {
+      trustedIndex = Math.min(trustedIndex, agreedIndex);
+    } else if (!state.cluster().isVersioned() || isAlone() || hash == trustedHash) {
+      trustedIndex = state.applied().index();
+      trustedHash = hash;
+    } else {
+      trustedIndex = Math.max(trustedIndex, Math.max(agreedIndex, uncontradicted.get()));
+    }
+  }
+
+  /** Whether the state at this index is trusted. */
+  public boolean isTrusted(long index) {
+    followTrust();
+    return index <= trustedIndex;
+  }
+
+  /** Has the present state checked without the usual pause. */
+  public void urge() {
+    isUrged = true;
+  }
+
+  /**
+   * Whether the log gives another state than it did. A snapshot would then replace the only record
+   * of the right one.
+   */
+  public boolean isReplayWrong() {
+    return isReplayWrong;
   }
 
   /** Proposes what is due. A leader must be known. */
@@ -121,12 +205,13 @@ public final class HashChecks implements ReplicaPart {
     if (!state.cluster().isVersioned()) {
       return;
     }
-    if (!isReported) {
+    if (!isReported && !isReplayWrong) { // The right code would find its report wrong in turn.
       isReported = true;
       proposals.accept(
-          new Envelope.HashReport(rounds.getLast().index(), rounds.getLast().ownHash()));
+          new Envelope.HashReport(rounds().newest().index(), rounds().newest().hash()));
     }
-    if (wantsCheck() && check.isDue(state)) {
+    if (isUrged || (wantsCheck() && check.isDue(state))) {
+      isUrged = false;
       proposals.accept(new Envelope.HashCheck());
     }
     long told = toldIndex();
@@ -137,24 +222,27 @@ public final class HashChecks implements ReplicaPart {
   }
 
   private boolean wantsCheck() {
+    if (isReplayWrong) {
+      return false; // New checks would displace the evidence.
+    }
     if (toldIndex() != 0 && divergedIndex == 0) {
       return true; // An earlier process had diverged: this one serves only after a verdict.
     }
-    if (state.membership().members().size() < 2) {
-      return false;
-    }
-    boolean isUnchanged =
-        !rounds.isEmpty() && rounds.getLast().ownHash() == state.machine().stateHash();
+    Round last = rounds().newest();
+    boolean isUnchanged = last != null && last.hash() == state.machine().stateHash();
     if (isUnchanged) {
       checkedNanos = state.nowNanos();
     }
     // The leader sees no change where an entry had an effect on this member alone.
     boolean isOverdue = state.nowNanos() - checkedNanos > UNCHECKED_NANOS_MAX;
+    if (state.membership().members().size() < 2) {
+      return isOverdue && !hasDiverged();
+    }
     // Reports may be lost: a check counts once it has a verdict.
     boolean isChecked =
         isUnchanged
             && checkedTerm == state.view().term()
-            && (agreedIndex == rounds.getLast().index() || hasDiverged() || isUndecided);
+            && (agreedIndex == last.index() || hasDiverged() || isUndecided());
     return !hasAsked || isOverdue || (state.view().isLeader() && !isChecked);
   }
 
@@ -184,6 +272,6 @@ public final class HashChecks implements ReplicaPart {
         diverged.entrySet().stream()
             .map(each -> new Reply.Diverged(each.getKey(), each.getValue()))
             .toList(),
-        isUndecided);
+        isUndecided());
   }
 }

@@ -71,6 +71,11 @@ public final class LockWaits implements ReplicaPart {
     return waits.size();
   }
 
+  /** The memory of the waits and their queues. */
+  public long usedBytes() {
+    return bytes;
+  }
+
   /** Takes a wait that its caller is permitted. */
   public void add(ClientRequest asked, Request.LockWait request) {
     Wait wait = new Wait(asked, request);

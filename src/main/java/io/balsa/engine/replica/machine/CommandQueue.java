@@ -65,6 +65,10 @@ final class CommandQueue {
     }
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   /** The next that somebody waits for; null for none. */
   Job poll() {
     for (Job job = waiting.poll(); job != null; job = waiting.poll()) {

@@ -371,6 +371,11 @@ public final class MachineDesk implements ReplicaPart {
     return served.values().stream().mapToInt(each -> each.submissions().proposals().size()).sum();
   }
 
+  /** The memory of those requests, and at the leader of all members' that wait for their run. */
+  public long pendingBytes() {
+    return served.values().stream().mapToLong(ServedMachine::pendingBytes).sum();
+  }
+
   public List<Reply.Warning> warnings() {
     return Stream.of(
             state

@@ -84,6 +84,11 @@ final class ServedMachine implements ReplicaPart {
     return state.options().machines.names().contains(name) && !commandLane.isExhausted();
   }
 
+  /** Of the requests of this member's clients, and of those in the leader's queue. */
+  long pendingBytes() {
+    return submissions.proposals().bytes() + (pipeline == null ? 0 : pipeline.queue().bytes());
+  }
+
   int stuckThreads() {
     return commandLane.abandoned() + queryLane.abandoned();
   }

@@ -41,13 +41,13 @@ public final class Proposals {
   /** A proposal and its caller. */
   public static final class Pending {
     private final Caller caller;
-    private final Bytes payload;
     private final Cost cost;
     private final ConfChange change;
     private final WriteKind kind;
     private final Trace trace;
     private final long sinceNanos;
     private final long deadlineNanos;
+    private Bytes payload;
     private long number; // 0 while it waits.
     private long term; // Of the leader it was sent to.
     private long sentNanos;
@@ -126,6 +126,9 @@ public final class Proposals {
       sentNanos = nowNanos;
       Entry entry = entry(Envelope.seal(self, number, payload), change);
       sealed = entry.data();
+      if (change == null) { // The end of the envelope, so that the heap holds one copy.
+        payload = sealed.slice(sealed.length() - payload.length(), payload.length());
+      }
       return entry;
     }
 

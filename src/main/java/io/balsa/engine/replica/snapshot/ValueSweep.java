@@ -48,9 +48,9 @@ final class ValueSweep {
   // Neither walking nor moving must be felt. A walk takes less than a tenth of the thread's time.
   // Moving may write as much as clients do, and this much more at each tick.
   private static final int TICK_VERSIONS = 20_000;
-  private static final long TICK_BYTES = 1 << 20;
+  private static final long TICK_BYTES = 4 << 20;
   private static final long STEP_BYTES = 256 << 10;
-  private static final long ALLOWED_BYTES_MAX = 4 << 20;
+  private static final long ALLOWED_BYTES_MAX = 8 << 20;
   // Where clients overwrite much, the next compaction leaves little of what would be moved now.
   private static final int PATIENCE_TICKS = 100;
   private static final int IDLE_TICKS = 100;

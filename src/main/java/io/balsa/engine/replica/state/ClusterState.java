@@ -26,6 +26,7 @@ public final class ClusterState {
    */
   public static final long REVISIONS_LEFT_OUT = 1_000_000_000;
 
+  private static final long UNKNOWN_SHARE_BYTES = 32 << 20; // Until a member has told its own.
   private static final long EPOCH_MILLIS = 1_735_689_600_000L;
   private static final long REVISIONS_PER_MILLI = 1_000;
 
@@ -65,6 +66,12 @@ public final class ClusterState {
   /** Whether only the leader runs the application's code. */
   public boolean hasOutcomes() {
     return version >= ClusterVersion.OUTCOMES;
+  }
+
+  /** For the long answers of all sessions: a quarter of the smallest index share. */
+  long longAnswerBytesMax() {
+    long share = indexBytesMax.values().stream().min(Long::compare).orElse(UNKNOWN_SHARE_BYTES);
+    return hasOutcomes() ? share / 4 : Long.MAX_VALUE;
   }
 
   WorkLimits workLimits() {

@@ -141,7 +141,9 @@ public final class Machines {
 
   /** The answer to a command that must not run: its user is denied, or its session has one. */
   public Result known(String machine, Once once, Credentials by, Store store) {
-    Refusal denied = auth.isEnabled() ? new Access(auth, store).checkCommand(by, machine) : null;
+    Access access = new Access(auth, store);
+    Refusal denied = auth.isEnabled() ? access.checkCommand(by, machine) : null;
+    denied = denied != null ? denied : access.checkSession(by, once);
     if (denied != null) {
       return new Result.Refused(denied, denied.etcdText());
     }
@@ -189,9 +191,13 @@ public final class Machines {
       return null; // The user or the session has changed since the leader looked.
     }
     cluster.setLastOutcome(machine, outcome.id());
-    return known != null
-        ? known
-        : outcome.writes().commit(store, outcome.answer(), outcome.once(), effort);
+    if (known != null) {
+      return known;
+    }
+    if (outcome.once() != null) {
+      new Access(auth, store).claim(outcome.by(), outcome.once().session());
+    }
+    return outcome.writes().commit(store, outcome.answer(), outcome.once(), effort);
   }
 
   private Applied applyLegacy(MachineEntry.Work work, Store store, Effort effort) {

@@ -50,6 +50,7 @@ public final class StateMachine {
   private final Membership membership;
   private final ProposalNumbers numbers;
   private final Machines machines;
+  private final HashRounds rounds = new HashRounds();
   private long machinesChangedIndex; // 0 unless this process has applied such an entry.
   private Store store; // Replaced when the history of a restored cluster begins.
   private EntryId applied;
@@ -70,6 +71,7 @@ public final class StateMachine {
     this.applied = applied;
     this.machines = new Machines(cluster, auth);
     machines.readActive(store);
+    followCluster();
   }
 
   /** The state before any command, for a cluster of these founders. */
@@ -170,6 +172,11 @@ public final class StateMachine {
     return store.stateHash() ^ auth.stateHash();
   }
 
+  /** The newest comparisons of that hash among the entries that this process has applied. */
+  public HashRounds hashRounds() {
+    return rounds;
+  }
+
   public Membership membership() {
     return membership;
   }
@@ -227,6 +234,7 @@ public final class StateMachine {
           refused == null ? store.apply(kv.command(), cluster.workLimits(), effort) : refused;
       underWay = result == null ? envelope : null;
       if (result != null) {
+        claim(kv, result);
         took(entry, envelope);
         listener.commandApplied(envelope, kv.command(), result);
       }
@@ -257,6 +265,17 @@ public final class StateMachine {
       return new Result.Refused(denied, denied.etcdText());
     }
     return cluster.isVersioned() ? machines.check(kv.command()) : null;
+  }
+
+  private void claim(Envelope.KeyValueCommand kv, Result result) {
+    if (!auth.isEnabled() || !cluster.hasOutcomes() || result instanceof Result.Refused) {
+      return;
+    }
+    if (kv.command() instanceof Command.LeaseGrant grant) {
+      access().claim(kv.by(), grant.id());
+    } else if (kv.command() instanceof Command.WriteOnce write) {
+      access().claim(kv.by(), write.once().session());
+    }
   }
 
   private void applyMachine(
@@ -292,8 +311,17 @@ public final class StateMachine {
           .divergedSince()
           .compute(
               origin, (member, since) -> diverged.sinceIndex() == 0 ? null : diverged.sinceIndex());
+    } else if (notice instanceof Envelope.HashCheck) {
+      rounds.begin(applied.index(), stateHash());
+    } else if (notice instanceof Envelope.HashReport report) {
+      rounds.report(report.index(), origin, report.hash());
     }
     cluster.keep(membership.members().keySet());
+    followCluster();
+  }
+
+  private void followCluster() {
+    store.limitLongAnswers(cluster.longAnswerBytesMax());
   }
 
   private void applyChange(Entry entry, Listener listener) throws MalformedException {
@@ -324,6 +352,7 @@ public final class StateMachine {
     }
     membership.take(change, about);
     cluster.keep(membership.members().keySet());
+    followCluster();
     listener.reconfigured(envelope, change, about == null ? 0 : about.id());
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.engine.replica.status;
 
+import io.balsa.data.Bookings;
 import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.MemoryBudget;
@@ -13,6 +14,7 @@ import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.AnswerMemory;
+import io.balsa.engine.replica.store.Backups;
 import io.balsa.engine.replica.store.IndexQuota;
 import io.balsa.engine.replica.store.Quota;
 import io.balsa.engine.replica.watch.WatchDesk;
@@ -31,6 +33,7 @@ public final class StatusReport {
   private final Proposals proposals;
   private final AnswerBatches answers;
   private final AnswerMemory answerMemory;
+  private final Backups backups;
   private final WatchDesk watches;
   private final LockWaits lockWaits;
   private final MachineDesk machines;
@@ -46,6 +49,7 @@ public final class StatusReport {
       Proposals proposals,
       AnswerBatches answers,
       AnswerMemory answerMemory,
+      Backups backups,
       WatchDesk watches,
       LockWaits lockWaits,
       MachineDesk machines,
@@ -58,6 +62,7 @@ public final class StatusReport {
     this.proposals = proposals;
     this.answers = answers;
     this.answerMemory = answerMemory;
+    this.backups = backups;
     this.watches = watches;
     this.lockWaits = lockWaits;
     this.machines = machines;
@@ -148,6 +153,10 @@ public final class StatusReport {
 
   private Reply.Memory memory(Store store) {
     MemoryBudget budget = state.options().budget;
+    Bookings.Use apis = state.options().bookings.total();
+    long requestBytes = apis.requests() + proposals.bytes() + machines.pendingBytes();
+    long answerBytes = apis.answers() + answerMemory.usedBytes() + backups.usedBytes();
+    long watchBytes = apis.watches() + watches.usedBytes() + lockWaits.usedBytes();
     return new Reply.Memory(
         store.indexBytes(),
         values.memoryBytes(),
@@ -157,9 +166,10 @@ public final class StatusReport {
             new Reply.Share(
                 "values", budget.cacheBytes() + budget.transitBytes(), values.memoryBytes()),
             new Reply.Share("log", budget.logBytes(), state.view().logMemoryBytes()),
-            new Reply.Share("requests", budget.requestBytes(), proposals.bytes()),
-            new Reply.Share("answers", budget.answerBytes(), answerMemory.usedBytes()),
-            new Reply.Share("watches", budget.watchBytes(), watches.usedBytes())),
+            new Reply.Share("requests", budget.requestBytes(), requestBytes),
+            new Reply.Share("answers", budget.answerBytes(), answerBytes),
+            new Reply.Share("watches", budget.watchBytes(), watchBytes),
+            new Reply.Share("connections", budget.connectionBytes(), apis.connections())),
         index.keyBytes(),
         index.shareBytes(),
         index.isFull());

@@ -16,6 +16,7 @@ import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WriteKind;
 import io.balsa.mvcc.Footprint;
 import io.balsa.mvcc.Growth;
+import io.balsa.mvcc.auth.Auth;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Once;
@@ -76,7 +77,14 @@ public final class Admission {
   }
 
   public Reply auth(ClientRequest asked, Request.Auth auth) {
-    return add(asked, Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by())), null);
+    long growth = Auth.growth(auth.command());
+    Reply refusal = growth == 0 ? null : index.checkAuth(growth, proposals.indexBytes());
+    refusal = refusal != null ? refusal : overload(asked.caller().client());
+    if (refusal == null) {
+      Bytes payload = Envelope.encode(new Envelope.AuthChange(auth.command(), asked.by()));
+      proposals.add(pending(asked, payload, new Cost(growth, 0), null, null));
+    }
+    return refusal;
   }
 
   public Reply write(ClientRequest asked, Request.Write write) {
@@ -106,6 +114,10 @@ public final class Admission {
         state.cluster().isVersioned() ? null : state.machines().check(command);
     if (reserved != null) {
       return new Reply.Refused(reserved);
+    }
+    Reply forSession = checkSession(once, proposals);
+    if (forSession != null) {
+      return forSession;
     }
     long growth = Growth.of(op);
     if (growth > 0 && !quota.hasRoom(growth, proposals.bytes()) && !isRepeated(once)) {
@@ -149,6 +161,12 @@ public final class Admission {
             bytes, freeBytes));
   }
 
+  /** Why the index has no room for a write's answer; null also if it has no session. */
+  private Reply checkSession(Once once, Proposals among) {
+    Reply refusal = once == null ? null : index.checkSession(among.size());
+    return refusal == null || isRepeated(once) ? null : refusal;
+  }
+
   private static String fault(Once once) {
     if (once.session() == 0) {
       return "session must be the id of a lease: 0";
@@ -171,7 +189,8 @@ public final class Admission {
     if (fault != null) {
       return new Reply.Refused(Refusal.INVALID, fault);
     }
-    Reply refusal = overload(asked.caller().client(), into, bytesMax);
+    Reply refusal = checkSession(kind.once(), into);
+    refusal = refusal != null ? refusal : overload(asked.caller().client(), into, bytesMax);
     if (refusal == null) {
       into.add(pending(asked, Envelope.encode(entry), Cost.NONE, null, kind));
     }

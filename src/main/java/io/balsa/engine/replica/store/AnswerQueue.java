@@ -148,7 +148,10 @@ public final class AnswerQueue implements ReplicaPart {
 
   private void finish(Job job, Reply reply) {
     if (reply instanceof Reply.AnswerOpened opened) {
-      open.add(job.asked.caller().address(), opened.answer(), (KeyAnswer) job.work);
+      open.add(job.asked.caller().address(), opened.answer(), job.work);
+    } else if (reply instanceof Reply.Held held) {
+      turnBytes += job.work.heapBytes();
+      open.add(job.asked.caller().address(), held.answer(), job.work);
     } else {
       turnBytes += job.work.heapBytes();
       memory.release(job.work);

@@ -4,7 +4,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Effort;
 
 /** The work for one reply that may take several steps, or wait for values. */
-interface AnswerWork {
+public interface AnswerWork {
   /** Goes on; the reply, or null if there is more to do. */
   Reply step(Effort effort);
 

@@ -23,6 +23,7 @@ import java.util.function.Predicate;
  */
 public final class Backups implements ReplicaPart {
   private static final int OPEN_MAX = 4;
+  private static final long WRITER_BYTES = 2 << 20; // Its buffers, and the encoding of a part.
   private static final long IDLE_NANOS_MAX = 60_000_000_000L;
 
   private static final class Open {
@@ -63,6 +64,11 @@ public final class Backups implements ReplicaPart {
     opened.usedNanos = nowNanos;
     open.put(++last, opened);
     return null;
+  }
+
+  /** The heap of the open backups, without the keys that they keep in the index. */
+  public long usedBytes() {
+    return open.size() * WRITER_BYTES;
   }
 
   public long newest() {

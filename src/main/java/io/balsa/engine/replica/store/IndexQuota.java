@@ -5,6 +5,7 @@ import io.balsa.data.Text;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
+import io.balsa.mvcc.command.Once;
 import java.util.Map;
 
 /**
@@ -16,6 +17,8 @@ import java.util.Map;
  */
 public final class IndexQuota {
   private static final long NEARLY_FULL_BYTES_MAX = 8 << 20;
+  private static final long ANSWER_BYTES = 96 + Once.SHORT_ANSWER_BYTES_MAX; // In its session.
+  private static final int AUTH_SHARE = 16; // Each snapshot and backup copies users and roles.
 
   private final ReplicaState state;
   private long refusedBytes; // Of the last write that this member refused.
@@ -37,9 +40,12 @@ public final class IndexQuota {
     return least;
   }
 
-  /** What keys and leases take, with the room to delete every key. */
+  /** What keys, leases, sessions and users take, with the room to delete every key. */
   public long keyBytes() {
-    return store().indexBytes() - store().historyIndexBytes() + store().deletionBytes();
+    return store().indexBytes()
+        - store().historyIndexBytes()
+        + store().deletionBytes()
+        + state.auth().heapBytes();
   }
 
   /** Writes are refused that would make {@link #keyBytes} more. */
@@ -108,20 +114,82 @@ public final class IndexQuota {
     if (free > 0 && (pendingBytes == 0 || isOverwrite)) {
       return null;
     }
+    return nearlyFull();
+  }
+
+  /**
+   * Judges a write for what its session will remember. Sessions may grow into half of the last
+   * eighth, and have some room however full the index is: deletions use them too.
+   *
+   * @param pending the number of this member's pending writes
+   * @return null if there is room
+   */
+  Reply.Refused checkSession(int pending) {
+    long share = shareBytes();
+    long free = Math.max(share / 16 * 15 - keyBytes(), share / 32 - store().sessionBytes());
+    if (free <= 0) {
+      return new Reply.Refused(
+          Refusal.SPACE_EXCEEDED,
+          Text.format(
+              "the index is full, and sessions take %d bytes of its %d: end sessions, delete keys"
+                  + " without one, or raise the heap or --memory-budget-bytes of every member",
+              store().sessionBytes(), share));
+    }
+    return pending * ANSWER_BYTES * state.membership().members().size() <= free
+        ? null
+        : nearlyFull();
+  }
+
+  /**
+   * Judges a change that adds to users or roles.
+   *
+   * @param bytes that it adds
+   * @param pendingBytes by which this member's pending writes can enlarge the index
+   * @return null if there is room
+   */
+  Reply.Refused checkAuth(long bytes, long pendingBytes) {
+    long max = shareBytes() / AUTH_SHARE;
+    long used = state.auth().heapBytes();
+    if (used + bytes > max) {
+      return new Reply.Refused(
+          Refusal.SPACE_EXCEEDED,
+          Text.format(
+              "users and roles take %d bytes of memory, %d more would exceed their %d: delete"
+                  + " some, or raise the heap or --memory-budget-bytes of every member",
+              used, bytes, max));
+    }
+    return used + bytes + pendingBytes <= 2 * max ? null : nearlyFull();
+  }
+
+  private static Reply.Refused nearlyFull() {
     return new Reply.Refused(
         Refusal.TOO_MANY_REQUESTS,
         "the index is nearly full: waiting for earlier writes and for a compaction");
   }
 
-  /** The revision to which the history must be compacted for its memory; 0 for none. */
-  public long compactTo() {
-    long nearlyFull = keyBytesMax() - Math.min(keyBytesMax() / 4, NEARLY_FULL_BYTES_MAX);
-    boolean hasDeleted = store().hasDeletionsToCompact() || store().lastDeletionsBytes() > 0;
-    if (hasDeleted && keyBytes() > nearlyFull) {
-      return store().revision(); // Deleted keys stay in the index until then.
-    }
+  /**
+   * The revision to which the history must be compacted for its memory; 0 for none.
+   *
+   * @param recentRevision later ones are kept unless writes depend on their memory
+   */
+  public long compactTo(long recentRevision) {
     long max = historyBytesMax();
-    return store().historyIndexBytes() > max / 4 * 3 ? store().revisionKeeping(max / 2) : 0;
+    long forHistory =
+        store().historyIndexBytes() > max / 4 * 3 ? store().revisionKeeping(max / 2) : 0;
+    return Math.max(forHistory, compactDeletionsTo(recentRevision));
+  }
+
+  /** Deleted keys stay in the index until they are compacted. */
+  private long compactDeletionsTo(long recentRevision) {
+    long deleted = store().deletedKeyBytes();
+    long free = freeKeyBytes();
+    if (deleted == 0 || free > Math.min(keyBytesMax() / 4, NEARLY_FULL_BYTES_MAX)) {
+      return 0;
+    }
+    if (deleted >= Math.max(free, keyBytesMax() / 200)) {
+      return store().revision();
+    }
+    return deleted >= free / 4 ? recentRevision : 0;
   }
 
   /** Whether readers must give up the compacted history that they keep. */

@@ -1,17 +1,14 @@
 package io.balsa.engine.replica.store;
 
 import io.balsa.engine.RaftView;
-import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.replica.state.PastValue;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.lease.Lease;
 import io.balsa.mvcc.lease.LeaseClock;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -28,14 +25,14 @@ public final class LeaderDuties implements ReplicaPart {
   private static final long REVISION_MODE_NANOS = 10_000 * NANOS_PER_MILLI;
   // How much of the allowed history one compaction gives back.
   private static final int HISTORY_SHARE = 4;
-  private static final int SAMPLES_PER_RETENTION = 10;
-
-  private record Sample(long nanos, long revision) {}
+  // So long a paged read or a resumed watch can rely on the history of a nearly full index.
+  private static final long RECENT_NANOS = 10_000 * NANOS_PER_MILLI;
 
   private final ReplicaState state;
   private final IndexQuota index;
   private final LeaseNote note;
-  private final Deque<Sample> samples = new ArrayDeque<>();
+  private PastValue recent;
+  private PastValue retained; // By periodic compaction.
   private LeaseClock leases;
   private long leadingTerm; // 0 while this member does not lead.
   private long compactAskedNanos;
@@ -69,7 +66,8 @@ public final class LeaderDuties implements ReplicaPart {
                     * 1_000
                     * NANOS_PER_MILLI));
     state.store().leases().forEach(lease -> renewed(lease, state.nowNanos()));
-    samples.clear();
+    recent = new PastValue(RECENT_NANOS);
+    retained = new PastValue(state.options().autoCompaction.retention() * NANOS_PER_MILLI);
   }
 
   /** A lease was granted or renewed, now or before this member came to know of it. */
@@ -98,7 +96,8 @@ public final class LeaderDuties implements ReplicaPart {
   /** What the leader should propose now; nothing on other members. */
   public List<Command> due(Store store, long nowNanos) {
     note.tick(state.applied(), nowNanos, state.out());
-    sample(store, nowNanos);
+    recent.sample(store.revision(), nowNanos);
+    retained.sample(store.revision(), nowNanos);
     if (leadingTerm == 0) {
       return List.of();
     }
@@ -125,46 +124,18 @@ public final class LeaderDuties implements ReplicaPart {
     return commands;
   }
 
-  private void sample(Store store, long nowNanos) {
-    if (state.options().autoCompaction.mode() != ReplicaOptions.AutoCompaction.Mode.PERIODIC) {
-      return;
-    }
-    long retention = state.options().autoCompaction.retention() * NANOS_PER_MILLI;
-    if (samples.isEmpty()
-        || nowNanos - samples.getLast().nanos() >= retention / SAMPLES_PER_RETENTION) {
-      samples.add(new Sample(nowNanos, store.revision()));
-    }
-    // The first is the newest of those that are old enough, if there is one.
-    while (samples.size() > 1 && nowNanos - secondSample().nanos() >= retention) {
-      samples.remove();
-    }
-  }
-
-  private Sample secondSample() {
-    Iterator<Sample> all = samples.iterator();
-    all.next();
-    return all.next();
-  }
-
   private long compactTo(Store store, long nowNanos) {
     long to = 0;
     if (store.historyBytes() > state.options().historyBytes) {
       long surplus = store.historyBytes() - state.options().historyBytes;
       to = store.revisionFreeing(surplus + state.options().historyBytes / HISTORY_SHARE);
     }
-    to = Math.max(to, index.compactTo());
+    to = Math.max(to, index.compactTo(recent.get()));
     return switch (state.options().autoCompaction.mode()) {
       case NONE -> to;
-      case PERIODIC -> Math.max(to, periodic(nowNanos));
+      case PERIODIC -> Math.max(to, retained.get());
       case REVISION -> Math.max(to, byRevision(store, nowNanos));
     };
-  }
-
-  /** The revision that was the newest one retention ago. */
-  private long periodic(long nowNanos) {
-    long retention = state.options().autoCompaction.retention() * NANOS_PER_MILLI;
-    Sample oldest = samples.peek();
-    return oldest != null && nowNanos - oldest.nanos() >= retention ? oldest.revision() : 0;
   }
 
   private long byRevision(Store store, long nowNanos) {

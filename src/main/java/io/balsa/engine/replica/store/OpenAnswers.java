@@ -13,14 +13,14 @@ import java.util.function.Predicate;
 
 /**
  * The long answers that clients read in parts, each at its own pace. A part is read from the store
- * when its client asks for it.
+ * when its client asks for it. Also the long lists that their clients have yet to take.
  */
 final class OpenAnswers {
   static final Reply.Refused COMPACTED =
       new Reply.Refused(
           Refusal.COMPACTED, "the revision was compacted before the response was read");
 
-  private record Open(String address, KeyAnswer work) {}
+  private record Open(String address, AnswerWork work) {}
 
   private final AnswerMemory memory;
   private final Map<Long, Open> open = new LinkedHashMap<>();
@@ -29,7 +29,7 @@ final class OpenAnswers {
     this.memory = memory;
   }
 
-  void add(String address, long number, KeyAnswer work) {
+  void add(String address, long number, AnswerWork work) {
     if (work.heapBytes() == 0) {
       memory.release(work); // It may have had the room for a large answer to decide its path.
     }
@@ -48,7 +48,7 @@ final class OpenAnswers {
         if (found == null || !found.address().equals(address)) {
           return COMPACTED;
         }
-        answer = found.work().answer();
+        answer = ((KeyAnswer) found.work()).answer();
         List<KeyValue> items = answer.nextPart(effort, request.bytesMax());
         if (answer.isAtEnd()) {
           close(address, request.answer());
@@ -86,7 +86,9 @@ final class OpenAnswers {
   }
 
   private void close(Open each) {
-    each.work().answer().close();
+    if (each.work() instanceof KeyAnswer ofKeys) {
+      ofKeys.answer().close();
+    }
     memory.release(each.work());
   }
 

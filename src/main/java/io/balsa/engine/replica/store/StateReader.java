@@ -2,6 +2,7 @@ package io.balsa.engine.replica.store;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
+import io.balsa.data.Text;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -16,15 +17,14 @@ import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Result;
 import io.balsa.mvcc.lease.Lease;
 import io.balsa.mvcc.lease.LeaseClock;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Answers clients from the present state, once {@link #check} has allowed their read. */
 public final class StateReader {
-  private static final int KEY_BYTES = 64; // In an answer, beside its own.
-
   private final ReplicaState state;
   private final AnswerMemory memory;
   private final Supplier<LeaseClock> leases;
@@ -51,6 +51,19 @@ public final class StateReader {
     return new KeyAnswer(new Answer(store(), written, limits(kind.inParts())), kind, ++lastAnswer);
   }
 
+  /** Begins a list. Its caller is checked when it is made. */
+  public AnswerWork beginList(ClientRequest asked, LongSupplier heapBytes, Supplier<Reply> list) {
+    Supplier<Reply> checked =
+        () -> {
+          if (asked.request() instanceof Request.LeaseGet && store().isChanging()) {
+            return null;
+          }
+          Refusal denied = check(asked.request(), asked.by());
+          return denied == null ? list.get() : new Reply.Refused(denied);
+        };
+    return new ListAnswer(heapBytes, checked, ++lastAnswer);
+  }
+
   private Answer.Limits limits(Request.InParts inParts) {
     long max = memory.largeBytesMax();
     return inParts == null
@@ -67,18 +80,16 @@ public final class StateReader {
     if (lease == null) {
       return new Reply.Refused(Refusal.LEASE_NOT_FOUND, "no lease " + Long.toHexString(get.id()));
     }
-    List<Bytes> keys = get.keys() ? store().leaseKeys(get.id()) : List.of();
-    long bytes = keys.stream().mapToLong(key -> KEY_BYTES + key.length()).sum();
     long max = memory.largeBytesMax();
-    return bytes <= max
-        ? new Reply.Lease(leaseState(lease), keys, state.clusterId())
-        : new Reply.Refused(
-            Refusal.ANSWER_TOO_LARGE,
-            "the "
-                + keys.size()
-                + " keys of the lease would take more than "
-                + max
-                + " bytes of memory: omit the keys, or read them as a range");
+    if (get.keys() && store().leaseKeyBytes(get.id()) > max) {
+      return new Reply.Refused(
+          Refusal.ANSWER_TOO_LARGE,
+          Text.format(
+              "the keys of the lease would take more than %d bytes of memory: omit the keys, or read them as a range",
+              max));
+    }
+    List<Bytes> keys = get.keys() ? store().leaseKeys(get.id()) : List.of();
+    return new Reply.Lease(leaseState(lease), keys, state.clusterId());
   }
 
   public Reply identity(Credentials by) {
@@ -93,14 +104,19 @@ public final class StateReader {
   }
 
   public Reply leases(boolean byEnd) {
-    List<Lease> all = new ArrayList<>(store().leaseCount());
-    store().leases().forEach(all::add);
-    if (byEnd) {
-      all.sort(
-          Comparator.comparingLong(
-              lease -> leases.get().remainingNanos(lease.id(), state.nowNanos())));
+    record Left(Reply.LeaseState lease, long nanos) {}
+    Stream<Lease> all = store().leases().stream();
+    if (!byEnd) {
+      return new Reply.Leases(all.map(this::leaseState).toList());
     }
-    return new Reply.Leases(all.stream().map(this::leaseState).toList());
+    LeaseClock clock = leases.get();
+    return new Reply.Leases(
+        all.map(
+                each ->
+                    new Left(leaseState(each), clock.remainingNanos(each.id(), state.nowNanos())))
+            .sorted(Comparator.comparingLong(Left::nanos))
+            .map(Left::lease)
+            .toList());
   }
 
   /** Why the caller may not read this, or null. */

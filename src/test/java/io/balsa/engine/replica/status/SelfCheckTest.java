@@ -74,7 +74,7 @@ class SelfCheckTest {
         .containsExactly(
             new Warning(
                 "diverged",
-                "the state of n2 differs from the majority's since index 412: remove it from the cluster, move its data directory aside and add it as a new member"));
+                "the state of n2 differs from the majority's since index 412: run balsa doctor before you remove or empty any member"));
     assertThat(warnings(new Reply.Agreement(3, 9, List.of(), true), MEMORY))
         .extracting(Warning::name)
         .containsExactly("diverged");

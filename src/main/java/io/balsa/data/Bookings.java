@@ -1,0 +1,34 @@
+package io.balsa.data;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
+/**
+ * What a member's APIs have booked of its memory budget. Each keeps its own limits; the replica
+ * only adds the figures to its status. Any thread.
+ */
+public final class Bookings {
+  /** Bytes of the shares of the same names. */
+  public record Use(long connections, long requests, long answers, long watches) {
+    private Use plus(Use other) {
+      return new Use(
+          connections + other.connections,
+          requests + other.requests,
+          answers + other.answers,
+          watches + other.watches);
+    }
+  }
+
+  private final List<Supplier<Use>> accounts = new CopyOnWriteArrayList<>();
+
+  /** Adds an account, which may be asked on any thread. */
+  public void add(Supplier<Use> account) {
+    accounts.add(account);
+  }
+
+  /** The sum of all accounts. */
+  public Use total() {
+    return accounts.stream().map(Supplier::get).reduce(new Use(0, 0, 0, 0), Use::plus);
+  }
+}

@@ -1,0 +1,113 @@
+package io.balsa.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.budget.MeasuredMember.Heap;
+import io.balsa.kit.Seed;
+import io.balsa.kit.TempVertx;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compares the heap that a member retains with what its budget has booked. Each load is measured
+ * twice: while its requests are in flight, and while nobody reads their responses.
+ */
+class HeapBudgetTest {
+  /** The clients' sockets and newly loaded classes are in the same heap. */
+  private static final long UNBOOKED_BYTES_MAX = 8 << 20;
+
+  private static final int MEASUREMENTS_MAX = 4; // Bookings and heap change while it measures.
+
+  private final Random random = Seed.random(HeapBudgetTest.class);
+  private final List<String> exceeded = new ArrayList<>();
+  @TempVertx private Vertx vertx;
+  @TempDir private Path directory;
+  private MeasuredMember member; // Null for none.
+  private int members;
+
+  @AfterEach
+  void stop() {
+    if (member != null) {
+      member.close();
+      member = null;
+    }
+  }
+
+  @Test
+  void eachChargeCoversItsHeap() {
+    measure(shuffled(Loads.oneForEachCharge()));
+  }
+
+  /** Takes {@code -Dbudget.count} of the loads whose names match {@code -Dbudget.loads}. */
+  @Test
+  @Tag("slow")
+  void everyRequestOnEveryWayInIsBooked() {
+    String names = System.getProperty("budget.loads", ".*");
+    List<Load> loads =
+        shuffled(Loads.all().stream().filter(load -> load.name().matches(names)).toList());
+    measure(loads.subList(0, Math.min(loads.size(), Integer.getInteger("budget.count", 30))));
+  }
+
+  private List<Load> shuffled(List<Load> loads) {
+    List<Load> copy = new ArrayList<>(loads);
+    Collections.shuffle(copy, random);
+    return copy;
+  }
+
+  private void measure(List<Load> loads) {
+    assertThat(loads).isNotEmpty();
+    for (Load load : loads) {
+      if (member == null) {
+        member = new MeasuredMember(vertx, directory.resolve("member" + ++members));
+        Contents.fill(member);
+      }
+      measure(load);
+      if (load.isState() || !member.becomesIdle()) { // A lock wait outlives its client.
+        stop();
+      }
+    }
+    assertThat(exceeded).isEmpty();
+  }
+
+  private void measure(Load load) {
+    Heap before = member.heap();
+    try (Flood flood = new Flood(load.count())) {
+      if (load.isState()) {
+        load.begin().accept(member, flood);
+        compare(load + ", stored", flood, before);
+        return;
+      }
+      member.stall();
+      load.begin().accept(member, flood);
+      compare(load + ", in flight", flood, before);
+      member.resume();
+      compare(load + ", unread", flood, before);
+    }
+  }
+
+  private void compare(String what, Flood flood, Heap before) {
+    long start = System.nanoTime();
+    Heap now;
+    int measurements = 0;
+    do {
+      member.settle(flood);
+      now = member.heap();
+    } while (now.unbookedSince(before) > UNBOOKED_BYTES_MAX && ++measurements < MEASUREMENTS_MAX);
+    String result =
+        "%s: booked %d KiB, unbooked %d KiB"
+            .formatted(
+                what, (now.booked() - before.booked()) >> 10, now.unbookedSince(before) >> 10);
+    System.out.printf("%s (%d ms)%n", result, (System.nanoTime() - start) / 1_000_000);
+    if (now.unbookedSince(before) > UNBOOKED_BYTES_MAX) {
+      exceeded.add(result);
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package io.balsa.budget;
+
+import java.util.function.BiConsumer;
+
+/**
+ * Many requests of one kind, on one way in.
+ *
+ * @param count how many a flood should send; 0 for a load that fills the state by itself
+ * @param begin sends them, or gives them to the flood
+ */
+record Load(String name, int count, BiConsumer<MeasuredMember, Flood> begin) {
+  private static final int BYTES = 48 << 20; // More than any share for requests or answers.
+  private static final int CALLS_MAX = 4_000;
+  private static final int CONNECTIONS_MAX = 800;
+
+  /** How many requests of this size are sent at once. */
+  static int count(int bytes) {
+    return Math.min(CALLS_MAX, BYTES / Math.max(1, bytes));
+  }
+
+  static Load http1(String name, Ask ask) {
+    return new Load(
+        "HTTP/1.1 " + name + " " + ask.bytes(),
+        Math.min(CONNECTIONS_MAX, count(ask.bytes())),
+        (measured, flood) -> flood.http1(measured.member.port(), ask));
+  }
+
+  static Load http2(String name, Ask ask) {
+    return new Load(
+        "HTTP/2 " + name + " " + ask.bytes(),
+        count(ask.bytes()),
+        (measured, flood) -> flood.http2(measured.member.port(), ask, Flood.FEW_CONNECTIONS));
+  }
+
+  boolean isState() {
+    return count == 0;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

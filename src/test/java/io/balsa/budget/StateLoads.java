@@ -1,0 +1,78 @@
+package io.balsa.budget;
+
+import static io.balsa.budget.Contents.put;
+
+import io.balsa.data.Bytes;
+import io.balsa.engine.request.Request;
+import io.balsa.mvcc.auth.AuthCommand;
+import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.Precondition;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Loads that fill what a member keeps after their requests have ended. */
+final class StateLoads {
+  static final String KEYS = "state: keys";
+  static final String VALUES = "state: values";
+  static final String HISTORY = "state: history";
+  static final String LEASES = "state: leases";
+  static final String SESSIONS = "state: sessions";
+  static final String USERS = "state: users and roles";
+
+  private static final String NAME = "n".repeat(4_000);
+
+  private StateLoads() {}
+
+  static List<Load> all() {
+    return List.of(
+        load(KEYS, member -> member.callAll(4_000, i -> put(i + NAME, 0, Contents.LEASE))),
+        load(VALUES, StateLoads::fillCache),
+        load(HISTORY, member -> member.callAll(8_000, StateLoads::putOrDelete)),
+        load(LEASES, member -> member.callAll(50_000, i -> Contents.grant(1_000_000 + i))),
+        load(SESSIONS, StateLoads::fillSessions),
+        load(USERS, member -> member.callAll(4_000, StateLoads::userOrRole)));
+  }
+
+  private static Load load(String name, Consumer<MeasuredMember> fill) {
+    return new Load(name, 0, (member, flood) -> fill.accept(member));
+  }
+
+  private static void fillCache(MeasuredMember member) {
+    member.callAll(4_000, i -> put("value" + i, 10_000, 0));
+    member.callAll(4_000, i -> new Request.Read(read("value" + i), false));
+  }
+
+  private static Op read(String key) {
+    return Op.Range.of(KeyRange.of(Bytes.utf8(key)), 0, 0, false);
+  }
+
+  private static Request putOrDelete(int number) {
+    String key = number / 2 + NAME;
+    return number % 2 == 0
+        ? put(key, 0, 0)
+        : new Request.Write(new Op.DeleteRange(KeyRange.of(Bytes.utf8(key)), false));
+  }
+
+  private static void fillSessions(MeasuredMember member) {
+    member.call(put("remembered", 60_000, 0));
+    Op read =
+        new Op.Txn(
+            List.of(),
+            List.of(Op.Put.of(Bytes.utf8("other"), Bytes.EMPTY, 0), read("remembered")),
+            List.of());
+    member.callAll(
+        1_000,
+        i ->
+            new Request.Write(
+                read, Precondition.NONE, new Once(Contents.LEASE + i % 10, 1 + i / 10)));
+  }
+
+  private static Request userOrRole(int number) {
+    return new Request.Auth(
+        number % 2 == 0
+            ? new AuthCommand.RoleAdd(number + NAME)
+            : new AuthCommand.UserAdd(number + NAME, "", true));
+  }
+}
