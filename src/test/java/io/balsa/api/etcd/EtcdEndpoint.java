@@ -45,6 +45,11 @@ public final class EtcdEndpoint {
     http = vertx.createHttpClient();
   }
 
+  /** A write may succeed earlier: before the cluster version is raised. */
+  void awaitReady() {
+    member.awaitReady();
+  }
+
   /** Stops the member; its clients go on. */
   public void stopMember() {
     member.stop();

@@ -54,7 +54,7 @@ class HealthCallsTest {
 
   @Test
   void aMemberWithALeaderServes() throws Exception {
-    etcd.grant(1, 300);
+    etcd.awaitReady();
     for (String service : List.of("", "readiness", "liveness")) {
       assertThat(check(service)).isEqualTo(ServingStatus.SERVING);
     }
@@ -64,7 +64,7 @@ class HealthCallsTest {
 
   @Test
   void aWatchTellsTheStatusAtOnce() throws Exception {
-    etcd.grant(1, 300);
+    etcd.awaitReady();
     List<HealthCheckResponse> heard = new CopyOnWriteArrayList<>();
     etcd.listen(HealthGrpcClient.Watch, of(""), heard);
     until("a status", () -> heard.size() == 1);
