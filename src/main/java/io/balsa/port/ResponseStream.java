@@ -17,6 +17,7 @@ public final class ResponseStream {
   private static final int BUFFERED_BYTES_MAX = 64 << 10;
   private static final int SHORT_BYTES_MAX = 8 << 10; // Up to here a message counts as short.
   private static final int FIRST_BYTES_MAX = 32 << 10; // The same if nothing is buffered.
+  private static final int UNTRIMMED_BYTES_MAX = 1 << 20;
 
   /** The protocol's side of a stream. */
   public interface Producer {
@@ -152,7 +153,10 @@ public final class ResponseStream {
       tookNanos = System.nanoTime();
     }
     writingBytes += bytes;
-    producer.write(part).onSuccess(none -> taken(bytes));
+    // A buffer grows by up to 4 MiB at a time, and only its length is booked.
+    producer
+        .write(bytes > UNTRIMMED_BYTES_MAX ? part.copy() : part)
+        .onSuccess(none -> taken(bytes));
   }
 
   private void taken(int bytes) {
