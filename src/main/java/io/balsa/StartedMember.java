@@ -90,6 +90,7 @@ final class StartedMember implements Balsa {
                 LocalLink.open(
                     vertx,
                     member.addresses(),
+                    member.bookings(),
                     config.timing().requestMillis(),
                     config.limits().requestBytesMax()))
         .<Balsa>map(

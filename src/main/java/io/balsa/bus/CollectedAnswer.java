@@ -25,8 +25,7 @@ final class CollectedAnswer {
   private final Executor on;
   private final Handler<Reply> handler;
   private final List<KeyValue> items = new ArrayList<>();
-  private long bytes; // Of the items, by the limit's count.
-  private Runnable endTurn = () -> {};
+  private Collector.Turn turn; // Null until it has come.
 
   CollectedAnswer(
       Collector collector,
@@ -49,8 +48,8 @@ final class CollectedAnswer {
       collector
           .turn(timeoutMillis)
           .onSuccess(
-              turn -> {
-                endTurn = turn;
+              begun -> {
+                turn = begun;
                 next();
               })
           .onFailure(
@@ -93,8 +92,7 @@ final class CollectedAnswer {
     }
     Reply.AnswerPart part = (Reply.AnswerPart) reply;
     items.addAll(part.items());
-    bytes += part.items().stream().mapToLong(collector.limit()::bytes).sum();
-    if (!fits(bytes)) {
+    if (!fits(turn.book(part.items().stream().mapToLong(collector.limit()::bytes).sum()))) {
       return;
     }
     if (part.last()) {
@@ -110,6 +108,6 @@ final class CollectedAnswer {
   }
 
   private void finish(Reply reply) {
-    Collector.handOver(on, () -> handler.handle(reply), endTurn);
+    Collector.handOver(on, () -> handler.handle(reply), turn);
   }
 }

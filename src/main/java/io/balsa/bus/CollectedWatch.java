@@ -34,9 +34,8 @@ public final class CollectedWatch implements WatchHandle {
   private long owedBytes; // Handed to the consumer, and not credited.
   private boolean wantsTurn;
   private boolean isCutOff; // By the replica, while it waited for the turn.
-  private Runnable endTurn; // Null without the turn.
+  private Collector.Turn turn; // Null without one.
   private List<Change> changes; // Collected in this turn.
-  private long bytes; // Of these, by the limit's count.
   private boolean isClosed;
 
   CollectedWatch(
@@ -88,8 +87,8 @@ public final class CollectedWatch implements WatchHandle {
     isClosed = true;
     waiting.clear();
     source.close();
-    if (endTurn != null) {
-      leaveTurn().run();
+    if (turn != null) {
+      leaveTurn().end();
     }
   }
 
@@ -120,7 +119,7 @@ public final class CollectedWatch implements WatchHandle {
         hand(waiting.remove());
       } else if (!fits(part, part.messageBytes())) {
         return;
-      } else if (endTurn == null) {
+      } else if (turn == null) {
         askForTurn();
         return;
       } else {
@@ -145,15 +144,14 @@ public final class CollectedWatch implements WatchHandle {
     }
   }
 
-  private void beginTurn(Runnable turn) {
+  private void beginTurn(Collector.Turn begun) {
     if (isClosed) {
-      turn.run();
+      begun.end();
       return;
     }
     wantsTurn = false;
-    endTurn = turn;
+    turn = begun;
     changes = new ArrayList<>();
-    bytes = 0;
     if (isCutOff) {
       isCutOff = false;
       open(waiting.element().revision());
@@ -165,10 +163,11 @@ public final class CollectedWatch implements WatchHandle {
   private void collect(WatchEvent.Part part) {
     Collector.Limit limit = collector.limit();
     changes.addAll(part.changes());
+    long bytes = 0;
     for (Change change : part.changes()) {
       bytes += limit.bytes(change.item()) + limit.bytes(change.previous());
     }
-    if (!fits(part, bytes)) {
+    if (!fits(part, turn.book(bytes))) {
       return;
     }
     if (part.completes()) {
@@ -195,18 +194,14 @@ public final class CollectedWatch implements WatchHandle {
 
   private void hand(WatchEvent.Changes whole) {
     owedBytes += whole.bytes();
-    if (endTurn == null) {
-      on.execute(() -> handler.handle(whole));
-    } else {
-      Collector.handOver(on, () -> handler.handle(whole), leaveTurn());
-    }
+    Collector.handOver(on, () -> handler.handle(whole), leaveTurn());
   }
 
-  private Runnable leaveTurn() {
-    Runnable turn = endTurn;
-    endTurn = null;
+  private Collector.Turn leaveTurn() {
+    Collector.Turn left = turn;
+    turn = null;
     changes = null;
-    return turn;
+    return left;
   }
 
   private void end(WatchEvent last) {

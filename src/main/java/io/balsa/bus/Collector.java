@@ -1,6 +1,8 @@
 package io.balsa.bus;
 
+import io.balsa.data.Bookings;
 import io.balsa.data.Bytes;
+import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
@@ -17,8 +19,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * Calls and watches for an application that needs each answer and each revision in one piece. A
- * long one is collected from its parts here, outside of the member's memory budget, and is the
- * application's memory once its handler has run.
+ * long one is collected from its parts here. It is booked beside the shares of the member's budget
+ * until its handler has run, and is then the application's memory.
  *
  * <p>One is collected at a time in a Vert.x, however many members it has. The others wait for their
  * turn as places in the store. Confined to the context of its {@link ReplicaClient}.
@@ -40,12 +42,13 @@ public final class Collector {
   public record Limit(long bytesMax, ToLongFunction<Bytes> length) {
     /** For one that stays in this process, where it is copied once: a quarter of the heap. */
     public static Limit inProcess() {
-      return new Limit(Runtime.getRuntime().maxMemory() / 4, Bytes::length);
+      return new Limit(
+          MemoryBudget.collectedBytes(Runtime.getRuntime().maxMemory()), Bytes::length);
     }
 
     /** For one that is also encoded and copied for another process: an eighth of the heap. */
     public static Limit encoded(ToLongFunction<Bytes> length) {
-      return new Limit(Runtime.getRuntime().maxMemory() / 8, length);
+      return new Limit(inProcess().bytesMax / 2, length);
     }
 
     /** What an item counts; 0 for null. */
@@ -56,17 +59,50 @@ public final class Collector {
     }
   }
 
+  /** The right to collect, with the booking of what has been collected. */
+  final class Turn {
+    private final Lock lock;
+    private final long timer;
+    private long bytes;
+
+    private Turn(Lock lock) {
+      this.lock = lock;
+      this.timer = context.owner().setTimer(TURN_MILLIS_MAX, none -> lock.release());
+    }
+
+    /** Books more, and returns the sum of this turn. */
+    long book(long more) {
+      bookings.addCollected(more);
+      bytes += more;
+      return bytes;
+    }
+
+    /** On any thread, and any number of times. */
+    void end() {
+      context.owner().cancelTimer(timer);
+      // Not on this stack: it may hold what was collected, and a queue of closed ones would
+      // overflow it.
+      context.runOnContext(
+          none -> {
+            book(-bytes);
+            lock.release();
+          });
+    }
+  }
+
   private final Context context;
   private final ReplicaClient replica;
   private final Limit limit;
-  private Runnable endTurn = () -> {}; // Of the newest turn.
+  private final Bookings bookings;
+  private Turn newestTurn; // Null before the first.
   private boolean isClosed;
 
   /** Collects what {@code replica} is sent. */
-  public Collector(Context context, ReplicaClient replica, Limit limit) {
+  public Collector(Context context, ReplicaClient replica, Limit limit, Bookings bookings) {
     this.context = context;
     this.replica = replica;
     this.limit = limit;
+    this.bookings = bookings;
   }
 
   /** The least that an item counts, known before its value is read. */
@@ -144,7 +180,9 @@ public final class Collector {
   public void close() {
     isClosed = true;
     replica.abandon();
-    endTurn.run();
+    if (newestTurn != null) {
+      newestTurn.end();
+    }
   }
 
   ReplicaClient replica() {
@@ -155,12 +193,8 @@ public final class Collector {
     return limit;
   }
 
-  /**
-   * Waits for the turn to collect; fails if that takes too long.
-   *
-   * @return ends the turn, on any thread and any number of times
-   */
-  Future<Runnable> turn(long timeoutMillis) {
+  /** Waits for the turn to collect; fails if that takes too long. */
+  Future<Turn> turn(long timeoutMillis) {
     return context
         .owner()
         .sharedData()
@@ -168,31 +202,31 @@ public final class Collector {
         .compose(this::begin);
   }
 
-  private Future<Runnable> begin(Lock lock) {
-    // Not on this stack: it may hold what was collected, and a queue of closed ones would overflow
-    // it.
-    Runnable release = () -> context.runOnContext(none -> lock.release());
+  private Future<Turn> begin(Lock lock) {
+    newestTurn = new Turn(lock);
     if (isClosed) {
-      release.run();
+      newestTurn.end();
       return Future.failedFuture("the client is closed");
     }
-    long timer = context.owner().setTimer(TURN_MILLIS_MAX, none -> release.run());
-    endTurn =
-        () -> {
-          context.owner().cancelTimer(timer);
-          release.run();
-        };
-    return Future.succeededFuture(endTurn);
+    return Future.succeededFuture(newestTurn);
   }
 
-  /** Runs the handler of what was collected, and only then lets the next one begin. */
-  static void handOver(Executor on, Runnable handler, Runnable endTurn) {
+  /**
+   * Runs the handler of what was collected, and only then lets the next one begin.
+   *
+   * @param turn null if nothing was collected
+   */
+  static void handOver(Executor on, Runnable handler, Turn turn) {
+    if (turn == null) {
+      on.execute(handler);
+      return;
+    }
     on.execute(
         () -> {
           try {
             handler.run();
           } finally {
-            endTurn.run();
+            turn.end();
           }
         });
   }

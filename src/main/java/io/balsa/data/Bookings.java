@@ -2,6 +2,7 @@ package io.balsa.data;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +22,7 @@ public final class Bookings {
   }
 
   private final List<Supplier<Use>> accounts = new CopyOnWriteArrayList<>();
+  private final AtomicLong collected = new AtomicLong();
 
   /** Adds an account, which may be asked on any thread. */
   public void add(Supplier<Use> account) {
@@ -30,5 +32,14 @@ public final class Bookings {
   /** The sum of all accounts. */
   public Use total() {
     return accounts.stream().map(Supplier::get).reduce(new Use(0, 0, 0, 0), Use::plus);
+  }
+
+  /** Books a part of a large response that is assembled in one piece; negative to release it. */
+  public void addCollected(long bytes) {
+    collected.addAndGet(bytes);
+  }
+
+  public long collectedBytes() {
+    return collected.get();
   }
 }

@@ -3,6 +3,7 @@ package io.balsa.member;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.config.MemberConfig;
+import io.balsa.data.Bookings;
 import io.balsa.data.Endpoint;
 import io.balsa.data.InvariantException;
 import io.balsa.data.Text;
@@ -72,6 +73,7 @@ public final class Member {
   private final Closeable vertxCloses = this::vertxCloses;
   private MemberTls tls;
   private Joining joining;
+  private final Bookings bookings = new Bookings();
   private Addresses addresses;
   private boolean isRegistered; // In runningHere.
   private volatile MemberVerticles verticles;
@@ -219,6 +221,11 @@ public final class Member {
   /** The event bus addresses of its verticles in this Vert.x. */
   public Addresses addresses() {
     return addresses;
+  }
+
+  /** Where a client in its process books memory. */
+  public Bookings bookings() {
+    return bookings;
   }
 
   /** The ports on which clients are served, in the order of the configuration. */
@@ -397,7 +404,7 @@ public final class Member {
                   identity.name(), identity.memberId(), other)));
     }
     isRegistered = true;
-    MemberOptions options = new MemberOptions(config, identity);
+    MemberOptions options = new MemberOptions(config, identity, bookings);
     Optional<Discovered> discovered = Optional.ofNullable(data.discovered());
     verticles =
         new MemberVerticles(
@@ -438,7 +445,7 @@ public final class Member {
             done ->
                 config.eventBus() == MemberConfig.EventBus.OFF
                     ? Future.succeededFuture()
-                    : verticles.deployEventBusApi(options.eventBus()))
+                    : verticles.deployEventBusApi(options.eventBus(), bookings))
         // After an outage all clients come at once. Before there is a leader they would only take
         // the time in which the members find each other.
         .compose(done -> verticles.awaitLeader(leaderMillisMax()))

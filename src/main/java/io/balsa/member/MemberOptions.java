@@ -112,7 +112,6 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
             standard.watchesMax(),
             standard.stallMillis(),
             standard.drainMillis())
-        .withBookings(bookings)
         .withSignedTokens(config.signedTokens().orElse(null));
   }
 

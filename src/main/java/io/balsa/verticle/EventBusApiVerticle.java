@@ -3,6 +3,7 @@ package io.balsa.verticle;
 import io.balsa.api.eventbus.EventBusApi;
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
+import io.balsa.data.Bookings;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
@@ -10,16 +11,18 @@ import io.vertx.core.VerticleBase;
 public final class EventBusApiVerticle extends VerticleBase {
   private final EventBusOptions options;
   private final Addresses addresses;
+  private final Bookings bookings;
   private EventBusApi api;
 
-  public EventBusApiVerticle(EventBusOptions options, Addresses addresses) {
+  public EventBusApiVerticle(EventBusOptions options, Addresses addresses, Bookings bookings) {
     this.options = options;
     this.addresses = addresses;
+    this.bookings = bookings;
   }
 
   @Override
   public Future<?> start() {
-    api = new EventBusApi(vertx, options, addresses);
+    api = new EventBusApi(vertx, options, addresses, bookings);
     return api.start();
   }
 

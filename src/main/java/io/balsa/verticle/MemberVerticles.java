@@ -2,6 +2,7 @@ package io.balsa.verticle;
 
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
+import io.balsa.data.Bookings;
 import io.balsa.data.Endpoint;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
@@ -155,8 +156,8 @@ public final class MemberVerticles {
     bus.vertxCloses();
   }
 
-  public Future<Void> deployEventBusApi(EventBusOptions options) {
-    return deploy(new EventBusApiVerticle(options, addresses));
+  public Future<Void> deployEventBusApi(EventBusOptions options, Bookings bookings) {
+    return deploy(new EventBusApiVerticle(options, addresses, bookings));
   }
 
   /**

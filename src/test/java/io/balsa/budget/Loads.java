@@ -23,7 +23,8 @@ final class Loads {
           StateLoads.HISTORY,
           StateLoads.LEASES,
           StateLoads.SESSIONS,
-          StateLoads.USERS);
+          StateLoads.USERS,
+          StateLoads.COLLECTED);
 
   private static final String REFLECTION =
       "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo";

@@ -16,6 +16,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.internal.VertxInternal;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.nio.file.Path;
@@ -23,7 +24,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
@@ -55,6 +58,7 @@ final class MeasuredMember implements AutoCloseable {
   private final Context context;
   private final ReplicaClient replica;
   private boolean isStalled;
+  private long partsLeft = Long.MAX_VALUE; // Of long responses, until the next one is held back.
 
   /** The heap of this JVM after a full GC, and what the member has booked. */
   record Heap(long retained, long booked) {
@@ -82,13 +86,15 @@ final class MeasuredMember implements AutoCloseable {
   }
 
   private synchronized void pass(DeliveryContext<Object> delivery) {
+    boolean isHeld = isStalled && delivery.message().address().equals(raft);
     if (delivery.body() instanceof ReplicaInput.Calls batch) {
       for (Call call : batch.calls()) {
         served.add(call.request().getClass());
         calls.addAndGet(call.request() instanceof Request.Status ? 0 : 1);
+        isHeld |= call.request() instanceof Request.AnswerNext && partsLeft-- <= 0;
       }
     }
-    if (isStalled && delivery.message().address().equals(raft)) {
+    if (isHeld) {
       held.add(delivery);
     } else {
       delivery.next();
@@ -99,7 +105,13 @@ final class MeasuredMember implements AutoCloseable {
     isStalled = true;
   }
 
+  /** Lets a long response stop after so many parts. */
+  synchronized void stallAfterParts(int parts) {
+    partsLeft = parts;
+  }
+
   synchronized void resume() {
+    partsLeft = Long.MAX_VALUE;
     isStalled = false;
     held.forEach(DeliveryContext::next);
     held.clear();
@@ -182,13 +194,32 @@ final class MeasuredMember implements AutoCloseable {
 
   Heap heap() {
     long before = booked(any -> true);
-    ManagementFactory.getMemoryMXBean().gc();
+    collectBetweenTasks();
     long retained =
         ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .mapToLong(pool -> pool.getCollectionUsage().getUsed())
             .sum();
     return new Heap(retained, Math.max(before, booked(any -> true)));
+  }
+
+  /** Parks the event loops meanwhile: what a running task holds is not retained. */
+  private void collectBetweenTasks() {
+    CompletableFuture<Void> collected = new CompletableFuture<>();
+    try {
+      for (Executor loop : ((VertxInternal) member.vertx()).nettyEventLoopGroup()) {
+        Promise<Void> parked = Promise.promise();
+        loop.execute(
+            () -> {
+              parked.complete();
+              collected.join();
+            });
+        await(parked.future(), LIMIT);
+      }
+      ManagementFactory.getMemoryMXBean().gc();
+    } finally {
+      collected.complete(null);
+    }
   }
 
   @Override

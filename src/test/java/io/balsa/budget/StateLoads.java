@@ -2,6 +2,7 @@ package io.balsa.budget;
 
 import static io.balsa.budget.Contents.put;
 
+import io.balsa.client.RangeOptions;
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.AuthCommand;
@@ -9,6 +10,7 @@ import io.balsa.mvcc.command.KeyRange;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Precondition;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -20,6 +22,7 @@ final class StateLoads {
   static final String LEASES = "state: leases";
   static final String SESSIONS = "state: sessions";
   static final String USERS = "state: users and roles";
+  static final String COLLECTED = "state: a response that is being collected";
 
   private static final String NAME = "n".repeat(4_000);
 
@@ -32,7 +35,8 @@ final class StateLoads {
         load(HISTORY, member -> member.callAll(8_000, StateLoads::putOrDelete)),
         load(LEASES, member -> member.callAll(50_000, i -> Contents.grant(1_000_000 + i))),
         load(SESSIONS, StateLoads::fillSessions),
-        load(USERS, member -> member.callAll(4_000, StateLoads::userOrRole)));
+        load(USERS, member -> member.callAll(4_000, StateLoads::userOrRole)),
+        load(COLLECTED, StateLoads::collect));
   }
 
   private static Load load(String name, Consumer<MeasuredMember> fill) {
@@ -42,6 +46,14 @@ final class StateLoads {
   private static void fillCache(MeasuredMember member) {
     member.callAll(4_000, i -> put("value" + i, 10_000, 0));
     member.callAll(4_000, i -> new Request.Read(read("value" + i), false));
+  }
+
+  private static void collect(MeasuredMember member) {
+    for (int i = 0; i < 40; i++) {
+      member.call(put("part" + i, Contents.SIZES.get(0), 0));
+    }
+    member.stallAfterParts(35);
+    member.member.client().range(new RangeOptions().setPrefix(Buffer.buffer("part")));
   }
 
   private static Op read(String key) {

@@ -1,8 +1,10 @@
 package io.balsa.bus;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.data.Bookings;
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
@@ -19,6 +21,7 @@ import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.protocol.JsonText;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class CollectorTest {
   @TempVertx private static Vertx vertx;
+  private static final Bookings BOOKINGS = new Bookings();
   private static final int KEYS = 30;
   private static final long DELETE = 32;
   private static final KeyRange ALL = KeyRange.prefix(Bytes.utf8("a"));
@@ -71,7 +75,8 @@ class CollectorTest {
 
   private static Collector collector(Collector.Limit limit) {
     return atHome(
-        () -> new Collector(home, ReplicaClient.trusted(vertx, member.addresses()), limit));
+        () ->
+            new Collector(home, ReplicaClient.trusted(vertx, member.addresses()), limit, BOOKINGS));
   }
 
   private static Future<Reply> ask(Collector collector, Request request, long millis, Executor on) {
@@ -128,6 +133,27 @@ class CollectorTest {
     assertThat(small).isInstanceOf(Reply.Done.class);
     assertThat(hasWaited).isTrue();
     assertThat(((OpResult.Ranged) ((Reply.Done) await(patient)).result()).items()).hasSize(KEYS);
+  }
+
+  @Test
+  void anAnswerAndARevisionAreBookedUntilTheyAreHandedOver() throws Exception {
+    Runnable handOver = holdTurn();
+    long ofAnswer = BOOKINGS.collectedBytes();
+    handOver.run();
+    Promise<Long> ofRevision = Promise.promise();
+    Collector collector = collector(ENOUGH);
+    Handler<WatchEvent> handler =
+        event -> {
+          if (event instanceof WatchEvent.Changed) {
+            ofRevision.tryComplete(BOOKINGS.collectedBytes());
+          }
+        };
+    CollectedWatch watch = atHome(() -> collector.watch(ALL, DELETE, true, Runnable::run, handler));
+
+    assertThat(ofAnswer).isBetween(3_000_000L, 3_100_000L);
+    assertThat(await(ofRevision.future())).isBetween(3_000_000L, 3_100_000L);
+    home.runOnContext(none -> watch.close());
+    until("all is released", () -> BOOKINGS.collectedBytes() == 0);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.balsa.api.eventbus.EventBusApi;
 import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
 import io.balsa.client.BalsaClient;
+import io.balsa.data.Bookings;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
@@ -126,7 +127,10 @@ final class FailingCluster implements AutoCloseable {
   private Supplier<Future<Void>> serveEventBus(int index) {
     EventBusApi api =
         new EventBusApi(
-            vertx, EventBusOptions.of(false, 1 << 20, REQUEST_MILLIS), addresses.get(index));
+            vertx,
+            EventBusOptions.of(false, 1 << 20, REQUEST_MILLIS),
+            addresses.get(index),
+            new Bookings());
     Context context = ((VertxInternal) vertx).createEventLoopContext();
     await(on(context, api::start));
     return () -> on(context, api::stop);

@@ -19,6 +19,7 @@ import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
 import io.balsa.config.MemberConfig;
 import io.balsa.config.Settings;
+import io.balsa.data.Bookings;
 import io.balsa.discovery.Sighting;
 import io.balsa.kit.Await;
 import io.balsa.kit.Http;
@@ -95,7 +96,9 @@ class VoterLimitTest {
     BalsaClient client() {
       if (client == null) {
         LocalLink link =
-            await(LocalLink.open(vertx, started.result().addresses(), 20_000, 1 << 20));
+            await(
+                LocalLink.open(
+                    vertx, started.result().addresses(), new Bookings(), 20_000, 1 << 20));
         InternalClient opened = InternalClient.over(vertx, link);
         // Or its close would wait out a timeout for each call to the member that has ended.
         started.result().ended().onComplete(how -> opened.abort(name + " has ended"));

@@ -3,6 +3,7 @@ package io.balsa.api.eventbus;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.Collector;
 import io.balsa.bus.ReplicaClient;
+import io.balsa.data.Bookings;
 import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -24,6 +25,7 @@ public final class EventBusApi {
   private final Vertx vertx;
   private final EventBusOptions options;
   private final Addresses addresses;
+  private final Bookings bookings;
   private final List<MessageConsumer<?>> consumers = new ArrayList<>();
   private ReplicaClient replica;
   private Collector collector;
@@ -31,10 +33,11 @@ public final class EventBusApi {
   private WatchRequests watches;
 
   /** The API of the member at {@code addresses}, which must be running. */
-  public EventBusApi(Vertx vertx, EventBusOptions options, Addresses addresses) {
+  public EventBusApi(Vertx vertx, EventBusOptions options, Addresses addresses, Bookings bookings) {
     this.vertx = vertx;
     this.options = options;
     this.addresses = addresses;
+    this.bookings = bookings;
   }
 
   /** Completes when requests are taken, by the whole cluster's event bus if so wanted. */
@@ -46,10 +49,11 @@ public final class EventBusApi {
             replica,
             options.clustered()
                 ? Collector.Limit.encoded(JsonText::length)
-                : Collector.Limit.inProcess());
+                : Collector.Limit.inProcess(),
+            bookings);
     CallAdmission admission =
         new CallAdmission(options.requestsMax(), options.heldBytesMax(), options.watchesMax());
-    options.bookings().add(admission::use);
+    bookings.add(admission::use);
     kv = new KvRequests(options, collector, admission);
     String control = EventBusNames.WATCH + "." + UUID.randomUUID();
     watches = new WatchRequests(vertx, options, replica, collector, admission, control);

@@ -1,6 +1,5 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.data.Bookings;
 import io.balsa.data.Checks;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.port.SignedTokens;
@@ -31,8 +30,7 @@ public record EventBusOptions(
     int windowMessages,
     long stallMillis,
     long drainMillis,
-    SignedTokens signedTokens,
-    Bookings bookings) {
+    SignedTokens signedTokens) {
   // A consumer that answers one event in each stall time may take as long as this for the last.
   private static final long STALLS_PER_EVENT = 6;
 
@@ -57,8 +55,7 @@ public record EventBusOptions(
         32,
         10_000,
         5_000,
-        null,
-        new Bookings());
+        null);
   }
 
   /** The same with other limits. */
@@ -74,8 +71,7 @@ public record EventBusOptions(
         windowMessages,
         stallMillis,
         drainMillis,
-        signedTokens,
-        bookings);
+        signedTokens);
   }
 
   /** The same with tokens that are signed; null for those that the members remember. */
@@ -90,24 +86,7 @@ public record EventBusOptions(
         windowMessages,
         stallMillis,
         drainMillis,
-        tokens,
-        bookings);
-  }
-
-  /** The same options for an API that reports its memory there. */
-  public EventBusOptions withBookings(Bookings ofMember) {
-    return new EventBusOptions(
-        clustered,
-        requestBytesMax,
-        requestTimeoutMillis,
-        requestsMax,
-        heldBytesMax,
-        watchesMax,
-        windowMessages,
-        stallMillis,
-        drainMillis,
-        signedTokens,
-        ofMember);
+        tokens);
   }
 
   /** Who shows this token; null for none. */

@@ -10,6 +10,7 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.core.Backup;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
+import io.balsa.data.Bookings;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -49,12 +50,16 @@ public final class LocalLink implements Link {
   private HandOver toCaller; // At home: to the context that was answered last.
 
   private LocalLink(
-      Context home, ReplicaClient replica, long requestTimeoutMillis, Requests.Limits limits) {
+      Context home,
+      ReplicaClient replica,
+      Bookings bookings,
+      long requestTimeoutMillis,
+      Requests.Limits limits) {
     this.home = home;
     this.toHome = new HandOver(home);
     this.toCaller = toHome;
     this.replica = replica;
-    this.collector = new Collector(home, replica, Collector.Limit.inProcess());
+    this.collector = new Collector(home, replica, Collector.Limit.inProcess(), bookings);
     this.requestTimeoutMillis = requestTimeoutMillis;
     this.limits = limits;
   }
@@ -66,7 +71,11 @@ public final class LocalLink implements Link {
    * @param requestBytesMax the longest value, and the most bytes of all values of a transaction
    */
   public static Future<LocalLink> open(
-      Vertx vertx, Addresses addresses, long requestTimeoutMillis, int requestBytesMax) {
+      Vertx vertx,
+      Addresses addresses,
+      Bookings bookings,
+      long requestTimeoutMillis,
+      int requestBytesMax) {
     // Of its own: that of a verticle ends with it. On the caller's event loop if it has one.
     Context home = ((VertxInternal) vertx).createEventLoopContext();
     // The replica limits the operations of a transaction.
@@ -76,7 +85,11 @@ public final class LocalLink implements Link {
         none ->
             opened.complete(
                 new LocalLink(
-                    home, ReplicaClient.trusted(vertx, addresses), requestTimeoutMillis, limits)));
+                    home,
+                    ReplicaClient.trusted(vertx, addresses),
+                    bookings,
+                    requestTimeoutMillis,
+                    limits)));
     return opened.future();
   }
 

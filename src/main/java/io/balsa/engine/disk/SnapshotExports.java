@@ -29,9 +29,6 @@ final class SnapshotExports {
   private static final int VERDICT_TICKS_MAX = 60;
   private static final int IDLE_LOOKS_MAX = 60;
 
-  private static final String CORRUPT = "a corrupt value of it was not repaired";
-  private static final String DISPUTED = "its state is not confirmed: run balsa doctor";
-
   /** A part that waits for the repair of a value, or for a verdict on the state. */
   private record Stalled(ValueInput.Export read, int ticks) {}
 
@@ -62,7 +59,7 @@ final class SnapshotExports {
     SnapshotIo answer;
     try {
       SnapshotExport export = take(read);
-      boolean isTrusted = read.last().index() <= trustedIndex;
+      boolean isTrusted = isTrusted(read);
       Bytes part = isTrusted && export.seek(read.offset()) ? export.next(read.bytesMax()) : null;
       int ticksMax = isTrusted ? REPAIR_TICKS_MAX : VERDICT_TICKS_MAX;
       if (part == null && ticksWaited < ticksMax && stalled.size() < OPEN_MAX) {
@@ -77,7 +74,7 @@ final class SnapshotExports {
       }
       answer =
           part == null
-              ? new SnapshotIo.Failed(read.ticket(), isTrusted ? CORRUPT : DISPUTED)
+              ? new SnapshotIo.Failed(read.ticket(), whyStalled(read))
               : new SnapshotIo.Part(
                   read.ticket(), export.snapshot(), read.offset(), part, export.isAtEnd());
     } catch (StorageException e) {
@@ -92,9 +89,19 @@ final class SnapshotExports {
 
   /** Its sender has stopped waiting. */
   private void giveUp(ValueInput.Export read) {
-    String reason = read.last().index() <= trustedIndex ? CORRUPT : DISPUTED;
+    String reason = whyStalled(read);
     LOG.warn("snapshot not sent index={} reason={}", read.last().index(), reason);
     out.toPeers(new PeerInput.SnapshotAnswer(new SnapshotIo.Failed(read.ticket(), reason)));
+  }
+
+  private boolean isTrusted(ValueInput.Export read) {
+    return read.last().index() <= trustedIndex;
+  }
+
+  private String whyStalled(ValueInput.Export read) {
+    return isTrusted(read)
+        ? "a corrupt value of it was not repaired"
+        : "its state is not confirmed: run balsa doctor";
   }
 
   /** As {@link ValueInput.Trusted}. */

@@ -5,6 +5,7 @@ import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.eventbus.RawBus.Failure;
+import io.balsa.data.Bookings;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
@@ -309,7 +310,9 @@ class EventBusKvTest {
       EventBusOptions options =
           EventBusOptions.of(false, 50_000, 7_000).withLimits(3, 60_000, 10, 10_000, 5_000);
       String api =
-          await(other.deployVerticle(new EventBusApiVerticle(options, limited.addresses())));
+          await(
+              other.deployVerticle(
+                  new EventBusApiVerticle(options, limited.addresses(), new Bookings())));
       RawBus otherBus = new RawBus(other);
       String large = "x".repeat(40_000);
       await(otherBus.request("balsa.kv", "put", json("key", "a", "value", large)));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.eventbus.RawBus.Failure;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
+import io.balsa.data.Bookings;
 import io.balsa.data.Refusal;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Answers;
@@ -58,7 +59,7 @@ class EventBusOutcomesTest {
             });
     EventBusOptions options =
         EventBusOptions.of(false, 1_000, 7_000).withLimits(10, 15_120, 10, 10_000, 100);
-    api = await(vertx.deployVerticle(new EventBusApiVerticle(options, ADDRESSES)));
+    api = await(vertx.deployVerticle(new EventBusApiVerticle(options, ADDRESSES, new Bookings())));
   }
 
   private void answer(String address, Call call) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.eventbus.RawBus.Failure;
 import io.balsa.api.eventbus.RawWatch.Event;
 import io.balsa.bus.ReplicaClient;
+import io.balsa.data.Bookings;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.TempVertx;
@@ -50,7 +51,10 @@ class EventBusWatchTest {
     EventBusOptions options =
         EventBusOptions.of(false, TestMember.SMALL_REQUEST_BYTES_MAX, 7_000)
             .withLimits(10_000, 64 << 20, 3, STALL_MILLIS, 5_000);
-    api = await(vertx.deployVerticle(new EventBusApiVerticle(options, member.addresses())));
+    api =
+        await(
+            vertx.deployVerticle(
+                new EventBusApiVerticle(options, member.addresses(), new Bookings())));
   }
 
   @AfterEach

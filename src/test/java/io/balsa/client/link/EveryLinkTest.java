@@ -23,6 +23,7 @@ import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
+import io.balsa.data.Bookings;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.kit.TempVertx;
@@ -73,7 +74,10 @@ class EveryLinkTest {
         ApiServer.start(vertx, options -> options.withRequestLimits(REQUEST_BYTES_MAX, 128, 7_000));
     eventBus =
         new EventBusApi(
-            vertx, EventBusOptions.of(false, REQUEST_BYTES_MAX, 7_000), server.addresses);
+            vertx,
+            EventBusOptions.of(false, REQUEST_BYTES_MAX, 7_000),
+            server.addresses,
+            new Bookings());
     await(
         Future.future(promise -> vertx.runOnContext(none -> eventBus.start().onComplete(promise))));
     BalsaClientOptions options =
@@ -84,7 +88,9 @@ class EveryLinkTest {
     LINKS.put(Way.EVENT_BUS, new EventBusLink(vertx, TIMEOUT_MILLIS));
     LINKS.put(
         Way.IN_PROCESS,
-        await(LocalLink.open(vertx, server.addresses, TIMEOUT_MILLIS, REQUEST_BYTES_MAX)));
+        await(
+            LocalLink.open(
+                vertx, server.addresses, new Bookings(), TIMEOUT_MILLIS, REQUEST_BYTES_MAX)));
   }
 
   @AfterAll

@@ -15,6 +15,7 @@ import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchOptions;
+import io.balsa.data.Bookings;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
@@ -45,7 +46,13 @@ class LocalLinkTest {
   @BeforeAll
   static void start() throws Exception {
     link =
-        await(LocalLink.open(vertx, member.addresses(), 7_000, TestMember.SMALL_REQUEST_BYTES_MAX));
+        await(
+            LocalLink.open(
+                vertx,
+                member.addresses(),
+                new Bookings(),
+                7_000,
+                TestMember.SMALL_REQUEST_BYTES_MAX));
   }
 
   @AfterAll

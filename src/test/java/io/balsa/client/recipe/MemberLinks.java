@@ -6,6 +6,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LocalLink;
 import io.balsa.client.spi.InternalClient;
+import io.balsa.data.Bookings;
 import io.balsa.kit.TestMember;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -36,7 +37,11 @@ final class MemberLinks {
   Link link() {
     return await(
         LocalLink.open(
-            vertx, member.addresses(), REQUEST_TIMEOUT_MILLIS, TestMember.SMALL_REQUEST_BYTES_MAX));
+            vertx,
+            member.addresses(),
+            new Bookings(),
+            REQUEST_TIMEOUT_MILLIS,
+            TestMember.SMALL_REQUEST_BYTES_MAX));
   }
 
   FaultyLink faultyLink(Memory memory, long seed) {

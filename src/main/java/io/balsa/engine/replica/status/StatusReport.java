@@ -153,7 +153,9 @@ public final class StatusReport {
 
   private Reply.Memory memory(Store store) {
     MemoryBudget budget = state.options().budget;
-    Bookings.Use apis = state.options().bookings.total();
+    Bookings bookings = state.options().bookings;
+    Bookings.Use apis = bookings.total();
+    long collectedBytesMax = MemoryBudget.collectedBytes(state.surroundings().heapBytes());
     long requestBytes = apis.requests() + proposals.bytes() + machines.pendingBytes();
     long answerBytes = apis.answers() + answerMemory.usedBytes() + backups.usedBytes();
     long watchBytes = apis.watches() + watches.usedBytes() + lockWaits.usedBytes();
@@ -169,7 +171,8 @@ public final class StatusReport {
             new Reply.Share("requests", budget.requestBytes(), requestBytes),
             new Reply.Share("answers", budget.answerBytes(), answerBytes),
             new Reply.Share("watches", budget.watchBytes(), watchBytes),
-            new Reply.Share("connections", budget.connectionBytes(), apis.connections())),
+            new Reply.Share("connections", budget.connectionBytes(), apis.connections()),
+            new Reply.Share("collected", collectedBytesMax, bookings.collectedBytes())),
         index.keyBytes(),
         index.shareBytes(),
         index.isFull());
