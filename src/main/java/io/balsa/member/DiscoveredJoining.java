@@ -9,10 +9,12 @@ import io.balsa.engine.joining.JoinGrants;
 import io.balsa.engine.joining.JoinRequest;
 import io.balsa.engine.joining.JoinTally;
 import io.balsa.net.ForeignText;
+import io.balsa.net.ListenAddresses;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.ClusterDescription;
 import io.balsa.verticle.peer.PeerDirectory;
+import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -129,7 +131,8 @@ final class DiscoveredJoining implements Joining {
     List<Long> ids = founders.stream().map(MemberInfo::id).toList();
     JoinTally tally = JoinTally.ofFounder(ids.stream().filter(id -> id != self).toList());
     JoinGrants.Callee callee = new JoinGrants.Callee(clusterId, self, Set.copyOf(ids));
-    return PeerPort.open(vertx, new MemberOptions(config, identity).peers(tls), grants, callee)
+    PeerOptions options = new MemberOptions(config, identity).peers(tls);
+    return PeerPort.open(vertx, options, grants, callee)
         .compose(
             open -> {
               Runnable renewal = tls.useForPeers(open::renew);
@@ -138,7 +141,10 @@ final class DiscoveredJoining implements Joining {
                       () -> {
                         renewal.run();
                         return open.close();
-                      });
+                      })
+                  // The transport listens there next.
+                  .eventually(
+                      () -> ListenAddresses.released(vertx, options.host(), options.port()));
             })
         .compose(granted -> granted ? Future.succeededFuture(identity) : join(nonce));
   }
