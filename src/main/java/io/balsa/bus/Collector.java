@@ -2,7 +2,6 @@ package io.balsa.bus;
 
 import io.balsa.data.Bookings;
 import io.balsa.data.Bytes;
-import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
@@ -42,8 +41,7 @@ public final class Collector {
   public record Limit(long bytesMax, ToLongFunction<Bytes> length) {
     /** For one that stays in this process, where it is copied once: a quarter of the heap. */
     public static Limit inProcess() {
-      return new Limit(
-          MemoryBudget.collectedBytes(Runtime.getRuntime().maxMemory()), Bytes::length);
+      return new Limit(Bookings.collectedBytesMax(Runtime.getRuntime().maxMemory()), Bytes::length);
     }
 
     /** For one that is also encoded and copied for another process: an eighth of the heap. */

@@ -34,6 +34,11 @@ public final class Bookings {
     return accounts.stream().map(Supplier::get).reduce(new Use(0, 0, 0, 0), Use::plus);
   }
 
+  /** The longest response in one piece. It may exceed an embedded member's whole budget. */
+  public static long collectedBytesMax(long heapBytes) {
+    return heapBytes / 4;
+  }
+
   /** Books a part of a large response that is assembled in one piece; negative to release it. */
   public void addCollected(long bytes) {
     collected.addAndGet(bytes);

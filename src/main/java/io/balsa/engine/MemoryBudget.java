@@ -82,14 +82,6 @@ public record MemoryBudget(long bytes, long largestRequestBytes) {
     return percent(25);
   }
 
-  /**
-   * A response that an application takes in one piece. It is no share either: it may be larger than
-   * an embedded member's whole budget.
-   */
-  public static long collectedBytes(long heapBytes) {
-    return heapBytes / 4;
-  }
-
   private long percent(int percent) {
     return bytes / 100 * percent;
   }

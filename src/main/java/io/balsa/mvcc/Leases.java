@@ -35,6 +35,7 @@ final class Leases {
   // Estimates for a heap below 32 GB; a lease with the clock that each member keeps for it.
   private static final long LEASE_BYTES = 320;
   private static final long KEY_PLACE_BYTES = 40; // Without the key, which counts once.
+  private static final long LISTED_KEY_BYTES = 64; // In an answer, beside its own.
 
   private final Map<Long, Entry> entries = new TreeMap<>();
   private long attachedKeys;
@@ -138,7 +139,7 @@ final class Leases {
     Entry entry = id == 0 ? null : entries.get(id);
     if (entry != null && entry.keys.add(key)) {
       attachedKeys++;
-      entry.keyBytes += Lease.listedBytes(key);
+      entry.keyBytes += LISTED_KEY_BYTES + key.length();
       attachedKeyBytes += Version.heapBytes(key.length());
     }
   }
@@ -147,7 +148,7 @@ final class Leases {
     Entry entry = id == 0 ? null : entries.get(id);
     if (entry != null && entry.keys.remove(key)) {
       attachedKeys--;
-      entry.keyBytes -= Lease.listedBytes(key);
+      entry.keyBytes -= LISTED_KEY_BYTES + key.length();
       attachedKeyBytes -= Version.heapBytes(key.length());
     }
   }

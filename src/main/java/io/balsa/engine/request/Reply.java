@@ -67,7 +67,7 @@ public sealed interface Reply {
   record Lease(LeaseState lease, List<io.balsa.data.Bytes> keys, long clusterId) implements Reply {
     @Override
     public long heapBytes() {
-      return keys.stream().mapToLong(io.balsa.mvcc.lease.Lease::listedBytes).sum();
+      return keys.stream().mapToLong(key -> 64 + key.length()).sum();
     }
 
     public Lease {

@@ -1,7 +1,5 @@
 package io.balsa.mvcc.lease;
 
-import io.balsa.data.Bytes;
-
 /**
  * A lease as the log made it, the same on every member; how long it still has is each member's own
  * matter, see {@link LeaseClock}.
@@ -16,11 +14,6 @@ import io.balsa.data.Bytes;
  * @param owner who may use it as a session, see {@code Credentials#owner}; 0 for anybody
  */
 public record Lease(long id, long ttlSeconds, long renewals, long remainingSeconds, long owner) {
-  /** The heap that one of a lease's keys takes in a response. */
-  public static long listedBytes(Bytes key) {
-    return 64L + key.length();
-  }
-
   /** A lease without an owner. */
   public Lease(long id, long ttlSeconds, long renewals, long remainingSeconds) {
     this(id, ttlSeconds, renewals, remainingSeconds, 0);

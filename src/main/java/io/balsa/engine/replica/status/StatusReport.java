@@ -155,7 +155,7 @@ public final class StatusReport {
     MemoryBudget budget = state.options().budget;
     Bookings bookings = state.options().bookings;
     Bookings.Use apis = bookings.total();
-    long collectedBytesMax = MemoryBudget.collectedBytes(state.surroundings().heapBytes());
+    long collectedBytesMax = Bookings.collectedBytesMax(state.surroundings().heapBytes());
     long requestBytes = apis.requests() + proposals.bytes() + machines.pendingBytes();
     long answerBytes = apis.answers() + answerMemory.usedBytes() + backups.usedBytes();
     long watchBytes = apis.watches() + watches.usedBytes() + lockWaits.usedBytes();
