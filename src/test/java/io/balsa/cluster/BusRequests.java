@@ -4,6 +4,9 @@ import static io.balsa.kit.Await.until;
 
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +20,7 @@ final class BusRequests {
   private final Vertx vertx;
   private final long timer;
   private final AtomicInteger sent = new AtomicInteger();
-  private final AtomicInteger lost = new AtomicInteger();
+  private final Queue<String> lost = new ConcurrentLinkedQueue<>();
   private final AtomicInteger inFlight = new AtomicInteger();
   private final long startNanos = System.nanoTime();
   private final AtomicLong lastLostNanos = new AtomicLong(startNanos);
@@ -26,9 +29,10 @@ final class BusRequests {
   /**
    * What became of them.
    *
+   * @param lost the failure of each lost one
    * @param lastLost when the last lost one was sent, from the start
    */
-  record Tally(int sent, int lost, Duration lastLost) {}
+  record Tally(int sent, List<String> lost, Duration lastLost) {}
 
   /** Starts at once. A request is lost if none of its tries gets a reply in time. */
   BusRequests(Vertx vertx, VertxNodes nodes, int sender, long timeoutMillis, int tries) {
@@ -53,7 +57,7 @@ final class BusRequests {
         .onComplete(
             answer -> {
               if (answer.failed() || !answer.result().containsKey("result")) {
-                lost.incrementAndGet();
+                lost.add(String.valueOf(answer.failed() ? answer.cause() : answer.result()));
                 lastLostNanos.accumulateAndGet(now, Math::max);
               }
               inFlight.decrementAndGet();
@@ -73,24 +77,13 @@ final class BusRequests {
   Tally stop() {
     vertx.cancelTimer(timer);
     until("all requests have ended", VertxNodes.LIMIT, () -> inFlight.get() == 0);
-    return new Tally(sent.get(), lost.get(), Duration.ofNanos(lastLostNanos.get() - startNanos));
+    return new Tally(
+        sent.get(), List.copyOf(lost), Duration.ofNanos(lastLostNanos.get() - startNanos));
   }
 
-  /** Stops and starts each node in turn, while the next one sends requests that it repeats once. */
-  static Tally duringRollingRestart(Vertx vertx, VertxNodes nodes) {
-    int sent = 0;
-    int lost = 0;
-    for (int node = 0; node < VertxNodes.SIZE; node++) {
-      BusRequests requests = new BusRequests(vertx, nodes, (node + 1) % VertxNodes.SIZE, 3_000, 2);
-      until("requests are flowing", () -> requests.sent.get() > 10);
-      nodes.stop(node);
-      nodes.startAll();
-      int before = requests.sent.get();
-      until("requests reach the new process", () -> requests.sent.get() > before + 20);
-      Tally tally = requests.stop();
-      sent += tally.sent();
-      lost += tally.lost();
-    }
-    return new Tally(sent, lost, Duration.ZERO);
+  /** Goes on while so many more are sent. */
+  void awaitMore(int count) {
+    int before = sent.get();
+    until("requests are flowing", () -> sent.get() > before + count);
   }
 }

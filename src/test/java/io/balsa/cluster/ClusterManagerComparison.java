@@ -64,11 +64,27 @@ class ClusterManagerComparison {
       splitAndHeal(setup, nodes, split);
       lostRequests(setup, nodes, "partition", () -> nodes.split(Set.of(LAST)));
 
-      BusRequests.Tally rolling = BusRequests.duringRollingRestart(vertx, nodes);
-      print(setup, "rolling restart", rolling.lost() + " of " + rolling.sent() + " requests lost");
+      rollingRestart(setup, nodes);
       lostSessions(setup, nodes, "two killed", () -> List.of(LAST - 1, LAST).forEach(nodes::kill));
       lostSessions(setup, nodes, "all killed", nodes::killAll);
     }
+  }
+
+  /** Stops and starts each node in turn, while the next one sends requests that it repeats once. */
+  private void rollingRestart(Setup setup, VertxNodes nodes) {
+    int sent = 0;
+    int lost = 0;
+    for (int node = 0; node < VertxNodes.SIZE; node++) {
+      BusRequests requests = new BusRequests(vertx, nodes, (node + 1) % VertxNodes.SIZE, 3_000, 2);
+      requests.awaitMore(10);
+      nodes.stop(node);
+      nodes.startAll();
+      requests.awaitMore(20);
+      BusRequests.Tally tally = requests.stop();
+      sent += tally.sent();
+      lost += tally.lost().size();
+    }
+    print(setup, "rolling restart", lost + " of " + sent + " requests lost");
   }
 
   /** Afterwards the last node is replaced. */
@@ -80,7 +96,10 @@ class ClusterManagerComparison {
     print(
         setup,
         name,
-        tally.lost() + " requests lost, the last after " + tally.lastLost().toMillis() + " ms");
+        tally.lost().size()
+            + " requests lost, the last after "
+            + tally.lastLost().toMillis()
+            + " ms");
     nodes.kill(LAST);
     nodes.heal();
     nodes.startAll();

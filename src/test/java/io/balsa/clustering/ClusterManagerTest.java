@@ -293,6 +293,19 @@ class ClusterManagerTest {
   }
 
   @Test
+  void aNodeThatClosesLeavesWithoutWaitingForItsLease() {
+    TestNode closing = nodes.client(member.url(), nodes.options().setTtlSeconds(3_600));
+    TestNode other = nodes.client(member.url());
+    await(closing.consume("work").completion());
+    assertThat(await(other.request("work"))).isEqualTo(closing.id());
+
+    await(closing.vertx().close());
+
+    until("it has left", () -> other.manager().getNodes().equals(List.of(other.id())));
+    assertThat(other.consumers("work")).isZero();
+  }
+
+  @Test
   void keepsTheHaEntryOfADeadNodeOnlyWhileAnotherNodeLives() {
     TestNode a = nodes.client(member.url());
     TestNode b = nodes.client(member.url());
