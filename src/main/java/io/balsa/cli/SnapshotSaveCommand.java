@@ -38,6 +38,8 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   private static final String IDLE_TIMEOUT = "--idle-timeout";
 
   private static final int CHOICES_MAX = 3;
+  // One large fsync would stall the WAL of a member on the same disk, and cost it the leadership.
+  private static final long UNSYNCED_BYTES_MAX = 16 << 20;
 
   @Spec private CommandSpec spec;
 
@@ -150,10 +152,15 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     ProgressLines lines = new ProgressLines(spec, streams, progress, "receiving");
     try (FileChannel out =
         FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+      long synced = 0;
       for (Backup.Part part; (part = cluster.await(backup::next)) != null; ) {
         ByteBuffer bytes = ByteBuffer.wrap(part.bytes().getBytes());
         while (bytes.hasRemaining()) {
           out.write(bytes);
+        }
+        if (out.position() - synced >= UNSYNCED_BYTES_MAX) {
+          out.force(false);
+          synced = out.position();
         }
         lines.reached(out.position(), out.position() + part.remainingBytes());
       }
