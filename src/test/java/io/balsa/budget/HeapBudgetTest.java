@@ -65,6 +65,9 @@ class HeapBudgetTest {
   private void measure(List<Load> loads) {
     assertThat(loads).isNotEmpty();
     for (Load load : loads) {
+      if (load.isState()) { // Earlier loads may have filled its share.
+        stop();
+      }
       if (member == null) {
         member = new MeasuredMember(vertx, directory.resolve("member" + ++members));
         Contents.fill(member);
@@ -81,8 +84,13 @@ class HeapBudgetTest {
     Heap before = member.heap();
     try (Flood flood = new Flood(load.count())) {
       if (load.isState()) {
+        long booked = member.booked(load.share()::equals);
         load.begin().accept(member, flood);
         compare(load + ", stored", flood, before);
+        // Some charges never reach the constant, so the heap would not show their absence.
+        assertThat(member.booked(load.share()::equals))
+            .as("%s: the share %s", load, load.share())
+            .isGreaterThan(booked);
         return;
       }
       member.stall();

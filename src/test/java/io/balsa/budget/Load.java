@@ -6,12 +6,17 @@ import java.util.function.BiConsumer;
  * Many requests of one kind, on one way in.
  *
  * @param count how many a flood should send; 0 for a load that fills the state by itself
+ * @param share that a load which fills the state must enlarge; null for a flood
  * @param begin sends them, or gives them to the flood
  */
-record Load(String name, int count, BiConsumer<MeasuredMember, Flood> begin) {
+record Load(String name, int count, String share, BiConsumer<MeasuredMember, Flood> begin) {
   private static final int BYTES = 48 << 20; // More than any share for requests or answers.
   private static final int CALLS_MAX = 4_000;
   private static final int CONNECTIONS_MAX = 800;
+
+  Load(String name, int count, BiConsumer<MeasuredMember, Flood> begin) {
+    this(name, count, null, begin);
+  }
 
   /** How many requests of this size are sent at once. */
   static int count(int bytes) {
@@ -33,7 +38,7 @@ record Load(String name, int count, BiConsumer<MeasuredMember, Flood> begin) {
   }
 
   boolean isState() {
-    return count == 0;
+    return share != null;
   }
 
   @Override

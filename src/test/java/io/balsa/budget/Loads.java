@@ -6,25 +6,20 @@ import java.util.stream.Stream;
 
 /** All loads of {@link HeapBudgetTest}. */
 final class Loads {
-  /** The short form: a load for each of the main charges. */
+  /** The short form has these floods, and all {@link StateLoads}. */
   private static final List<String> ONE_FOR_EACH_CHARGE =
       List.of(
           "HTTP/2 PUT /v1/kv/KEY 150.*", // Bodies, proposals and the log.
           "HTTP/2 GET /v1/kv/big .*", // Calls, streams and unread responses.
+          "HTTP/2 GET /v1/kv.prefix.*",
           "HTTP/2 GET /v1/leases 10", // Lists.
+          "HTTP/2 descriptors .*", // Streaming calls.
           "HTTP/2 long headers .*",
           "HTTP/2 GET /v1/watch.prefix.*", // Watches and their events.
           "HTTP/2 POST /v1/machines/echo/commands 150.*",
           "HTTP/2 connections",
           "event bus put 16.*",
-          "event bus lockWait .*",
-          StateLoads.KEYS,
-          StateLoads.VALUES,
-          StateLoads.HISTORY,
-          StateLoads.LEASES,
-          StateLoads.SESSIONS,
-          StateLoads.USERS,
-          StateLoads.COLLECTED);
+          "HTTP/2 /v3lockpb.Lock/Lock 12.*"); // The copies of its name.
 
   private static final String REFLECTION =
       "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo";
@@ -46,14 +41,15 @@ final class Loads {
 
   static List<Load> oneForEachCharge() {
     List<Load> all = all();
-    return ONE_FOR_EACH_CHARGE.stream()
-        .map(
-            name ->
-                all.stream()
-                    .filter(load -> load.name().matches(name))
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("no load " + name)))
-        .toList();
+    Stream<Load> floods =
+        ONE_FOR_EACH_CHARGE.stream()
+            .map(
+                name ->
+                    all.stream()
+                        .filter(load -> load.name().matches(name))
+                        .findFirst()
+                        .orElseThrow(() -> new AssertionError("no load " + name)));
+    return Stream.concat(floods, StateLoads.all().stream()).toList();
   }
 
   private static List<Load> ofThePort() {

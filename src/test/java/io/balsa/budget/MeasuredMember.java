@@ -162,6 +162,11 @@ final class MeasuredMember implements AutoCloseable {
     return onLoop(() -> replica.call(request, LIMIT.toMillis()));
   }
 
+  /** Sends a request, and does not wait for its reply. */
+  void begin(Request request) {
+    context.runOnContext(none -> replica.call(request, LIMIT.toMillis()));
+  }
+
   /** Sends so many requests, some hundred at a time, and ignores refusals. */
   void callAll(int count, IntFunction<Request> requests) {
     for (int from = 0; from < count; from += AT_ONCE) {
@@ -185,7 +190,7 @@ final class MeasuredMember implements AutoCloseable {
     return ((Reply.Status) call(new Request.Status())).status();
   }
 
-  private long booked(Predicate<String> shares) {
+  long booked(Predicate<String> shares) {
     return status().memory().shares().stream()
         .filter(share -> shares.test(share.name()))
         .mapToLong(share -> share.usedBytes().orElse(0))

@@ -22,7 +22,6 @@ final class StateLoads {
   static final String LEASES = "state: leases";
   static final String SESSIONS = "state: sessions";
   static final String USERS = "state: users and roles";
-  static final String COLLECTED = "state: a response that is being collected";
 
   private static final String NAME = "n".repeat(4_000);
 
@@ -30,17 +29,46 @@ final class StateLoads {
 
   static List<Load> all() {
     return List.of(
-        load(KEYS, member -> member.callAll(4_000, i -> put(i + NAME, 0, Contents.LEASE))),
-        load(VALUES, StateLoads::fillCache),
-        load(HISTORY, member -> member.callAll(8_000, StateLoads::putOrDelete)),
-        load(LEASES, member -> member.callAll(50_000, i -> Contents.grant(1_000_000 + i))),
-        load(SESSIONS, StateLoads::fillSessions),
-        load(USERS, member -> member.callAll(4_000, StateLoads::userOrRole)),
-        load(COLLECTED, StateLoads::collect));
+        load(KEYS, "index", member -> member.callAll(4_000, i -> put(i + NAME, 0, Contents.LEASE))),
+        load(VALUES, "values", StateLoads::fillCache),
+        load(HISTORY, "index", member -> member.callAll(8_000, StateLoads::putOrDelete)),
+        load(LEASES, "index", member -> member.callAll(50_000, i -> Contents.grant(1_000_000 + i))),
+        load(SESSIONS, "index", StateLoads::fillSessions),
+        load(USERS, "index", member -> member.callAll(4_000, StateLoads::userOrRole)),
+        load("state: lock waiters", "watches", StateLoads::waitForLock),
+        load("state: an open backup", "answers", member -> member.call(new Request.BackupOpen())),
+        load("state: a sorted range", "answers", StateLoads::openSortedRange),
+        load("state: a response that is being collected", "collected", StateLoads::collect));
   }
 
-  private static Load load(String name, Consumer<MeasuredMember> fill) {
-    return new Load(name, 0, (member, flood) -> fill.accept(member));
+  private static Load load(String name, String share, Consumer<MeasuredMember> fill) {
+    return new Load(name, 0, share, (member, flood) -> fill.accept(member));
+  }
+
+  private static void waitForLock(MeasuredMember member) {
+    for (int i = 0; i < 1_000; i++) {
+      Bytes queue = Bytes.utf8(Contents.LOCK + "/");
+      member.begin(
+          new Request.LockWait(
+              queue, Bytes.utf8(Contents.WAITER), Contents.WAITER_REVISION, false));
+    }
+  }
+
+  private static void openSortedRange(MeasuredMember member) {
+    Op sorted =
+        new Op.Range(
+            KeyRange.ALL,
+            0,
+            0,
+            Op.SortOrder.DESCEND,
+            Op.SortTarget.MOD_REVISION,
+            true,
+            false,
+            0,
+            0,
+            0,
+            0);
+    member.call(new Request.Read(sorted, false, new Request.InParts(0, (item, valueBytes) -> 1)));
   }
 
   private static void fillCache(MeasuredMember member) {
