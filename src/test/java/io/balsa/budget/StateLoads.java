@@ -72,8 +72,8 @@ final class StateLoads {
   }
 
   private static void fillCache(MeasuredMember member) {
-    member.callAll(4_000, i -> put("value" + i, 10_000, 0));
-    member.callAll(4_000, i -> new Request.Read(read("value" + i), false));
+    member.callAll(6_000, i -> put("value" + i, 3_000, 0)); // Contents fills that of large ones.
+    member.callAll(6_000, i -> new Request.Read(read("value" + i), false));
   }
 
   private static void collect(MeasuredMember member) {
