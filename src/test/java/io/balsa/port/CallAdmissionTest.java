@@ -110,9 +110,24 @@ class CallAdmissionTest {
     assertThat(List.of(4, 5)).map(i -> loop.delayRefusal(0, 30)).containsExactly(30L, 0L);
   }
 
+  @Test
+  void aDelayedRefusalIsBookedUntilItIsSent() {
+    PortMemory memory = new PortMemory(64 << 10, 0, 0, 1, 0);
+    CallAdmission loop = afterAThousandRefusals(memory);
+
+    assertThat(loop.delayRefusal(0, 30)).isEqualTo(30);
+    assertThat(memory.use().requests()).isPositive();
+    loop.delayEnded();
+    assertThat(memory.use().requests()).isZero();
+  }
+
   /** With memory for two delayed refusals. */
   private static CallAdmission afterAThousandRefusals() {
-    CallAdmission loop = loop(new PortMemory(64 << 10, 0, 0, 1, 0));
+    return afterAThousandRefusals(new PortMemory(64 << 10, 0, 0, 1, 0));
+  }
+
+  private static CallAdmission afterAThousandRefusals(PortMemory memory) {
+    CallAdmission loop = loop(memory);
     for (int i = 0; i < 1_000; i++) {
       assertThat(loop.delayRefusal(0, Long.MAX_VALUE)).isZero();
     }
