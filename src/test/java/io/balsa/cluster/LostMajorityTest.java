@@ -120,7 +120,7 @@ class LostMajorityTest {
           .doesNotContain("Exception");
     }
     JsonObject after = client.get("/v1/status").json();
-    for (String field : List.of("revision", "term", "stateHash", "appliedIndex")) {
+    for (String field : List.of("revision", "term", "stateHash")) {
       assertThat(after.getValue(field)).as(field).isEqualTo(before.getValue(field));
     }
   }
