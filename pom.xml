@@ -885,9 +885,8 @@
           <reportsDirectory>${test.reports}</reportsDirectory>
           <!-- The same order on every machine, with the long simulation first. -->
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-XX:+EnableDynamicAgentLoading -XX:MarkSweepDeadRatio=0 ${test.jvm} -Xmx${test.heap} -Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber} ${hazelcast.access}</argLine>
+          <argLine>-XX:+EnableDynamicAgentLoading -XX:MarkSweepDeadRatio=0 ${test.jvm} -Xmx${test.heap} -Dtest.fork=${surefire.forkNumber} -Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber} ${hazelcast.access}</argLine>
           <systemPropertyVariables>
-            <test.fork>${surefire.forkNumber}</test.fork>
             <balsa.jar>${test.jar}</balsa.jar>
             <balsa.version>${project.version}</balsa.version>
             <maven.repository>${settings.localRepository}</maven.repository>
@@ -906,10 +905,9 @@
           <excludedGroups>${excludedGroups}</excludedGroups>
           <forkCount>${cluster.forks}</forkCount>
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-XX:+EnableDynamicAgentLoading ${test.jvm} -Xmx1g -Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber}</argLine>
+          <argLine>-XX:+EnableDynamicAgentLoading ${test.jvm} -Xmx1g -Dtest.fork=${surefire.forkNumber} -Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber}</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
-            <test.fork>${surefire.forkNumber}</test.fork>
             <noisy>true</noisy> <!-- Two classes run at a time: see TimeLimits. -->
             <balsa.jar>${test.jar}</balsa.jar>
             <balsa.version>${project.version}</balsa.version>

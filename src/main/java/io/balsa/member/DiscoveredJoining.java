@@ -9,12 +9,10 @@ import io.balsa.engine.joining.JoinGrants;
 import io.balsa.engine.joining.JoinRequest;
 import io.balsa.engine.joining.JoinTally;
 import io.balsa.net.ForeignText;
-import io.balsa.net.ListenAddresses;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.StorageException;
 import io.balsa.verticle.peer.ClusterDescription;
 import io.balsa.verticle.peer.PeerDirectory;
-import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -131,8 +129,7 @@ final class DiscoveredJoining implements Joining {
     List<Long> ids = founders.stream().map(MemberInfo::id).toList();
     JoinTally tally = JoinTally.ofFounder(ids.stream().filter(id -> id != self).toList());
     JoinGrants.Callee callee = new JoinGrants.Callee(clusterId, self, Set.copyOf(ids));
-    PeerOptions options = new MemberOptions(config, identity).peers(tls);
-    return PeerPort.open(vertx, options, grants, callee)
+    return PeerPort.open(vertx, new MemberOptions(config, identity).peers(tls), grants, callee)
         .compose(
             open -> {
               Runnable renewal = tls.useForPeers(open::renew);
@@ -141,10 +138,7 @@ final class DiscoveredJoining implements Joining {
                       () -> {
                         renewal.run();
                         return open.close();
-                      })
-                  // The transport listens there next.
-                  .eventually(
-                      () -> ListenAddresses.released(vertx, options.host(), options.port()));
+                      });
             })
         .compose(granted -> granted ? Future.succeededFuture(identity) : join(nonce));
   }

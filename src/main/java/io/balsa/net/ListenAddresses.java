@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +27,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ListenAddresses implements AutoCloseable {
   private static final List<ListenAddresses> TAKEN = new ArrayList<>(); // Guarded by itself.
-  private static final int RELEASE_PROBES_MAX = 250;
-  private static final long RELEASE_PAUSE_MILLIS = 20;
 
   private final String owner;
   private final List<InetSocketAddress> addresses;
@@ -116,35 +113,6 @@ public final class ListenAddresses implements AutoCloseable {
                             + ": "
                             + reason(failure),
                         failure)));
-  }
-
-  /**
-   * Completes once the address of a closed server can be bound again, or after about five seconds.
-   * On a busy machine it may stay in use beyond the wait in {@link #listen}.
-   */
-  public static Future<Void> released(Vertx vertx, String host, int port) {
-    return released(vertx, host, port, RELEASE_PROBES_MAX);
-  }
-
-  private static Future<Void> released(Vertx vertx, String host, int port, int probesLeft) {
-    return vertx
-        .executeBlocking(() -> canBind(host, port), false)
-        .compose(
-            isFree ->
-                isFree || probesLeft == 1
-                    ? Future.succeededFuture()
-                    : vertx
-                        .timer(RELEASE_PAUSE_MILLIS)
-                        .compose(none -> released(vertx, host, port, probesLeft - 1)));
-  }
-
-  private static boolean canBind(String host, int port) {
-    try (ServerSocket probe = new ServerSocket()) {
-      probe.bind(new InetSocketAddress(host, port));
-      return true;
-    } catch (IOException inUse) {
-      return false;
-    }
   }
 
   /**

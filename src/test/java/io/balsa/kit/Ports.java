@@ -15,8 +15,9 @@ public final class Ports {
   private static final int FIRST = 12_000;
   private static final int COUNT = 6_000;
 
-  // Each of the JVMs that run tests side by side, three at most, has its own.
-  private static final int FORK = Integer.getInteger("test.fork", 1);
+  // Each of the JVMs that run tests side by side, three at most, has its own. A malformed
+  // number must fail: Maven turns a property that is only the fork's number into an empty string.
+  private static final int FORK = Integer.parseInt(System.getProperty("test.fork", "1"));
 
   private static final Set<Integer> given = new HashSet<>();
 

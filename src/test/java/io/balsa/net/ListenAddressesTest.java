@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.internal.VertxInternal;
@@ -29,20 +28,6 @@ class ListenAddressesTest {
     } finally {
       isBusy.set(false);
     }
-  }
-
-  @Test
-  void aPortCountsAsReleasedOnlyOnceItCanBeBound() {
-    int port = Ports.free();
-    HttpServer first = listen(port);
-    Future<Void> released = ListenAddresses.released(vertx, "127.0.0.1", port);
-
-    await(ListenAddresses.released(vertx, "127.0.0.1", Ports.free()));
-    assertThat(released.isComplete()).isFalse();
-    await(first.close());
-    await(released);
-
-    assertThat(listen(port).actualPort()).isEqualTo(port);
   }
 
   private HttpServer listen(int port) {
