@@ -1267,6 +1267,7 @@
               <target>
                 <copy file="src/main/sh/balsa" todir="${project.build.directory}" overwrite="true"/>
                 <chmod file="${project.build.directory}/balsa" perm="755"/>
+                <copy file="src/main/sh/balsa.cmd" todir="${project.build.directory}" overwrite="true"/>
               </target>
             </configuration>
           </execution>
@@ -1280,6 +1281,7 @@
               <target>
                 <tar destfile="${project.build.directory}/balsa-${project.version}.tar.gz" compression="gzip">
                   <tarfileset file="${project.build.directory}/balsa" prefix="balsa-${project.version}" filemode="755"/>
+                  <tarfileset file="${project.build.directory}/balsa.cmd" prefix="balsa-${project.version}"/>
                   <tarfileset file="${project.build.directory}/balsa.jar" prefix="balsa-${project.version}"/>
                   <tarfileset file="LICENSE" prefix="balsa-${project.version}"/>
                 </tar>

@@ -56,7 +56,15 @@ class LayeringTest {
           entry("BalsaOptions", List.of("config", "machine")),
           entry("machine", List.of("data", "mvcc.command.MachineKeys")),
           entry("rxjava3..", List.of("machine", "client..", "rxjava3..", "Balsa", "BalsaOptions")),
-          entry("junit5", List.of("data.Libraries", "machine", "client", "Balsa", "BalsaOptions")),
+          entry(
+              "junit5",
+              List.of(
+                  "data.Libraries",
+                  "config.TemporaryStore",
+                  "machine",
+                  "client",
+                  "Balsa",
+                  "BalsaOptions")),
           entry(
               "jdk",
               List.of(
@@ -65,11 +73,13 @@ class LayeringTest {
                   "machine",
                   "client",
                   "client.core",
+                  "client.recipe.KeyLatch",
                   "client.recipe.TypedMachine",
                   "client.spi",
                   "Balsa",
                   "BalsaOptions",
-                  "config.BadSettingException")),
+                  "config.BadSettingException",
+                  "config.TemporaryStore")),
           // Its classes enter the shaded jar as they are, so they can use nothing that is
           // relocated.
           entry(
@@ -229,6 +239,7 @@ class LayeringTest {
                   "cli.server",
                   "client",
                   "client.core",
+                  "client.lock.HolderLimit",
                   "client.recipe.RecipeKeys",
                   "client.spi",
                   "client.watch.PageReader",

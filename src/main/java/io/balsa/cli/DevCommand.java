@@ -133,7 +133,7 @@ final class DevCommand implements Callable<Integer> {
         members,
         Launch.logger(members.get(0).process(), null),
         spec.commandLine().getErr(),
-        () -> greet(clientPorts, dataDir, members.get(0).machines()));
+        urls -> greet(clientPorts, dataDir, members.get(0).machines()));
     return BalsaCommand.OK;
   }
 

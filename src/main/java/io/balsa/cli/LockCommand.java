@@ -5,6 +5,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.Operation;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
+import io.balsa.client.lock.HolderLimit;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.data.Text;
 import io.vertx.core.json.JsonArray;
@@ -19,16 +20,20 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code balsa lock}. */
-@Command(name = "lock", description = "List and break the locks and elections of Java clients.")
+@Command(
+    name = "lock",
+    description = "List and break the locks, semaphores and elections of Java clients.")
 final class LockCommand {
   private static final String NAME = "NAME";
   private static final String JSON = "--json";
   private static final String JSON_HELP = "Print JSON.";
   private static final String ELECTION = "--election";
+  private static final String SEMAPHORE = "--semaphore";
 
   @Spec private CommandSpec spec;
   private final ClusterOptions options;
@@ -43,17 +48,20 @@ final class LockCommand {
   int list(
       @Parameters(paramLabel = NAME, arity = "0..1", description = "Name of a lock.") String name,
       @Option(names = ELECTION, description = "List elections instead.") boolean isElection,
+      @Option(names = SEMAPHORE, description = "List semaphores instead.") boolean isSemaphore,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
     Table table = new Table(NAME, "STATE", "TOKEN", "LEASE", "VALUE");
     JsonArray rows = new JsonArray();
+    String root = root(isElection, isSemaphore);
     try (Cluster cluster = options.open(spec)) {
-      queues(cluster, isElection, name)
+      queues(cluster, root, name)
           .forEach(
               (lock, keys) -> {
+                int holders = HolderLimit.holders(keys);
                 for (int i = 0; i < keys.size(); i++) {
                   KeyValue key = keys.get(i);
-                  String state = i == 0 ? "holds" : "waits";
+                  String state = i < holders ? "holds" : "waits";
                   rows.add(describe(lock, key).put("state", state));
                   table.row(
                       SafeText.line(lock),
@@ -76,12 +84,14 @@ final class LockCommand {
   int breakLock(
       @Parameters(paramLabel = NAME, description = "Name of the lock.") String name,
       @Option(names = ELECTION, description = "Depose an election's leader.") boolean isElection,
+      @Option(names = SEMAPHORE, description = "Take the oldest permit.") boolean isSemaphore,
       @Option(names = Confirmation.OPTION, description = Confirmation.HELP) boolean yes,
       @Option(names = JSON, description = JSON_HELP) boolean json)
       throws Exception {
     String shown = SafeText.line(name);
+    String root = root(isElection, isSemaphore);
     try (Cluster cluster = options.open(spec)) {
-      List<KeyValue> keys = queues(cluster, isElection, name).get(name);
+      List<KeyValue> keys = queues(cluster, root, name).get(name);
       if (keys == null) {
         throw CommandException.unmet("nobody holds " + shown);
       }
@@ -107,6 +117,16 @@ final class LockCommand {
     return BalsaCommand.OK;
   }
 
+  private String root(boolean isElection, boolean isSemaphore) {
+    if (isElection && isSemaphore) {
+      throw new ParameterException(
+          spec.commandLine(), ELECTION + " cannot be combined with " + SEMAPHORE);
+    }
+    return isElection
+        ? RecipeKeys.ELECTIONS
+        : isSemaphore ? RecipeKeys.SEMAPHORES : RecipeKeys.LOCKS;
+  }
+
   private static JsonObject describe(String name, KeyValue key) {
     return JsonObject.of(
         "name", name, "token", key.createRevision(), "lease", key.leaseId(), "value", key.text());
@@ -117,10 +137,8 @@ final class LockCommand {
    *
    * @param name null for all
    */
-  private static Map<String, List<KeyValue>> queues(
-      Cluster cluster, boolean isElection, String name)
+  private static Map<String, List<KeyValue>> queues(Cluster cluster, String root, String name)
       throws CommandException, InterruptedException {
-    String root = isElection ? RecipeKeys.ELECTIONS : RecipeKeys.LOCKS;
     Map<String, List<KeyValue>> queues = new TreeMap<>();
     cluster.follow(
         cluster.client().scan(name == null ? root : root + name + "/"),

@@ -79,7 +79,7 @@ final class ServerCommand implements Callable<Integer> {
         List.of(config),
         log,
         spec.commandLine().getErr(),
-        () -> log.info("serving clientUrls={}", config.listenClientUrls()));
+        urls -> log.info("serving clientUrls={}", urls));
     return BalsaCommand.OK;
   }
 

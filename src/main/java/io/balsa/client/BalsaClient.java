@@ -212,6 +212,32 @@ public interface BalsaClient {
   Future<BalsaLock> lock(String name, LockOptions options);
 
   /**
+   * Waits for the lock of this name as a reader. Readers hold it together, and exclude the holder
+   * of {@link #lock(String, LockOptions)}, which is the write lock. Requests are served in order,
+   * so a reader waits behind a waiting writer. It is lost and refused as that lock is.
+   *
+   * @throws UnsupportedOperationException if this client is not Balsa's own, and predates the
+   *     method
+   */
+  default Future<BalsaLock> readLock(String name, LockOptions options) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement readLock()");
+  }
+
+  /**
+   * Waits for one permit of a semaphore: a lock that up to {@code permits} holders have at a time.
+   * Requests are served in order. It is lost and refused as {@link #lock(String, LockOptions)} is.
+   *
+   * @param permits 1 to 10,000. If clients disagree, the lowest number of a holder or an earlier
+   *     waiter applies
+   * @throws UnsupportedOperationException if this client is not Balsa's own, and predates the
+   *     method
+   */
+  default Future<BalsaLock> permit(String semaphore, int permits, LockOptions options) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement permit()");
+  }
+
+  /**
    * The election of this name.
    *
    * @throws RefusedException if the name breaks the rule

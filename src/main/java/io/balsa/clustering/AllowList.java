@@ -15,7 +15,13 @@ record AllowList(List<String> patterns) {
       Pattern.compile(
           "java\\.lang\\.(String|Boolean|Character|Number|Byte|Short|Integer|Long|Float|Double|Enum|Object)"
               + "|java\\.math\\.Big(Integer|Decimal)"
-              + "|java\\.time\\.(Ser|DayOfWeek|Month)"
+              + "|java\\.time\\.(Ser|DayOfWeek|Month|MonthDay|Year(Month)?|Instant|Duration|Period"
+              + "|Local(Date|Time|DateTime)|Offset(Time|DateTime)|ZonedDateTime|Zone(Id|Offset))"
+              + "|java\\.util\\.(ArrayDeque|EnumMap|EnumSet\\$SerializationProxy)"
+              + "|java\\.util\\.concurrent\\.(CopyOnWriteArrayList|ConcurrentHashMap(\\$Segment)?)"
+              // The serialized form of a ConcurrentHashMap has locks that are never used.
+              + "|java\\.util\\.concurrent\\.locks\\.(ReentrantLock(\\$(Nonfair)?Sync)?"
+              + "|Abstract(Queued|Ownable)Synchronizer)"
               + "|java\\.util\\.(UUID|Date|CollSer|ArrayList|LinkedList|(Linked)?Hash(Map|Set)|Tree(Map|Set))"
               + "|java\\.util\\.(Arrays\\$ArrayList|Collections\\$(Empty|Singleton|Unmodifiable)"
               + "(Collection|List|RandomAccessList|Set|Map))");

@@ -1,6 +1,8 @@
 package io.balsa.clustering;
 
+import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
+import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
 import io.vertx.core.Completable;
@@ -31,13 +33,15 @@ import java.util.function.Supplier;
  * fail with a {@link BalsaException}. Messages are routed from a local copy, also without a
  * majority.
  *
- * <p>Apart from the factories and {@link #isConnected}, the methods are for Vert.x. Any thread.
+ * <p>Apart from the factories, {@link #isConnected}, {@link #client()} and {@link #ended}, the
+ * methods are for Vert.x. Any thread.
  */
 public final class BalsaClusterManager implements ClusterManager {
   private final Function<Vertx, Future<Connection>> connect;
   private final BalsaClusterOptions options;
   private final String nodeId = UUID.randomUUID().toString();
   private final Nodes nodes = new Nodes();
+  private final Promise<Void> ended = Promise.promise();
   private volatile Vertx vertx;
   private volatile Context context; // The application's: Vert.x must not go on in the private loop.
   private volatile RegistrationListener registrationListener;
@@ -83,6 +87,27 @@ public final class BalsaClusterManager implements ClusterManager {
     return isActive && node.isConnected();
   }
 
+  /**
+   * The node's client, for what Vert.x's shared data lacks, such as fenced locks and watches. It is
+   * closed when the node leaves. Do not close it, for it keeps the node's lease.
+   *
+   * @throws IllegalStateException unless the node has joined, and has not left
+   */
+  public BalsaClient client() {
+    if (!isActive) {
+      throw new IllegalStateException("this node has no client: it has not joined, or has left");
+    }
+    return node.connection().client();
+  }
+
+  /**
+   * As {@link Balsa#ended} of the node's member. The node cannot come back then, so restart the
+   * application. It never completes for a node that is only a client.
+   */
+  public Future<Void> ended() {
+    return ended.future();
+  }
+
   // ---- Life cycle
 
   @Override
@@ -115,9 +140,17 @@ public final class BalsaClusterManager implements ClusterManager {
                           node = new Node(started, options, nodeId, nodes, routes);
                           return node.join(connect);
                         }))
-            .onSuccess(none -> isActive = true)
+            .onSuccess(none -> activate())
             .recover(failure -> stop().transform(none -> Future.failedFuture(failure)));
     answer(joined, done);
+  }
+
+  private void activate() {
+    isActive = true;
+    Balsa member = node.connection().member();
+    if (member != null) {
+      answer(member.ended(), ended);
+    }
   }
 
   @Override
@@ -159,7 +192,11 @@ public final class BalsaClusterManager implements ClusterManager {
 
   @Override
   public void nodeListener(NodeListener listener) {
-    nodes.listener(listener);
+    if (node == null) {
+      nodes.listener(listener);
+    } else {
+      node.listener(listener);
+    }
   }
 
   @Override
@@ -219,7 +256,11 @@ public final class BalsaClusterManager implements ClusterManager {
   }
 
   @Override
+  @SuppressWarnings("unchecked") // Vert.x knows the types of its map.
   public <K, V> Map<K, V> getSyncMap(String name) {
+    if (name.equals(HaStore.MAP)) {
+      return (Map<K, V>) node.haMap(context);
+    }
     return new BlockingMap<>(new SharedMap<>(node.syncMap(name), codec(), loop));
   }
 

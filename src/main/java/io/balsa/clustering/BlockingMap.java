@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The blocking map that Vert.x's HA uses, never on an event loop. Its entry set is a copy. Any
- * thread.
+ * A sync map of Vert.x, other than the {@link HaMap}. Its entry set is a copy. Any thread but an
+ * event loop.
  */
 final class BlockingMap<K, V> extends AbstractMap<K, V> {
   private static final long WAIT_SECONDS_MAX = 60;
@@ -68,7 +68,7 @@ final class BlockingMap<K, V> extends AbstractMap<K, V> {
     return (K) Objects.requireNonNull(key, "key");
   }
 
-  private static <T> T await(Future<T> future) {
+  static <T> T await(Future<T> future) {
     try {
       return future
           .toCompletionStage()

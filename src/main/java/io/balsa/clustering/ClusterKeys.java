@@ -8,9 +8,10 @@ import io.balsa.data.Text;
  * <ul>
  *   <li>{@code live/consumers/NODE/GROUP}: addresses of consumers, see {@link ConsumerGroups}
  *   <li>{@code live/marks/NODE}: the number of the node's last write, see {@link LeasedKeys}
- *   <li>{@code live/nodes/NODE}: host, port and metadata of the node's event bus
+ *   <li>{@code live/nodes/NODE}: host, port and metadata of the node's event bus, and its member
  *   <li>{@code live/version}: written with each of the above, see {@link ReadBarrier}
  *   <li>{@code maps/NAME/KEY} and {@code sync-maps/NAME/KEY}: see {@link ValueCodec}
+ *   <li>{@code ha/notices/NODE} and {@code ha/lock/}: see {@link HaStore} and {@link Failovers}
  *   <li>{@code counters/NAME}
  *   <li>{@code locks/NAME/LEASE-NUMBER}
  * </ul>
@@ -51,12 +52,16 @@ record ClusterKeys(String cluster) {
     return root() + "maps/" + escaped(name) + "/";
   }
 
-  String syncMaps() {
-    return root() + "sync-maps/";
+  String syncMap(String name) {
+    return root() + "sync-maps/" + escaped(name) + "/";
   }
 
-  String syncMap(String name) {
-    return syncMaps() + escaped(name) + "/";
+  String haNotice(String node) {
+    return root() + "ha/notices/" + node;
+  }
+
+  String haLock() {
+    return root() + "ha/lock/";
   }
 
   String counter(String name) {

@@ -4,6 +4,7 @@ import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.MemberStatus;
 import io.balsa.client.spi.InternalClient;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -38,6 +39,13 @@ record Connection(InternalClient client, Balsa member) {
     LOG.error(
         "the node's member has ended, restart the application reason=\"{}\"",
         how.succeeded() ? "removed from its cluster" : how.cause().getMessage());
+  }
+
+  /** Completes with null if the node is only a client. */
+  Future<String> memberId() {
+    return member == null
+        ? Future.succeededFuture()
+        : client.admin().status().map(MemberStatus::id);
   }
 
   /** Revokes the client's leases, then stops the member. */

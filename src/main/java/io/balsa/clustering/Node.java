@@ -1,11 +1,8 @@
 package io.balsa.clustering;
 
 import io.balsa.client.BalsaException;
-import io.balsa.client.Condition;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.KeyValue;
-import io.balsa.client.Operation;
-import io.balsa.client.Txn;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.ProcessName;
@@ -13,13 +10,15 @@ import io.balsa.client.core.Scheduler;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Text;
 import io.balsa.protocol.NodeListing;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.NodeInfo;
-import java.util.List;
+import io.vertx.core.spi.cluster.NodeListener;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -48,6 +47,8 @@ final class Node {
   private String whyNotJoined = "waiting for the other members";
   private String process;
   private NodeInfo info; // Null until the event bus has started.
+  private String member; // The ID of its member; null for a client.
+  private volatile HighAvailability ha; // Null unless Vert.x has it enabled.
   private Connection connection; // It and what follows are null until the store is reached.
   private InternalClient data;
   private NodeLease lease;
@@ -58,6 +59,10 @@ final class Node {
   private Locks locks;
   private ExpiryLeases expiry;
   private MapQueue mapQueue;
+  private BusProbe probe;
+  private Detours detours;
+  private Predecessors predecessors;
+  private HaStore haStore;
 
   Node(PrivateLoop loop, BalsaClusterOptions options, String id, Nodes nodes, Routes routes) {
     this.loop = loop;
@@ -115,10 +120,14 @@ final class Node {
     locks = new Locks(loop, lease);
     expiry = new ExpiryLeases(client);
     mapQueue = new MapQueue(loop.scheduler());
+    probe = new BusProbe(loop.vertx());
+    detours = new Detours(loop.scheduler(), probe, nodes, routes);
+    predecessors = new Predecessors(client, keys, id);
+    haStore = new HaStore(data, expiry, keys, id);
   }
 
   private Future<Void> reachMajority(Backoff backoff) {
-    return clearSyncMapsIfFirst()
+    return succeed()
         .recover(
             failure -> {
               if (!ClusterErrors.isTemporary(failure) || joined.future().isComplete()) {
@@ -133,39 +142,24 @@ final class Node {
             });
   }
 
-  /**
-   * Vert.x keeps each node's HA verticles in a sync map, for a survivor to deploy. If there was no
-   * survivor, it would deploy them whenever some node leaves next, perhaps weeks later.
-   */
-  private Future<Void> clearSyncMapsIfFirst() {
-    Txn read =
-        new Txn()
-            .then(Operation.getPrefix(keys.nodes(), 1))
-            .then(Operation.getPrefix(keys.syncMaps(), 1))
-            .then(Operation.get(keys.version()));
-    return connection
-        .client()
-        .txn(read)
+  /** Clears away what the earlier runs of the application have left. */
+  private Future<Void> succeed() {
+    return new HaLeftovers(haStore, probe)
+        .clear()
+        .compose(cleared -> connection.memberId())
+        .onSuccess(found -> member = found)
         .compose(
-            found -> {
-              if (found.results().get(0).count() > 0 || found.results().get(1).count() == 0) {
-                return Future.succeededFuture();
-              }
-              List<KeyValue> version = found.results().get(2).items();
-              long revision = version.isEmpty() ? 0 : version.get(0).modRevision();
-              Txn clear =
-                  new Txn()
-                      .when(Condition.modRevisionIs(keys.version(), revision)) // Nobody has joined.
-                      .then(Operation.deletePrefix(keys.syncMaps()));
-              return connection.client().txn(clear).mapEmpty();
-            });
+            found ->
+                found == null
+                    ? Future.succeededFuture()
+                    : predecessors.retire(value -> Nodes.hasMember(value, found)));
   }
 
   private Future<Void> register() {
     whyNotJoined = "its registration was not confirmed";
     new ClusterMirror(loop, connection.client(), keys, this::changed).start();
     // The write is repeated after a timeout. Anything else, such as a missing permission, is final.
-    return publish(null)
+    return write()
         .recover(
             failure ->
                 failure instanceof BalsaException stall && !stall.kind().equals(ErrorKinds.TIMEOUT)
@@ -186,6 +180,9 @@ final class Node {
       }
     } else if (key.equals(keys.nodes() + id)) {
       nodes.set(id, value);
+      if (ha != null) {
+        ha.ownKeyChanged();
+      }
       own.noticed(key, modRevision);
     } else if (key.equals(keys.mark(id)) || key.startsWith(keys.consumers(id))) {
       own.noticed(key, modRevision);
@@ -213,11 +210,45 @@ final class Node {
     return lease.isFresh() && !own.isStalled();
   }
 
+  /** Any thread, once it has joined. */
+  Connection connection() {
+    return connection;
+  }
+
+  // ---- HA
+
+  /** Any thread, once it has joined. */
+  synchronized Map<String, String> haMap(Context application) {
+    if (ha == null) {
+      ha = new HighAvailability(loop, application, nodes, lease, haStore, () -> info);
+    }
+    return ha.map();
+  }
+
+  /** Any thread, once it has joined. */
+  void listener(NodeListener listener) {
+    if (ha == null) {
+      nodes.listener(listener);
+    } else {
+      ha.listener(listener, locks);
+    }
+  }
+
   // ---- Event bus
 
   Future<Void> publish(NodeInfo published) {
     info = published;
-    own.put(keys.nodes() + id, () -> Nodes.value(info));
+    return predecessors
+        .retire(value -> Nodes.parse(value).filter(this::hasOwnAddress).isPresent())
+        .compose(none -> write());
+  }
+
+  private boolean hasOwnAddress(NodeInfo other) {
+    return other.port() == info.port() && other.host().equals(info.host());
+  }
+
+  private Future<Void> write() {
+    own.put(keys.nodes() + id, () -> Nodes.value(info, member));
     return list();
   }
 
@@ -226,6 +257,9 @@ final class Node {
    * reply.
    */
   Future<NodeInfo> info(String node) {
+    if (!node.equals(id)) {
+      detours.connecting(node);
+    }
     return nodes
         .info(node)
         .map(Future::succeededFuture)

@@ -10,6 +10,8 @@ import org.slf4j.LoggerFactory;
 final class NodeLease {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLease.class);
 
+  private static final double SAFE_SHARE = 0.2;
+
   private final InternalClient client;
   private final long ttlSeconds;
   private final Runnable onLoss;
@@ -47,6 +49,13 @@ final class NodeLease {
   /** Whether the node had a lease that has ended or may have, and has no other yet. */
   boolean isOverdue() {
     return last != null && last.isOverdue();
+  }
+
+  /** The ID of the lease while more than a fifth of its time to live is left; else null. */
+  String safeId() {
+    return current != null && current.succeeded() && current.result().hasLeft(SAFE_SHARE)
+        ? current.result().id()
+        : null;
   }
 
   /** Any thread. */

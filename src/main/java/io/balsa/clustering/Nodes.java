@@ -40,9 +40,14 @@ final class Nodes {
   private volatile List<String> ids = List.of();
   private volatile NodeListener listener;
 
-  /** The value of a node's key; {@code info} is null until its event bus has started. */
-  static Buffer value(NodeInfo info) {
-    JsonObject json = new JsonObject();
+  /**
+   * The value of a node's key.
+   *
+   * @param info null until its event bus has started
+   * @param member the ID of its member; null for a client
+   */
+  static Buffer value(NodeInfo info, String member) {
+    JsonObject json = member == null ? new JsonObject() : JsonObject.of("member", member);
     if (info != null) {
       json.put("host", info.host()).put("port", info.port()).put("metadata", info.metadata());
     }
@@ -62,7 +67,16 @@ final class Nodes {
     }
   }
 
-  /** Sorted. In the listener, those of its event: every node must choose the same successor. */
+  /** Whether the node with this value runs that member. */
+  static boolean hasMember(Buffer value, String member) {
+    try {
+      return member.equals(new JsonObject(value).getValue("member"));
+    } catch (DecodeException e) {
+      return false;
+    }
+  }
+
+  /** Sorted. In the listener, those of its event. */
   List<String> ids() {
     return Objects.requireNonNullElse(idsOfEvent.get(), ids);
   }
@@ -90,12 +104,26 @@ final class Nodes {
     ids = now;
     NodeListener told = listener;
     if (told != null) {
-      events.execute(() -> deliver(now, () -> event.accept(told)));
+      inTurn(() -> showing(now, () -> event.accept(told)));
     }
   }
 
-  private void deliver(List<String> now, Runnable event) {
-    idsOfEvent.set(now);
+  /** Runs an action on the listener's thread, after the events so far. */
+  void inTurn(Runnable action) {
+    events.execute(() -> deliver(action));
+  }
+
+  /** Runs the listener, for which {@link #ids} are these. */
+  void showing(List<String> shown, Runnable event) {
+    idsOfEvent.set(shown);
+    try {
+      event.run();
+    } finally {
+      idsOfEvent.remove();
+    }
+  }
+
+  private void deliver(Runnable event) {
     try {
       event.run();
     } catch (RuntimeException e) {

@@ -34,6 +34,7 @@ final class Routes {
   // Vert.x loses the messages that wait for a lookup if an empty update overtakes its answer.
   private final Map<String, Integer> lookups = new ConcurrentHashMap<>();
   private final Set<String> heldBack = new HashSet<>();
+  private final Set<String> avoided = new HashSet<>(); // Nodes.
 
   Routes(Context context, RegistrationListener listener) {
     this.context = context;
@@ -73,6 +74,21 @@ final class Routes {
         });
   }
 
+  /** The consumers of an avoided node count only where an address has no others. */
+  void avoid(String node, boolean isAvoided) {
+    context.runOnContext(
+        none -> {
+          if (isAvoided ? avoided.add(node) : avoided.remove(node)) {
+            byAddress.forEach(
+                (address, consumers) -> {
+                  if (consumers.stream().anyMatch(each -> each.nodeId().equals(node))) {
+                    change(address);
+                  }
+                });
+          }
+        });
+  }
+
   /** Completes when Vert.x has been told of all changes so far. */
   Future<Void> published() {
     Promise<Void> promise = Promise.promise();
@@ -96,7 +112,10 @@ final class Routes {
   }
 
   private List<RegistrationInfo> consumers(String address) {
-    return List.copyOf(byAddress.getOrDefault(address, Set.of()));
+    Set<RegistrationInfo> all = byAddress.getOrDefault(address, Set.of());
+    List<RegistrationInfo> reachable =
+        all.stream().filter(each -> !avoided.contains(each.nodeId())).toList();
+    return reachable.isEmpty() ? List.copyOf(all) : reachable;
   }
 
   private void add(String address, RegistrationInfo consumer) {

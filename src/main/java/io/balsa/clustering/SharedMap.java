@@ -1,5 +1,6 @@
 package io.balsa.clustering;
 
+import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.clustering.StoredMap.Decision;
 import io.vertx.core.Future;
@@ -15,12 +16,16 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Vert.x's map of objects, on a {@link StoredMap}. Keys and values are encoded during the call, so
  * the caller may change them afterwards. Any thread.
  */
 final class SharedMap<K, V> implements AsyncMap<K, V> {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedMap.class);
+
   private final StoredMap map;
   private final ValueCodec codec;
   private final Caller caller;
@@ -63,7 +68,21 @@ final class SharedMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<V> remove(K key) {
-    return replace(key, null);
+    return update(
+        key,
+        null,
+        StoredMap.FOREVER,
+        (old, none) -> old == null ? Decision.keep(null) : Decision.set(null, removed(old)));
+  }
+
+  /** Maps outlive their classes, so a value that no longer decodes must be removable. */
+  private V removed(Buffer bytes) {
+    try {
+      return decode(bytes);
+    } catch (RefusedException e) {
+      LOG.warn("removing a value that does not decode reason=\"{}\"", e.getMessage());
+      return null;
+    }
   }
 
   @Override

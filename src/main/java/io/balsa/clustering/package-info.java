@@ -8,6 +8,7 @@
  * consumers gives all nodes the same changes in the same order. Messages are routed from that copy,
  * and travel over Vert.x's own connections.
  *
- * <p>Maintainers start with {@code ClusterKeys}, then {@code Node}.
+ * <p>Maintainers start with {@code ClusterKeys}, then {@code Node}. For HA, read {@code HaStore},
+ * {@code HaVerticles} and {@code Failovers}.
  */
 package io.balsa.clustering;

@@ -25,7 +25,10 @@ public enum Flag {
       "FILE",
       "YAML configuration file. Its keys are the flag names without the leading dashes"),
   /** {@link MemberConfig#listenClientUrls}. */
-  LISTEN_CLIENT_URLS("http://127.0.0.1:2379", "URLS", "URLs to listen on for client traffic"),
+  LISTEN_CLIENT_URLS(
+      "http://127.0.0.1:2379",
+      "URLS",
+      "URLs to listen on for client traffic. A single member can take a free port with port 0"),
   /** {@link MemberConfig#advertiseClientUrls}. */
   ADVERTISE_CLIENT_URLS(null, "URLS", "Client URLs to advertise. Default: --listen-client-urls"),
   /** {@link MemberConfig#listenMetricsUrls}. */

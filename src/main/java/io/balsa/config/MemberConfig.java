@@ -23,12 +23,12 @@ import java.util.stream.Stream;
  *
  * @param name unique in the cluster
  * @param dataDir created if it does not exist
- * @param listenClientUrls at least one
- * @param advertiseClientUrls at least one, none a wildcard
+ * @param listenClientUrls empty if only its own JVM uses the member
+ * @param advertiseClientUrls none a wildcard; empty only if those are
  * @param listenMetricsUrls for metrics and health checks only; none is https, and none has a port
  *     of the others
- * @param listenPeerUrl its port is not also in {@code listenClientUrls}
- * @param advertisePeerUrls at least one, none a wildcard; as in {@code initialCluster}
+ * @param listenPeerUrl its port is not also in {@code listenClientUrls}; or {@link #NO_PEER_URL}
+ * @param advertisePeerUrls none a wildcard, as in {@code initialCluster}; empty without a peer URL
  * @param initialCluster the founders. A member that joins an existing cluster asks them for the
  *     present members
  * @param hazelcast present if members discover each other; {@code initialCluster} then has the
@@ -71,6 +71,9 @@ public record MemberConfig(
     Optional<SignedTokens> signedTokens,
     MachineCode machines,
     ProcessConfig process) {
+  /** The peer URL of a member that opens no port for others, and so stays alone. */
+  public static final Endpoint NO_PEER_URL = new Endpoint(false, "127.0.0.1", -1);
+
   private static final long BYTES_MIN = 1L << 10;
   private static final long STORE_BYTES_MAX = 1L << 40;
   // An entry passes through memory, the WAL and the network in one piece.
@@ -94,6 +97,66 @@ public record MemberConfig(
     advertiseClientUrls = List.copyOf(advertiseClientUrls);
     listenMetricsUrls = List.copyOf(listenMetricsUrls);
     advertisePeerUrls = List.copyOf(advertisePeerUrls);
+  }
+
+  /** Whether it opens a port for other members. */
+  public boolean hasPeerUrl() {
+    return !listenPeerUrl.equals(NO_PEER_URL);
+  }
+
+  /** Everything that it listens on: for clients, for metrics, and for peers. */
+  public List<Endpoint> listenUrls() {
+    return Stream.of(
+            listenClientUrls.stream(),
+            listenMetricsUrls.stream(),
+            Stream.of(listenPeerUrl).filter(url -> hasPeerUrl()))
+        .flatMap(urls -> urls)
+        .toList();
+  }
+
+  /**
+   * The same with the ports that were chosen in place of port 0.
+   *
+   * @param chosen the {@link #listenUrls}, in that order
+   */
+  public MemberConfig listeningOn(List<Endpoint> chosen) {
+    int metricsEnd = listenClientUrls.size() + listenMetricsUrls.size();
+    List<Endpoint> clients = chosen.subList(0, listenClientUrls.size());
+    List<Endpoint> peers = chosen.subList(metricsEnd, chosen.size());
+    Endpoint peer = hasPeerUrl() ? peers.get(0) : NO_PEER_URL;
+    return new MemberConfig(
+        name,
+        dataDir,
+        clients,
+        clients.equals(listenClientUrls) ? advertiseClientUrls : reachable(clients),
+        chosen.subList(clients.size(), metricsEnd),
+        peer,
+        peer.equals(listenPeerUrl) ? advertisePeerUrls : reachable(peers),
+        initialCluster,
+        hazelcast,
+        isNew,
+        votersMax,
+        leaderPriority,
+        timing,
+        limits,
+        budget,
+        autoCompaction,
+        preVote,
+        eventBus,
+        clientTls,
+        peerTls,
+        web,
+        signedTokens,
+        machines,
+        process);
+  }
+
+  /** No URL to advertise can name a port that is chosen later, so a wildcard becomes loopback. */
+  private static List<String> reachable(List<Endpoint> urls) {
+    return urls.stream()
+        .map(url -> url.isWildcard() ? new Endpoint(url.tls(), "localhost", url.port()) : url)
+        .map(Endpoint::toString)
+        .toList();
   }
 
   /**
@@ -176,15 +239,17 @@ public record MemberConfig(
   public static MemberConfig of(Settings settings) throws BadSettingException {
     Setting name = settings.get(Flag.NAME);
     name.name(); // Other rules quote it.
-    List<Endpoint> listenClientUrls = settings.get(Flag.LISTEN_CLIENT_URLS).endpoints();
-    List<Endpoint> listenPeerUrls = settings.get(Flag.LISTEN_PEER_URLS).endpoints();
+    List<Endpoint> listenClientUrls = ListenUrls.of(settings, Flag.LISTEN_CLIENT_URLS);
+    List<Endpoint> listenPeerUrls = ListenUrls.of(settings, Flag.LISTEN_PEER_URLS);
     if (listenPeerUrls.size() > 1) {
       throw settings.get(Flag.LISTEN_PEER_URLS).refused("must be one URL");
     }
-    Endpoint listenPeerUrl = listenPeerUrls.get(0);
+    Endpoint listenPeerUrl = listenPeerUrls.isEmpty() ? NO_PEER_URL : listenPeerUrls.get(0);
     checkPorts(settings, listenClientUrls, listenPeerUrl);
     List<String> advertisePeerUrls =
-        advertised(settings, Flag.INITIAL_ADVERTISE_PEER_URLS, Flag.LISTEN_PEER_URLS);
+        ListenUrls.areFixed(listenPeerUrls)
+            ? advertised(settings, Flag.INITIAL_ADVERTISE_PEER_URLS, Flag.LISTEN_PEER_URLS)
+            : reachable(listenPeerUrls);
     boolean byHazelcast =
         settings.get(Flag.DISCOVERY).oneOf(DiscoveryWay.class) == DiscoveryWay.HAZELCAST;
     checkDiscovery(settings, byHazelcast);
@@ -193,7 +258,9 @@ public record MemberConfig(
         name.value(),
         settings.get(Flag.DATA_DIR).directory(),
         listenClientUrls,
-        advertised(settings, Flag.ADVERTISE_CLIENT_URLS, Flag.LISTEN_CLIENT_URLS),
+        ListenUrls.areFixed(listenClientUrls)
+            ? advertised(settings, Flag.ADVERTISE_CLIENT_URLS, Flag.LISTEN_CLIENT_URLS)
+            : reachable(listenClientUrls),
         metricsUrls(settings, Stream.concat(listenClientUrls.stream(), Stream.of(listenPeerUrl))),
         listenPeerUrl,
         advertisePeerUrls,
@@ -201,7 +268,9 @@ public record MemberConfig(
             ? InitialCluster.ofNames(
                 settings.get(Flag.INITIAL_CLUSTER_TOKEN).name(),
                 settings.get(Flag.FOUNDERS).names())
-            : initialCluster(settings, name, advertisePeerUrls),
+            : ListenUrls.areFixed(listenPeerUrls)
+                ? initialCluster(settings, name, advertisePeerUrls)
+                : soleFounder(settings, name, advertisePeerUrls),
         byHazelcast
             ? Optional.of(hazelcast(settings, listenClientUrls, listenPeerUrl))
             : Optional.empty(),
@@ -233,7 +302,7 @@ public record MemberConfig(
     for (Endpoint client : clientUrls) {
       boolean overlap =
           peerUrl.host().equals(client.host()) || peerUrl.isWildcard() || client.isWildcard();
-      if (peerUrl.port() == client.port() && overlap) {
+      if (peerUrl.port() == client.port() && client.port() != Endpoint.ANY_PORT && overlap) {
         Setting peers = settings.get(Flag.LISTEN_PEER_URLS);
         Setting clients = settings.get(Flag.LISTEN_CLIENT_URLS);
         Setting blamed = peers.given() ? peers : clients;
@@ -246,8 +315,9 @@ public record MemberConfig(
   private static List<Endpoint> metricsUrls(Settings settings, Stream<Endpoint> others)
       throws BadSettingException {
     Optional<Setting> setting = settings.find(Flag.LISTEN_METRICS_URLS);
-    List<Integer> taken = others.map(Endpoint::port).toList();
-    List<Endpoint> urls = setting.isEmpty() ? List.of() : setting.get().endpoints();
+    List<Integer> taken =
+        others.map(Endpoint::port).filter(port -> port != Endpoint.ANY_PORT).toList();
+    List<Endpoint> urls = setting.isEmpty() ? List.of() : setting.get().endpointsToListenOn();
     for (Endpoint url : urls) {
       if (url.tls()) {
         throw setting.get().refused("must be http, because metrics are served without TLS: " + url);
@@ -377,6 +447,14 @@ public record MemberConfig(
     return InitialCluster.of(token, peerUrls);
   }
 
+  /** Without a port to tell such clusters apart, the data directory does. */
+  private static InitialCluster soleFounder(Settings settings, Setting name, List<String> peerUrls)
+      throws BadSettingException {
+    String token = settings.get(Flag.INITIAL_CLUSTER_TOKEN).name();
+    Path directory = settings.get(Flag.DATA_DIR).directory().toAbsolutePath().normalize();
+    return InitialCluster.of(token + " in " + directory, Map.of(name.value(), peerUrls));
+  }
+
   private static int votersMax(Settings settings, boolean byHazelcast) throws BadSettingException {
     Setting limit = settings.get(Flag.MAX_VOTERS);
     int voters = (int) limit.number(0, VOTERS_MAX, "voters");
@@ -495,7 +573,7 @@ public record MemberConfig(
       Settings settings, Flag listening, Flag certFlag, Flag keyFlag, Flag caFlag, Flag authFlag)
       throws BadSettingException {
     Setting urls = settings.get(listening);
-    boolean isUsed = urls.endpoints().stream().anyMatch(Endpoint::tls);
+    boolean isUsed = ListenUrls.of(settings, listening).stream().anyMatch(Endpoint::tls);
     Optional<Setting> cert = settings.find(certFlag);
     Optional<Setting> key = settings.find(keyFlag);
     Optional<Setting> ca = settings.find(caFlag);

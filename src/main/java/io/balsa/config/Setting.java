@@ -327,7 +327,16 @@ public record Setting(String origin, String value, boolean given) {
 
   /** One or more different URLs, but not too many, separated by commas. */
   List<Endpoint> endpoints() throws BadSettingException {
-    List<Endpoint> endpoints = set("URL", this::endpoint);
+    return endpoints(this::endpoint);
+  }
+
+  /** As {@link #endpoints()}, but a port may be 0. */
+  List<Endpoint> endpointsToListenOn() throws BadSettingException {
+    return endpoints(this::toListenOn);
+  }
+
+  private List<Endpoint> endpoints(ItemReader<Endpoint> reader) throws BadSettingException {
+    List<Endpoint> endpoints = set("URL", reader);
     if (endpoints.size() > URLS_MAX) {
       throw refused("must be at most " + URLS_MAX + " URLs");
     }
@@ -335,7 +344,15 @@ public record Setting(String origin, String value, boolean given) {
   }
 
   private Endpoint endpoint(String url) throws BadSettingException {
-    return Endpoint.parse(url.replaceFirst("/$", ""))
+    Endpoint endpoint = toListenOn(url);
+    if (endpoint.port() == Endpoint.ANY_PORT) {
+      throw refused("must have a port that others can reach, not 0: " + endpoint);
+    }
+    return endpoint;
+  }
+
+  private Endpoint toListenOn(String url) throws BadSettingException {
+    return Endpoint.toListenOn(url.replaceFirst("/$", ""))
         .orElseThrow(
             () ->
                 refused(

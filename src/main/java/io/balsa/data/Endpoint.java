@@ -14,12 +14,15 @@ import java.util.regex.Pattern;
  *
  * @param tls https instead of http
  * @param host a name or an address, lower case, without the brackets of IPv6
- * @param port 1 to 65535
+ * @param port 1 to 65535; to listen on, also {@link #ANY_PORT}
  */
 public record Endpoint(boolean tls, String host, int port) {
   /** The rule in words, to stand behind "must be" or "expected". */
   public static final String RULE =
       "http://host:port or https://host:port with nothing after the port";
+
+  /** The port of a server that takes any free one. */
+  public static final int ANY_PORT = 0;
 
   private static final Pattern URL =
       Pattern.compile(
@@ -29,6 +32,11 @@ public record Endpoint(boolean tls, String host, int port) {
 
   /** Reads {@code http://host:port}; empty where {@code text} is anything else. */
   public static Optional<Endpoint> parse(String text) {
+    return toListenOn(text).filter(url -> url.port() != ANY_PORT);
+  }
+
+  /** As {@link #parse}, but the port may be {@link #ANY_PORT}. */
+  public static Optional<Endpoint> toListenOn(String text) {
     Matcher url = URL.matcher(text);
     if (!url.matches()) {
       return Optional.empty();
@@ -36,7 +44,7 @@ public record Endpoint(boolean tls, String host, int port) {
     boolean tls = url.group(1).equalsIgnoreCase("https");
     String host = url.group(2).toLowerCase(Locale.ROOT);
     int port = Integer.parseInt(url.group(3));
-    if (port < 1 || port > PORT_MAX || !isHost(host)) {
+    if (port > PORT_MAX || !isHost(host)) {
       return Optional.empty();
     }
     return Optional.of(

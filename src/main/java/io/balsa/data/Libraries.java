@@ -21,6 +21,8 @@ import java.util.Set;
 public final class Libraries {
   private static final String SHADED = "io.balsa:balsa-shaded, which brings its own libraries";
 
+  private static final String NETTY_JFR = "io.netty.jfr.enabled"; // Relocated in balsa-shaded.
+
   private static final Use VERTX = new Use("io.vertx.core", "io.vertx.core.Vertx");
   private static final Use SLF4J = new Use("org.slf4j", "org.slf4j.Logger");
   private static final Use JACKSON =
@@ -67,6 +69,9 @@ public final class Libraries {
 
   /** {@code newClass} came with the Vert.x of {@code version}. */
   private static void check(String who, String version, String newClass, List<Use> uses) {
+    if (NETTY_JFR.startsWith("io.balsa.")) {
+      prepareOwnNettyForUnloading();
+    }
     Module balsa = Libraries.class.getModule();
     Class<?> vertx = find(VERTX.className());
     if (vertx == null) {
@@ -89,6 +94,13 @@ public final class Libraries {
         }
       }
     }
+  }
+
+  private static void prepareOwnNettyForUnloading() {
+    // Netty never removes its listener from the flight recorder, which pins the class loader.
+    System.getProperties().putIfAbsent(NETTY_JFR, "false");
+    // Its allocator's finalizer needs this class, when a container no longer loads any.
+    find("io.netty.util.concurrent.ConcurrentSkipListIntObjMultimap$EntryIterator");
   }
 
   /** Null if the class or one of its supertypes is missing. */

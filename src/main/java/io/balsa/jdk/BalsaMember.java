@@ -2,6 +2,7 @@ package io.balsa.jdk;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
+import io.balsa.config.TemporaryStore;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,20 @@ public class BalsaMember extends BalsaStore {
     this.clientPorts = List.copyOf(balsa.clientPorts());
   }
 
+  /**
+   * Creates a member that has never started, and refuses all calls as {@code client-closed}. The
+   * proxies of a container such as Quarkus need this constructor.
+   */
+  protected BalsaMember() {
+    this(Loop.ofClient());
+  }
+
+  private BalsaMember(Loop loop) {
+    super(loop);
+    this.loop = loop;
+    this.clientPorts = List.of();
+  }
+
   /** Starts a single-member cluster in {@code ./balsa-data}, on loopback ports 2379 and 2380. */
   public static BalsaMember start() {
     return start(new MemberSettings());
@@ -43,7 +58,40 @@ public class BalsaMember extends BalsaStore {
   public static BalsaMember start(MemberSettings settings) {
     EventLoops.refuseToBlock();
     BalsaOptions options = settings.options();
-    Loop loop = Loop.ofMember();
+    return start(Loop.ofMember(() -> {}), options);
+  }
+
+  /**
+   * Starts an empty single-member cluster for a test. It opens no port, holds up to 128 MiB, and
+   * keeps its data in a temporary directory, which {@link #close} deletes. A JVM can have any
+   * number of them.
+   *
+   * @throws IllegalStateException if the member cannot start
+   */
+  public static BalsaMember startTemporary() {
+    return startTemporary(new MemberSettings());
+  }
+
+  /**
+   * As {@link #startTemporary()}, with machines or other settings. For clients over the network,
+   * set the client URL {@code http://127.0.0.1:0}, and ask {@link #clientPorts} for the port.
+   *
+   * @throws IllegalArgumentException if a setting is invalid, or names a data directory
+   * @throws IllegalStateException if the member cannot start
+   */
+  public static BalsaMember startTemporary(MemberSettings settings) {
+    EventLoops.refuseToBlock();
+    TemporaryStore store = new TemporaryStore();
+    try {
+      BalsaOptions options = settings.options(store);
+      return start(Loop.ofMember(store::delete), options);
+    } catch (RuntimeException e) {
+      store.delete();
+      throw e;
+    }
+  }
+
+  private static BalsaMember start(Loop loop, BalsaOptions options) {
     try {
       return starting(loop, options).get();
     } catch (RuntimeException e) {
@@ -55,7 +103,7 @@ public class BalsaMember extends BalsaStore {
   /** The non-blocking twin of {@link #start(MemberSettings)}. */
   public static CompletionStage<BalsaMember> startAsync(MemberSettings settings) {
     BalsaOptions options = settings.options();
-    Loop loop = Loop.ofMember();
+    Loop loop = Loop.ofMember(() -> {});
     CompletionStage<BalsaMember> started = starting(loop, options).stage();
     started.whenComplete(
         (member, failure) -> {

@@ -39,8 +39,9 @@ import java.util.stream.Stream;
  * IllegalStateException}.
  *
  * <p>Keys have 1 to 4,096 bytes, and the prefix {@code balsa/} is reserved. Names of locks,
- * elections and counters have 1 to 128 characters without spaces, control characters, commas,
- * slashes and equals signs. A time to live (TTL) is rounded up to whole seconds.
+ * semaphores, elections, latches and counters have 1 to 128 characters without spaces, control
+ * characters, commas, slashes and equals signs. A time to live (TTL) is rounded up to whole
+ * seconds.
  */
 public class BalsaStore implements AutoCloseable {
   static final String CLOSE_REASON = "the client is closed";
@@ -54,6 +55,23 @@ public class BalsaStore implements AutoCloseable {
     this.loop = loop;
     this.client = InternalClient.of(client);
     this.closer = closer;
+  }
+
+  /**
+   * Creates a client that is closed from the start. The proxies of a container such as Quarkus need
+   * this constructor.
+   */
+  protected BalsaStore() {
+    this(Loop.ofClient());
+  }
+
+  /** Its locks, counters and machines can be obtained, and refuse their calls. */
+  BalsaStore(Loop loop) {
+    this.loop = loop;
+    this.client = InternalClient.of(loop.newClient(new BalsaClientOptions()));
+    CompletableFuture<Void> closed =
+        loop.close(CLOSE_REASON + ": it was never started", client::close);
+    this.closer = () -> closed;
   }
 
   /**
@@ -76,7 +94,7 @@ public class BalsaStore implements AutoCloseable {
     BalsaClientOptions options = settings.options();
     Loop loop = Loop.ofClient();
     try {
-      BalsaClient client = BalsaClient.create(loop.vertx(), options);
+      BalsaClient client = loop.newClient(options);
       return new BalsaStore(loop, client, () -> loop.close(CLOSE_REASON, client::close));
     } catch (RuntimeException | Error e) {
       loop.close(CLOSE_REASON, Future::succeededFuture);
@@ -331,7 +349,40 @@ public class BalsaStore implements AutoCloseable {
    *     election timeouts
    */
   public FencedLock lock(String name, Duration ttl) {
+    return lock(new ThreadHolds.Name(name, false), ttl);
+  }
+
+  private FencedLock lock(ThreadHolds.Name name, Duration ttl) {
     return new FencedLock(loop, client, holds, name, Ttl.seconds(ttl));
+  }
+
+  /** Returns the read-write lock with this name and a TTL of 10 s, without acquiring it. */
+  public FencedReadWriteLock readWriteLock(String name) {
+    return readWriteLock(name, Ttl.DEFAULT);
+  }
+
+  /** Returns the read-write lock with this name, and the TTL of {@link #lock(String, Duration)}. */
+  public FencedReadWriteLock readWriteLock(String name, Duration ttl) {
+    return new FencedReadWriteLock(lock(new ThreadHolds.Name(name, true), ttl), lock(name, ttl));
+  }
+
+  /** Returns the semaphore with this name, 1 to 10,000 permits and a TTL of 10 s. */
+  public FencedSemaphore semaphore(String name, int permits) {
+    return semaphore(name, permits, Ttl.DEFAULT);
+  }
+
+  /**
+   * Returns the semaphore with this name and 1 to 10,000 permits.
+   *
+   * @param ttl how long a permit outlives a holder that crashes or pauses
+   */
+  public FencedSemaphore semaphore(String name, int permits, Duration ttl) {
+    return new FencedSemaphore(loop, client, name, permits, Ttl.seconds(ttl));
+  }
+
+  /** Returns the latch with this name, which is open until it is set. */
+  public Latch latch(String name) {
+    return new Latch(loop, client.latch(name));
   }
 
   /** Returns the election with this name, in which candidates have a TTL of 10 s. */
@@ -409,6 +460,11 @@ public class BalsaStore implements AutoCloseable {
   }
 
   // ---- The cluster
+
+  /** Returns the administration of the cluster's members. */
+  public Members members() {
+    return new Members(loop, client.admin());
+  }
 
   /** Returns the status of the member that responds. Needs no quorum, so it may be stale. */
   public Status status() {

@@ -2,12 +2,9 @@ package io.balsa.jdk;
 
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Queues for a lock or a leadership, and queues again if its place is lost, as after a pause. */
@@ -45,23 +42,14 @@ final class Contender<T extends Hold> {
   Call<Optional<T>> tryAcquire(long waitNanos) {
     Throwable site = site();
     return loop.open(
-        abandoned -> {
-          Promise<Void> giveUp = Promise.promise();
-          abandoned.onComplete(none -> giveUp.tryComplete());
-          if (waitNanos <= 0) {
-            giveUp.tryComplete();
-          }
-          long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, waitNanos)) + 1;
-          Scheduler.Pending timer = loop.scheduler().after(millis, giveUp::tryComplete);
-          return attempt(giveUp.future())
-              .andThen(done -> timer.cancel())
-              .map(hold -> Optional.of(guarded(hold, site)))
-              .recover(
-                  failure ->
-                      isContention(failure)
-                          ? Future.succeededFuture(Optional.empty())
-                          : Future.failedFuture(failure));
-        },
+        abandoned ->
+            loop.within(waitNanos, abandoned, this::attempt)
+                .map(hold -> Optional.of(guarded(hold, site)))
+                .recover(
+                    failure ->
+                        isContention(failure)
+                            ? Future.succeededFuture(Optional.empty())
+                            : Future.failedFuture(failure)),
         hold -> hold.orElseThrow().tenure()::releaseAsync);
   }
 

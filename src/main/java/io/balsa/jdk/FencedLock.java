@@ -4,17 +4,20 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.LockOptions;
 import io.balsa.client.spi.InternalClient;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 
 /**
  * A fair, reentrant lock across processes, with a fencing token. It excludes every other thread and
- * every other Balsa client that uses its name. Reentrancy spans all objects that one {@link
- * BalsaStore} has returned for that name, so they need not be kept.
+ * every other Balsa client that uses its name, except that {@linkplain FencedReadWriteLock#readLock
+ * read locks} do not exclude each other. Reentrancy spans all objects that one {@link BalsaStore}
+ * has returned for that name, so they need not be kept.
  *
  * <p>The threads of one store get the lock in the order of their requests, and stores take turns.
  *
@@ -39,28 +42,28 @@ import java.util.concurrent.locks.Lock;
  */
 public class FencedLock implements Lock {
   private final ThreadHolds holds;
-  private final String name;
+  private final ThreadHolds.Name name;
   private final Contender<Hold> contender;
 
-  FencedLock(Loop loop, InternalClient client, ThreadHolds holds, String name, long ttlSeconds) {
+  FencedLock(
+      Loop loop, InternalClient client, ThreadHolds holds, ThreadHolds.Name name, long ttlSeconds) {
     this.holds = holds;
-    this.name = Objects.requireNonNull(name, "name");
+    this.name = name;
+    String text = Objects.requireNonNull(name.text(), "name");
     LockOptions options = new LockOptions().setTtlSeconds(ttlSeconds);
+    Function<Future<?>, Future<BalsaLock>> request =
+        giveUp ->
+            name.isRead()
+                ? client.readLock(text, options, giveUp)
+                : client.lock(text, options, giveUp);
     this.contender =
         new Contender<>(
-            loop, name, giveUp -> client.lock(name, options, giveUp).map(lock -> hold(loop, lock)));
-  }
-
-  private static Hold hold(Loop loop, BalsaLock lock) {
-    return new Hold(
-        lock.fencingToken(),
-        new Condition(lock.held()),
-        new Tenure(loop, lock.ended(), lock::unlock));
+            loop, text, giveUp -> request.apply(giveUp).map(lock -> Hold.of(loop, lock)));
   }
 
   /** The lock's name. */
   public String name() {
-    return name;
+    return name.text();
   }
 
   @Override
@@ -185,6 +188,7 @@ public class FencedLock implements Lock {
   private boolean reenter() {
     ThreadHolds.Counted current = holds.get(name);
     if (current == null) {
+      refuseToWaitForItself();
       return false;
     }
     checkNotLost(current.hold());
@@ -192,11 +196,24 @@ public class FencedLock implements Lock {
     return true;
   }
 
+  private void refuseToWaitForItself() {
+    if (holds.get(name.other()) != null) {
+      throw new IllegalMonitorStateException(
+          "thread '"
+              + Thread.currentThread().getName()
+              + "' holds the "
+              + (name.isRead() ? "write" : "read")
+              + " lock '"
+              + name()
+              + "' and would wait for itself: unlock that first");
+    }
+  }
+
   private ThreadHolds.Counted current() {
     ThreadHolds.Counted current = holds.get(name);
     if (current == null) {
       throw new IllegalMonitorStateException(
-          "lock '" + name + "' is not held by thread '" + Thread.currentThread().getName() + "'");
+          "lock '" + name() + "' is not held by thread '" + Thread.currentThread().getName() + "'");
     }
     return current;
   }
@@ -204,7 +221,7 @@ public class FencedLock implements Lock {
   private void checkNotLost(Hold hold) {
     Optional<BalsaException> loss = hold.loss();
     if (loss.isPresent()) {
-      throw new LockLostException(name, hold.fencingToken(), loss.get());
+      throw new LockLostException(name(), hold.fencingToken(), loss.get());
     }
   }
 
@@ -216,6 +233,6 @@ public class FencedLock implements Lock {
 
   @Override
   public String toString() {
-    return "FencedLock[" + name + "]";
+    return "FencedLock[" + name() + (name.isRead() ? ", read]" : "]");
   }
 }

@@ -1,11 +1,13 @@
 package io.balsa.jdk;
 
 import io.balsa.client.BalsaException;
+import io.balsa.client.BalsaLock;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One acquisition of a lock or a leadership. It belongs to no thread, and is not reentrant.
+ * One acquisition of a lock, a permit or a leadership. It belongs to no thread, and is not
+ * reentrant.
  *
  * <p>A holder that pauses for longer than the TTL loses its hold before it can notice. So guard the
  * protected resource: with {@link #held} in a transaction, or with the {@link #fencingToken}.
@@ -24,9 +26,18 @@ public class Hold implements AutoCloseable {
     this.tenure = tenure;
   }
 
+  /** Must be called on the loop. */
+  static Hold of(Loop loop, BalsaLock lock) {
+    return new Hold(
+        lock.fencingToken(),
+        new Condition(lock.held()),
+        new Tenure(loop, lock.ended(), lock::unlock));
+  }
+
   /**
    * A number that is larger for each later holder. An external resource should reject a token that
-   * is lower than the highest it has seen.
+   * is lower than the highest it has seen. Readers, and the holders of a semaphore's permits, have
+   * different tokens at the same time, in the order of their requests.
    */
   public long fencingToken() {
     return fencingToken;

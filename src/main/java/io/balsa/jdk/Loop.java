@@ -1,5 +1,7 @@
 package io.balsa.jdk;
 
+import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
@@ -7,14 +9,17 @@ import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,26 +33,68 @@ final class Loop {
 
   private final Vertx vertx;
   private final Context context;
+  private final Runnable afterStop;
   private final CallbackThreads threads = new CallbackThreads();
   private final Set<Runnable> closeHooks = ConcurrentHashMap.newKeySet();
   private final AtomicReference<String> closeReason = new AtomicReference<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  private Loop(VertxOptions options) {
+  private Loop(VertxOptions options, Runnable afterStop) {
+    this.afterStop = afterStop;
     // Otherwise Vert.x creates a cache directory and a shutdown hook.
     FileSystemOptions files =
         new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
-    vertx = Vertx.vertx(options.setFileSystemOptions(files));
-    context = vertx.getOrCreateContext();
+    context = aside(() -> Vertx.vertx(options.setFileSystemOptions(files)).getOrCreateContext());
+    vertx = context.owner();
   }
 
-  /** Its threads keep the JVM alive until it is closed. */
-  static Loop ofMember() {
-    return new Loop(new VertxOptions());
+  /**
+   * Creates objects of Vert.x on a thread that then ends. They leave thread-locals behind, which on
+   * a thread of a servlet container would pin the application's class loader.
+   */
+  private static <T> T aside(Supplier<T> creation) {
+    try {
+      return CompletableFuture.supplyAsync(
+              creation, task -> runToItsEnd(new Thread(task, "balsa-start")))
+          .join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw (RuntimeException) e.getCause();
+    }
+  }
+
+  private static void runToItsEnd(Thread thread) {
+    thread.start();
+    boolean isInterrupted = false;
+    while (thread.isAlive()) {
+      try {
+        thread.join();
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Its threads keep the JVM alive until it is closed.
+   *
+   * @param afterStop runs when Vert.x has stopped, and may block; what it throws fails the close
+   */
+  static Loop ofMember(Runnable afterStop) {
+    return new Loop(new VertxOptions(), afterStop);
   }
 
   static Loop ofClient() {
-    return new Loop(new VertxOptions().setEventLoopPoolSize(1).setUseDaemonThread(true));
+    return new Loop(new VertxOptions().setEventLoopPoolSize(1).setUseDaemonThread(true), () -> {});
+  }
+
+  BalsaClient newClient(BalsaClientOptions options) {
+    return aside(() -> BalsaClient.create(vertx, options));
   }
 
   Vertx vertx() {
@@ -75,10 +122,27 @@ final class Loop {
    * A call whose result is released if its caller has stopped waiting.
    *
    * @param work gets a future that completes when the caller stops waiting
-   * @param releaser gives the action that releases a result, which must not refer to that result
+   * @param releaser gives the action that releases a result, which must not refer to that result;
+   *     null if there is nothing to release
    */
   <T> Call<T> open(Function<Future<?>, Future<T>> work, Function<T, Runnable> releaser) {
     return new Call<>(this, false, work, releaser);
+  }
+
+  /**
+   * Runs work that waits. On the context.
+   *
+   * @param work gets a future that completes after the waiting time, or when it is abandoned
+   */
+  <T> Future<T> within(long waitNanos, Future<?> abandoned, Function<Future<?>, Future<T>> work) {
+    Promise<Void> giveUp = Promise.promise();
+    abandoned.onComplete(none -> giveUp.tryComplete());
+    if (waitNanos <= 0) {
+      giveUp.tryComplete();
+    }
+    long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, waitNanos)) + 1;
+    Scheduler.Pending timer = scheduler().after(millis, giveUp::tryComplete);
+    return work.apply(giveUp.future()).andThen(done -> timer.cancel());
   }
 
   /** Releases something. Succeeds if this is closed meanwhile, which releases everything. */
@@ -139,6 +203,11 @@ final class Loop {
   }
 
   private void end(Throwable failure) {
+    try {
+      afterStop.run();
+    } catch (RuntimeException e) {
+      closed.completeExceptionally(e);
+    }
     if (failure == null) {
       closed.complete(null);
     } else {

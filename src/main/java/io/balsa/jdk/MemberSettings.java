@@ -1,6 +1,7 @@
 package io.balsa.jdk;
 
 import io.balsa.BalsaOptions;
+import io.balsa.config.TemporaryStore;
 import io.balsa.data.Libraries;
 import io.balsa.machine.Machine;
 import io.vertx.core.json.JsonObject;
@@ -46,12 +47,15 @@ public final class MemberSettings {
     return set("dataDir", directory);
   }
 
-  /** The URLs on which the member serves clients, metrics and the live page. */
+  /**
+   * The URLs on which the member serves clients, metrics and the live page. A single member may
+   * have port 0 for a free one, or {@code none} in place of the URLs.
+   */
   public MemberSettings listenClientUrls(String... urls) {
     return set("listenClientUrls", List.of(urls));
   }
 
-  /** The URL on which the member serves the other members. */
+  /** The URL on which the member serves the other members; port 0 and {@code none} as above. */
   public MemberSettings listenPeerUrl(String url) {
     return set("listenPeerUrls", url);
   }
@@ -96,7 +100,22 @@ public final class MemberSettings {
   }
 
   BalsaOptions options() {
-    BalsaOptions options = new BalsaOptions(values);
+    return options(values);
+  }
+
+  /** With other defaults, which have the data directory. */
+  BalsaOptions options(TemporaryStore store) {
+    if (values.containsKey("dataDir")) {
+      throw new IllegalArgumentException(
+          "dataDir: found '"
+              + values.getValue("dataDir")
+              + "', but a temporary member has its own");
+    }
+    return options(new JsonObject(store.defaults()).copy().mergeIn(values));
+  }
+
+  private BalsaOptions options(JsonObject json) {
+    BalsaOptions options = new BalsaOptions(json);
     machines.forEach(options::addMachine);
     return options;
   }

@@ -7,9 +7,12 @@ import java.util.Optional;
 /** What a member reports about itself. IDs are in lower-case hexadecimal. Immutable. */
 public final class Status {
   private final MemberStatus status;
+  private final String json;
 
+  /** On the loop, because encoding JSON leaves a thread-local behind. */
   Status(MemberStatus status) {
     this.status = status;
+    this.json = status.toString();
   }
 
   /** The member's ID. */
@@ -74,6 +77,6 @@ public final class Status {
   /** The whole JSON document of {@code GET /v1/status}. */
   @Override
   public String toString() {
-    return status.toString();
+    return json;
   }
 }

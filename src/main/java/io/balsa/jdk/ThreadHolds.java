@@ -8,7 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * lives.
  */
 final class ThreadHolds {
-  private record Owner(Thread thread, String lock) {}
+  private record Owner(Thread thread, Name lock) {}
+
+  /** A lock, or its read lock. */
+  record Name(String text, boolean isRead) {
+    Name other() {
+      return new Name(text, !isRead);
+    }
+  }
 
   /** A hold, and how often its thread has locked without unlocking. */
   record Counted(Hold hold, int count) {}
@@ -16,18 +23,18 @@ final class ThreadHolds {
   private final Map<Owner, Counted> holds = new ConcurrentHashMap<>();
 
   /** The current thread's hold; null for none. */
-  Counted get(String lock) {
+  Counted get(Name lock) {
     return holds.get(new Owner(Thread.currentThread(), lock));
   }
 
   /** An action that removes the current thread's hold, for when the thread has ended. */
-  Runnable forgetting(String lock) {
+  Runnable forgetting(Name lock) {
     Owner owner = new Owner(Thread.currentThread(), lock);
     return () -> holds.remove(owner);
   }
 
   /** A count of 0 removes the current thread's hold. */
-  void set(String lock, Hold hold, int count) {
+  void set(Name lock, Hold hold, int count) {
     Owner owner = new Owner(Thread.currentThread(), lock);
     if (count == 0) {
       holds.remove(owner);

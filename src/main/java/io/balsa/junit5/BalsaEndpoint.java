@@ -3,21 +3,15 @@ package io.balsa.junit5;
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
+import io.balsa.config.TemporaryStore;
 import io.balsa.machine.Machine;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /**
@@ -27,17 +21,14 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 @SuppressWarnings("deprecation") // JUnit closes an AutoCloseable from 5.13 on only.
 public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResource {
   private static final String HOST = "127.0.0.1";
-  private static final long QUOTA_BYTES = 128 << 20; // The less, the sooner the log is laid out.
-  private static final long HEARTBEAT_MILLIS = 20; // It leads at the first.
   private static final long START_SECONDS_MAX = 60;
-  private static final int STARTS_MAX = 5;
 
-  private final Path directory;
+  private final TemporaryStore store;
   private final Balsa member;
   private boolean isClosed;
 
-  private BalsaEndpoint(Path directory, Balsa member) {
-    this.directory = directory;
+  private BalsaEndpoint(TemporaryStore store, Balsa member) {
+    this.store = store;
     this.member = member;
   }
 
@@ -47,29 +38,19 @@ public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResour
    * @throws IllegalStateException if that fails
    */
   static BalsaEndpoint start(Vertx vertx, List<Machine<?, ?>> machines) {
-    IllegalStateException failure = null;
-    for (int i = 0; i < STARTS_MAX; i++) { // Another process may take a free port before us.
-      Path directory = temporaryDirectory();
-      try {
-        BalsaOptions options = options(directory);
-        machines.forEach(options::addMachine);
-        return new BalsaEndpoint(directory, await(Balsa.start(vertx, options)));
-      } catch (IllegalStateException e) {
-        delete(directory);
-        failure = e;
-      }
+    TemporaryStore store = new TemporaryStore();
+    try {
+      String anyPort = "http://" + HOST + ":0";
+      BalsaOptions options =
+          new BalsaOptions(new JsonObject(store.defaults()))
+              .setListenClientUrls(List.of(anyPort))
+              .setListenPeerUrl(anyPort);
+      machines.forEach(options::addMachine);
+      return new BalsaEndpoint(store, await(Balsa.start(vertx, options)));
+    } catch (RuntimeException e) {
+      store.delete();
+      throw e;
     }
-    throw failure;
-  }
-
-  private static BalsaOptions options(Path directory) {
-    int[] ports = freePorts();
-    return new BalsaOptions()
-        .setDataDir(directory.toString())
-        .setQuotaBackendBytes(QUOTA_BYTES)
-        .setHeartbeatIntervalMillis(HEARTBEAT_MILLIS)
-        .setListenClientUrls(List.of("http://" + HOST + ":" + ports[0]))
-        .setListenPeerUrl("http://" + HOST + ":" + ports[1]);
   }
 
   /** Where it is served: what a client of Balsa or of etcd is configured with. */
@@ -100,7 +81,7 @@ public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResour
     try {
       await(member.stop());
     } finally {
-      delete(directory);
+      store.delete();
     }
   }
 
@@ -120,34 +101,6 @@ public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResour
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("balsa: interrupted", e);
-    }
-  }
-
-  private static int[] freePorts() {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket one = new ServerSocket(0, 1, loopback);
-        ServerSocket other = new ServerSocket(0, 1, loopback)) {
-      return new int[] {one.getLocalPort(), other.getLocalPort()};
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static Path temporaryDirectory() {
-    try {
-      return Files.createTempDirectory("balsa-test-");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static void delete(Path directory) {
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

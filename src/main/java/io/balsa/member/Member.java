@@ -21,6 +21,7 @@ import io.balsa.engine.replica.snapshot.AdvertisedUrls;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
+import io.balsa.raft.message.EntryType;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
@@ -46,7 +47,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +62,7 @@ public final class Member {
   private static final long LEADER_MILLIS_MAX = 2_000;
 
   private final Vertx vertx;
-  private final MemberConfig config;
+  private volatile MemberConfig config; // Gets its ports when the addresses are taken.
   private final Discovery discovery; // Null if the configuration lists the members.
   // Not the context of a verticle, whose thread may end before the last verticle has stopped.
   private final Context context;
@@ -138,19 +138,17 @@ public final class Member {
       return Future.failedFuture(vertxClosed(config));
     }
     PassThroughCodec.register(vertx);
-    List<Endpoint> urls =
-        Stream.of(
-                config.listenClientUrls(),
-                config.listenMetricsUrls(),
-                List.of(config.listenPeerUrl()))
-            .flatMap(List::stream)
-            .toList();
     String owner = Text.format("member %s (data directory %s)", config.name(), config.dataDir());
     return vertx
-        .executeBlocking(() -> ListenAddresses.take(owner, urls))
-        .onSuccess(taken -> listening = taken)
+        .executeBlocking(() -> ListenAddresses.take(owner, config.listenUrls()))
+        .onSuccess(this::listenOn)
         .onFailure(failure -> ((VertxInternal) vertx).removeCloseHook(vertxCloses))
         .mapEmpty();
+  }
+
+  private void listenOn(ListenAddresses taken) {
+    listening = taken;
+    config = config.listeningOn(taken.urls());
   }
 
   private void vertxCloses(Completable<Void> done) {
@@ -230,7 +228,12 @@ public final class Member {
 
   /** The ports on which clients are served, in the order of the configuration. */
   public List<Integer> clientPorts() {
-    return verticles.api().ports();
+    return clientUrls().stream().map(Endpoint::port).toList();
+  }
+
+  /** Their URLs. */
+  public List<Endpoint> clientUrls() {
+    return config.listenClientUrls();
   }
 
   /** The port on which the other members are served. */
@@ -356,6 +359,12 @@ public final class Member {
                   ? Recovery.found(store, founders, values)
                   : Recovery.of(store, values))
               .withLeaseTimes(store, MachineClock.name(), System.nanoTime());
+      if (!config.hasPeerUrl() && mayHavePeers(recovery)) {
+        throw new StorageException(
+            Text.format(
+                "members were added to the cluster of data directory %s: listenPeerUrls must not be none",
+                config.dataDir()));
+      }
       LOG.info(
           "recovered member={} name={} cluster={} snapshotIndex={} appliedIndex={} entries={}",
           Long.toHexString(identity.memberId()),
@@ -374,6 +383,12 @@ public final class Member {
       store.close();
       throw e;
     }
+  }
+
+  private static boolean mayHavePeers(Recovery recovery) {
+    return recovery.state().membership().members().size() > 1
+        || recovery.recovered().entries().stream()
+            .anyMatch(entry -> entry.type() != EntryType.NORMAL);
   }
 
   private <T> Future<T> closed(AutoCloseable opened, Throwable failure) {
@@ -431,7 +446,7 @@ public final class Member {
                     new SurroundingsVerticle(
                         addresses,
                         config.dataDir().toAbsolutePath().normalize().toString(),
-                        config.listenPeerUrl().toString(),
+                        config.hasPeerUrl() ? config.listenPeerUrl().toString() : "",
                         tls::ends,
                         verticles.peers()::stats,
                         discovery == null ? Optional::empty : discovery::failure)))
@@ -485,9 +500,11 @@ public final class Member {
   }
 
   private Future<Void> deployApis(MemberOptions options) {
-    // Instances share a port, but each would pick a free one for port 0.
-    boolean anyPort = config.listenClientUrls().stream().anyMatch(address -> address.port() == 0);
-    int instances = anyPort ? 1 : Runtime.getRuntime().availableProcessors();
+    boolean hasClientUrls = !config.listenClientUrls().isEmpty();
+    if (!hasClientUrls && config.listenMetricsUrls().isEmpty()) {
+      return Future.succeededFuture();
+    }
+    int instances = hasClientUrls ? Runtime.getRuntime().availableProcessors() : 1;
     ApiOptions api =
         options
             .api(tls, instances)

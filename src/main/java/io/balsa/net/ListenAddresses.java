@@ -10,9 +10,12 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,45 +32,76 @@ public final class ListenAddresses implements AutoCloseable {
   private static final List<ListenAddresses> TAKEN = new ArrayList<>(); // Guarded by itself.
 
   private final String owner;
-  private final List<InetSocketAddress> addresses;
+  private final List<Endpoint> urls = new ArrayList<>();
+  private final List<InetSocketAddress> addresses = new ArrayList<>();
+  // Bound, so that no other program gets the port before its server listens. Guarded by TAKEN.
+  private final List<Socket> reservations = new ArrayList<>();
 
-  private ListenAddresses(String owner, List<InetSocketAddress> addresses) {
+  private ListenAddresses(String owner) {
     this.owner = owner;
-    this.addresses = addresses;
   }
 
   /**
    * Takes the addresses for one member, until it is closed. Waits for name servers.
    *
    * @param owner for messages to the others
-   * @param urls port 0 is never taken
+   * @param urls for port 0, a free one is chosen
    * @throws IOException if another member of this process has one, which it names
    */
   public static ListenAddresses take(String owner, List<Endpoint> urls) throws IOException {
-    List<InetSocketAddress> wanted = new ArrayList<>();
-    for (Endpoint url : urls) {
-      try {
-        wanted.add(new InetSocketAddress(InetAddress.getByName(url.host()), url.port()));
-      } catch (UnknownHostException e) {
-        throw new IOException(
-            Text.format("cannot listen on %s: no address of %s is known", url, url.host()), e);
+    ListenAddresses taken = new ListenAddresses(owner);
+    try {
+      for (Endpoint url : urls) {
+        taken.add(url);
       }
-    }
-    ListenAddresses taken = new ListenAddresses(owner, wanted);
-    synchronized (TAKEN) {
-      for (ListenAddresses other : TAKEN) {
-        for (int i = 0; i < wanted.size(); i++) {
-          if (other.overlaps(wanted.get(i))) {
-            throw new IOException(
-                Text.format(
-                    "cannot listen on %s: %s of this process has that address",
-                    urls.get(i), other.owner));
-          }
+      synchronized (TAKEN) {
+        for (ListenAddresses other : TAKEN) {
+          taken.refuseOverlap(other);
         }
+        TAKEN.add(taken);
       }
-      TAKEN.add(taken);
+      return taken;
+    } catch (IOException e) {
+      taken.close();
+      throw e;
     }
-    return taken;
+  }
+
+  private void add(Endpoint url) throws IOException {
+    try {
+      InetAddress ip = InetAddress.getByName(url.host());
+      int port = url.port() == Endpoint.ANY_PORT ? reserve(ip) : url.port();
+      urls.add(new Endpoint(url.tls(), url.host(), port));
+      addresses.add(new InetSocketAddress(ip, port));
+    } catch (UnknownHostException e) {
+      throw new IOException(
+          Text.format("cannot listen on %s: no address of %s is known", url, url.host()), e);
+    } catch (IOException e) {
+      throw new IOException(Text.format("cannot listen on %s: %s", url, reason(e)), e);
+    }
+  }
+
+  private int reserve(InetAddress ip) throws IOException {
+    Socket reservation = new Socket(Proxy.NO_PROXY);
+    reservations.add(reservation);
+    reservation.bind(new InetSocketAddress(ip, Endpoint.ANY_PORT));
+    return reservation.getLocalPort();
+  }
+
+  private void refuseOverlap(ListenAddresses other) throws IOException {
+    for (int i = 0; i < addresses.size(); i++) {
+      if (other.overlaps(addresses.get(i))) {
+        throw new IOException(
+            Text.format(
+                "cannot listen on %s: %s of this process has that address",
+                urls.get(i), other.owner));
+      }
+    }
+  }
+
+  /** The URLs as they were given, with a free port in place of each port 0. */
+  public List<Endpoint> urls() {
+    return List.copyOf(urls);
   }
 
   /** Gives the addresses back. */
@@ -75,18 +109,36 @@ public final class ListenAddresses implements AutoCloseable {
   public void close() {
     synchronized (TAKEN) {
       TAKEN.remove(this);
+      reservations.forEach(ListenAddresses::release);
+    }
+  }
+
+  private static void release(InetAddress ip, int port) {
+    synchronized (TAKEN) {
+      TAKEN.stream()
+          .flatMap(taken -> taken.reservations.stream())
+          .filter(reservation -> reservation.getLocalPort() == port)
+          .filter(reservation -> ip.isAnyLocalAddress() || ip.equals(reservation.getLocalAddress()))
+          .forEach(ListenAddresses::release);
+    }
+  }
+
+  private static void release(Socket reservation) {
+    try {
+      reservation.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
   private boolean overlaps(InetSocketAddress wanted) {
-    return wanted.getPort() != 0
-        && addresses.stream()
-            .anyMatch(
-                own ->
-                    own.getPort() == wanted.getPort()
-                        && (own.getAddress().equals(wanted.getAddress())
-                            || own.getAddress().isAnyLocalAddress()
-                            || wanted.getAddress().isAnyLocalAddress()));
+    return addresses.stream()
+        .anyMatch(
+            own ->
+                own.getPort() == wanted.getPort()
+                    && (own.getAddress().equals(wanted.getAddress())
+                        || own.getAddress().isAnyLocalAddress()
+                        || wanted.getAddress().isAnyLocalAddress()));
   }
 
   /**
@@ -99,7 +151,13 @@ public final class ListenAddresses implements AutoCloseable {
   public static Future<HttpServer> listen(
       Vertx vertx, HttpServer server, String host, int port, String sharing) {
     return vertx
-        .executeBlocking(() -> privately(InetAddress.getByName(host), host, port, sharing), false)
+        .executeBlocking(
+            () -> {
+              InetAddress ip = InetAddress.getByName(host);
+              release(ip, port);
+              return privately(ip, host, port, sharing);
+            },
+            false)
         .compose(address -> closedPortsAreReleased(vertx).map(address))
         .compose(server::listen)
         .recover(

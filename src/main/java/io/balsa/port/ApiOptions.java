@@ -88,7 +88,6 @@ public record ApiOptions(
 
   public ApiOptions {
     listen = List.copyOf(listen);
-    Checks.argument(!listen.isEmpty(), "api: no address to listen on");
     Checks.argument(
         listen.stream().anyMatch(Endpoint::tls) == (tls != null),
         "api: tls must be given exactly where an address is https: %s",

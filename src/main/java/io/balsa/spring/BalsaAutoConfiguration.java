@@ -5,9 +5,12 @@ import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.ClientSettings;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.machine.Machine;
+import io.balsa.spring.BalsaProperties.Role;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -20,14 +23,17 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.util.ClassUtils;
 
 /**
  * With {@code balsa.autoconfigure=member}, provides a {@link BalsaMember} from {@code
- * balsa.member.*}; with {@code client}, a {@link BalsaStore} from {@code balsa.client.*}. A bean of
- * the application takes precedence. Every {@link Machine} bean is installed in the member.
+ * balsa.member.*}; with {@code client}, a {@link BalsaStore} from {@code balsa.client.*}; with
+ * {@code temporary}, a {@link BalsaMember#startTemporary member for tests}. A bean of the
+ * application takes precedence. Every {@link Machine} bean is installed in the member.
  *
  * <p>The bean starts when it is created and stops when it is destroyed. It is deliberately not a
  * {@code Lifecycle}: other beans may use it in their constructors and destroy methods.
@@ -35,6 +41,10 @@ import org.springframework.scheduling.TaskScheduler;
 @AutoConfiguration
 @ConditionalOnProperty(BalsaProperties.SWITCH)
 public final class BalsaAutoConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(BalsaAutoConfiguration.class);
+  private static final String EXIT = "spring.context.exit";
+  private static final String ON_REFRESH = "onRefresh";
+  private static final String HAZELCAST = "com.hazelcast.core.HazelcastInstance";
   private static final String MEMBER = "balsaMember";
   private static final String STORE = "balsaStore";
 
@@ -48,10 +58,39 @@ public final class BalsaAutoConfiguration {
       Environment environment,
       ConfigurableListableBeanFactory beans,
       ObjectProvider<Machine<?, ?>> machines) {
-    MemberSettings settings = new BalsaProperties(environment).member();
+    if (isTrainingRun()) {
+      LOG.info("starting no member, because {}={}", EXIT, ON_REFRESH);
+      return new BalsaMember() {};
+    }
+    BalsaProperties properties = new BalsaProperties(environment);
+    boolean isTemporary = BalsaProperties.role(environment) == Role.TEMPORARY;
+    MemberSettings settings = isTemporary ? properties.temporaryMember() : properties.member();
     machines.forEach(settings::addMachine);
     outliveExecutors(MEMBER, beans);
+    if (isTemporary) {
+      return naming("balsa.member", () -> BalsaMember.startTemporary(settings));
+    }
+    if (properties.discoversByHazelcast()) {
+      startHazelcast(beans);
+    }
     return naming("balsa.member", () -> BalsaMember.start(settings));
+  }
+
+  /** Such a run builds a class archive, on a host that is no part of the cluster. */
+  private static boolean isTrainingRun() {
+    return ON_REFRESH.equalsIgnoreCase(SpringProperties.getProperty(EXIT));
+  }
+
+  /** The member uses the application's Hazelcast if that runs, and must stop before it. */
+  private static void startHazelcast(ConfigurableListableBeanFactory beans) {
+    ClassLoader loader = beans.getBeanClassLoader();
+    if (ClassUtils.isPresent(HAZELCAST, loader)) {
+      for (String name :
+          beans.getBeanNamesForType(ClassUtils.resolveClassName(HAZELCAST, loader))) {
+        beans.getBean(name);
+        beans.registerDependentBean(name, MEMBER);
+      }
+    }
   }
 
   @Bean(STORE)
@@ -88,8 +127,8 @@ public final class BalsaAutoConfiguration {
     @Override
     public ConditionOutcome getMatchOutcome(
         ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return BalsaProperties.isMember(context.getEnvironment())
-          ? ConditionOutcome.match(BalsaProperties.SWITCH + " is member")
+      return BalsaProperties.role(context.getEnvironment()) != Role.CLIENT
+          ? ConditionOutcome.match(BalsaProperties.SWITCH + " asks for a member")
           : ConditionOutcome.noMatch(BalsaProperties.SWITCH + " is client");
     }
   }

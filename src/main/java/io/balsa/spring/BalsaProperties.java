@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
 import org.springframework.util.unit.DataSize;
@@ -50,6 +52,12 @@ final class BalsaProperties {
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
   private static final Pattern DURATION_NAME =
       Pattern.compile(".*-(interval|timeout|duration|retention)");
+  // What belongs to one deployment: its place, its cluster, its keys and its size.
+  private static final Pattern OF_DEPLOYMENT =
+      Pattern.compile(
+          "name|data-dir|advertise-.*|initial-.*|discovery|founders|max-voters|hazelcast-.*"
+              + "|leader-priority|.*-file|.*cert-.*|auth-token|quota-.*|memory-.*|skip-commands");
+  private static final Pattern ANY_PORT = Pattern.compile("(?i)\\s*http://[^,]+:0/?\\s*");
 
   private final Environment environment;
   private final PropertyGroup member;
@@ -61,14 +69,25 @@ final class BalsaProperties {
     client = new PropertyGroup(environment, "balsa.client", CLIENT_NAMES);
   }
 
-  /** Whether {@code balsa.autoconfigure} asks for a member rather than a client. */
-  static boolean isMember(Environment environment) {
+  /** What {@code balsa.autoconfigure} asks for. */
+  enum Role {
+    MEMBER,
+    CLIENT,
+    TEMPORARY
+  }
+
+  static Role role(Environment environment) {
     String role = environment.getProperty(SWITCH, "");
-    if (!role.matches("(?i)member|client")) {
-      throw new IllegalArgumentException(
-          SWITCH + ": found '" + role + "', expected member, client or false");
-    }
-    return role.equalsIgnoreCase("member");
+    return Stream.of(Role.values())
+        .filter(each -> each.name().equalsIgnoreCase(role))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    SWITCH
+                        + ": found '"
+                        + role
+                        + "', expected member, client, temporary or false"));
   }
 
   private static void refuseAny(PropertyGroup group, String role) {
@@ -85,11 +104,33 @@ final class BalsaProperties {
 
   MemberSettings member() {
     refuseAny(client, "member");
+    return member(name -> true);
+  }
+
+  /**
+   * A test inherits the application's properties, and must not use its data, ports or cluster. Only
+   * port 0 says that a URL is meant for the test.
+   */
+  MemberSettings temporaryMember() {
+    return member(
+        name ->
+            name.startsWith("listen-")
+                ? member.get(name, url -> ANY_PORT.matcher(url).matches()).orElseThrow()
+                : !MEMBER_NAMES.contains(name) || !OF_DEPLOYMENT.matcher(name).matches());
+  }
+
+  private MemberSettings member(Predicate<String> applies) {
     MemberSettings settings = new MemberSettings();
     for (String name : member.given()) {
-      member.get(name, value -> settings.set(name, flagValue(name, value)));
+      if (applies.test(name)) {
+        member.get(name, value -> settings.set(name, flagValue(name, value)));
+      }
     }
     return settings;
+  }
+
+  boolean discoversByHazelcast() {
+    return member.get("discovery", way -> way.strip().equalsIgnoreCase("hazelcast")).orElse(false);
   }
 
   /** Translates Spring's spellings. The member reads or refuses all others. */

@@ -55,6 +55,34 @@ class LockCommandTest {
   }
 
   @Test
+  void listsAllReadersAndPermitsAsHolders() {
+    BalsaClient client = client();
+    for (int i = 0; i < 2; i++) {
+      await(client.readLock("table", new LockOptions()));
+      await(client.permit("exports", 2, new LockOptions()));
+    }
+    client.lock("table");
+    Future<BalsaLock> third = client.permit("exports", 2, new LockOptions());
+
+    until(() -> states("table").equals(List.of("holds", "holds", "waits")));
+    until(() -> states("--semaphore").equals(List.of("holds", "holds", "waits")));
+    assertThat(cluster.run("lock", "list", "--semaphore", "--election").exitCode()).isEqualTo(2);
+    assertThat(cluster.run("lock", "break", "--semaphore", "exports", "--yes").exitCode()).isZero();
+    await(third);
+    await(client.close());
+  }
+
+  private static List<String> states(String argument) {
+    return cluster
+        .run("lock", "list", argument)
+        .out()
+        .lines()
+        .skip(1)
+        .map(row -> row.split(" +", 3)[1])
+        .toList();
+  }
+
+  @Test
   void deposesALeaderAndRefusesANameThatNobodyHolds() {
     BalsaClient client = client();
     Leadership led =

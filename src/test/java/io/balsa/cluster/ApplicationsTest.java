@@ -6,15 +6,20 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.balsa.cluster.MavenProject.Program;
 import io.balsa.kit.Ports;
 import io.balsa.manual.Page;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,6 +121,61 @@ class ApplicationsTest {
     Application spring = build("spring-boot-4", artifact);
 
     assertPasses(spring.start(JAVA, "-jar", spring.file("target/app-1.jar")));
+  }
+
+  @Test
+  void springTestsWithThreeCachedContextsATrainingRunAndSpringsOwnHazelcast() throws IOException {
+    Application spring = build("spring-tests", SHADED); // Runs its tests.
+    assertThat(spring.directory().resolve("target/surefire-reports").toFile().list())
+        .filteredOn(name -> name.startsWith("TEST-"))
+        .hasSize(3);
+
+    Program training =
+        spring.start(JAVA, "-Dspring.context.exit=onRefresh", "-cp", spring.classPath(), "app.App");
+    assertThat(training.output(0)).contains("starting no member").doesNotContain("recovered");
+    assertThat(training.log().resolveSibling("balsa-data")).doesNotExist();
+    assertThat(spring.directory().resolve("balsa-data")).doesNotExist();
+
+    assertPasses(
+        spring.start(
+            JAVA, "-Dhazelcast.port=" + Ports.free(), "-cp", spring.classPath(), "app.App"));
+  }
+
+  @Test
+  void aWarThatIsRedeployedTenTimesLeavesNothingInTomcat() throws IOException {
+    Application tomcat = build("tomcat", SHADED);
+    Map<Boolean, List<String>> isInWar =
+        Stream.of(tomcat.classPath().split(File.pathSeparator))
+            .collect(Collectors.partitioningBy(jar -> jar.matches(".*/(balsa|slf4j)-[^/]*jar")));
+    Path war = tomcat.directory().resolve("shop.war");
+    try (FileSystem zip = FileSystems.newFileSystem(war, Map.of("create", true))) {
+      Path libraries = Files.createDirectories(zip.getPath("WEB-INF/lib"));
+      for (String jar : isInWar.get(true)) {
+        Files.copy(Path.of(jar), libraries.resolve(Path.of(jar).getFileName().toString()));
+      }
+      Path classes = Files.createDirectories(zip.getPath("WEB-INF/classes/app"));
+      for (String name : List.of("Shop.class", "Checks.class")) {
+        Files.move(Path.of(tomcat.file("target/classes/app"), name), classes.resolve(name));
+      }
+    }
+
+    String output =
+        tomcat
+            .start(
+                JAVA,
+                // For Tomcat's own search for leaks.
+                "--add-opens=java.base/java.lang=ALL-UNNAMED",
+                "--add-opens=java.base/java.io=ALL-UNNAMED",
+                "--add-opens=java.rmi/sun.rmi.transport=ALL-UNNAMED",
+                "-cp",
+                String.join(File.pathSeparator, isInWar.get(false)),
+                "app.Container",
+                war.toString())
+            .output(0);
+
+    assertThat(output)
+        .contains("class loaders that are left: 0")
+        .doesNotContain("SEVERE", "memory leak", "Illegal access");
   }
 
   @Test

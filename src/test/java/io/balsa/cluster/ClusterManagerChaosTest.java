@@ -1,7 +1,9 @@
 package io.balsa.cluster;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.never;
 import static io.balsa.kit.Await.until;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,9 +11,14 @@ import io.balsa.cluster.SharedDataClients.Verdict;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ClusterManagerChaosTest {
   private static final int ROUNDS = Integer.getInteger("nodes.rounds", 1);
   private static final int TTL_SECONDS = 5;
+  private static final int QUORUM = 3;
   private static final Duration BEYOND_LEASE = Duration.ofSeconds(TTL_SECONDS + 4);
   private static final Duration WITHIN_LEASE = Duration.ofSeconds(2);
   private static final VertxNodes.Setup SETUP = new VertxNodes.Setup(3, TTL_SECONDS);
@@ -80,6 +88,56 @@ class ClusterManagerChaosTest {
         .isEqualTo(new Verdict(verdict.increments(), 0, 0, verdict.keys(), 0, verdict.holds(), 0));
   }
 
+  @Test
+  void eachHaVerticleRunsOnceThroughKillsRestartsAndSplits() throws IOException {
+    Optional<Network> network = Network.open(VertxNodes.SIZE);
+    assumeTrue(network.isPresent(), "splits need root and unshare --net");
+    start(new VertxNodes.Setup(SETUP.members(), TTL_SECONDS, QUORUM), network);
+    List<Path> jobs = new ArrayList<>();
+    for (int node = 0; node < VertxNodes.SIZE; node++) {
+      jobs.add(Files.createFile(servers.directory().resolve("job" + node).toAbsolutePath()));
+      nodes.call(node, "/deploy?file=" + URLEncoder.encode(jobs.get(node).toString(), UTF_8));
+    }
+    List<Map.Entry<String, Runnable>> faults =
+        new ArrayList<>(
+            List.of(
+                Map.entry("kill the busiest node", () -> restart(busiest())),
+                Map.entry("kill a member and a client", () -> restart(member(), client())),
+                Map.entry("kill all members", () -> restart(0, 1, 2)),
+                Map.entry("split off the busiest node", () -> split(busiest())),
+                Map.entry("split off n1 and a client", () -> split(0, client())),
+                Map.entry("split off n3 and both clients", () -> split(2, 3, 4))));
+
+    for (int round = 0; round < ROUNDS; round++) {
+      Collections.shuffle(faults, random);
+      for (Map.Entry<String, Runnable> fault : faults) {
+        System.out.println(fault.getKey());
+        fault.getValue().run();
+        nodes.awaitAll();
+        until(
+            "all verticles run after: " + fault.getKey(),
+            Duration.ofMinutes(1),
+            () -> IntStream.range(0, VertxNodes.SIZE).map(this::jobs).sum() >= jobs.size());
+        assertThat(jobs).allSatisfy(job -> assertThat(job).as(fault.getKey()).isEmptyFile());
+      }
+    }
+    never(
+        "a copy starts",
+        BEYOND_LEASE,
+        () -> jobs.stream().anyMatch(job -> job.toFile().length() > 0));
+  }
+
+  private int jobs(int node) {
+    return (Integer) nodes.call(node, "/jobs");
+  }
+
+  private int busiest() {
+    return IntStream.range(0, VertxNodes.SIZE)
+        .boxed()
+        .max(Comparator.comparing(this::jobs))
+        .orElseThrow();
+  }
+
   /** Vert.x discards what reaches a node while it closes, so requests begin once it has left. */
   @Test
   void aRollingRestartLeavesNoStaleRouteAndSessionsSurviveARestartOfAll() {
@@ -119,7 +177,11 @@ class ClusterManagerChaosTest {
   }
 
   private void start(Optional<Network> network) {
-    nodes = servers.closeLater(new VertxNodes(vertx, servers.directory(), SETUP, network));
+    start(SETUP, network);
+  }
+
+  private void start(VertxNodes.Setup setup, Optional<Network> network) {
+    nodes = servers.closeLater(new VertxNodes(vertx, servers.directory(), setup, network));
     nodes.startAll();
   }
 

@@ -106,6 +106,6 @@ class LaunchedMemberTest {
 
     assertThat(listed.out())
         .containsPattern("(?m)^-rwxr-xr-x .* " + name + "/balsa$")
-        .contains(name + "/balsa.jar\n", name + "/LICENSE\n");
+        .contains(name + "/balsa.jar\n", name + "/balsa.cmd\n", name + "/LICENSE\n");
   }
 }

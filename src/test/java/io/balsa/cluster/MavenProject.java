@@ -78,7 +78,7 @@ record MavenProject(Path directory, MavenRepository repository) {
       return output(exitCode, RUN_LIMIT);
     }
 
-    private String output(int exitCode, Duration limit) {
+    String output(int exitCode, Duration limit) {
       until("the program ends that writes " + log, limit, () -> !process.isAlive());
       assertThat(process.exitValue()).as("exit code after%n%s", printed()).isEqualTo(exitCode);
       return printed();

@@ -6,6 +6,8 @@ import io.balsa.kit.Output;
 import io.balsa.kit.Ports;
 import io.balsa.kit.Subprocess;
 import io.balsa.kit.TestAuthority;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.File;
@@ -68,7 +70,7 @@ class ShadedJarTest {
                 Pattern.compile(
                         API
                             + "|io/balsa/shaded/.+|META-INF/services/io\\.balsa\\.shaded\\..+"
-                            + "|META-INF/licenses/.+|META-INF/[\\w-]*spring.+")
+                            + "|META-INF/(licenses|maven|sbom)/.+|META-INF/[\\w-]*spring.+")
                     .asMatchPredicate()))
         .containsExactly(
             "META-INF/LICENSE",
@@ -156,6 +158,25 @@ class ShadedJarTest {
         .contains("\ncom.google.protobuf (BSD-3-Clause)\n", "Copyright 2008 Google Inc.")
         .doesNotContain("hazelcast", "log4j", "slf4j");
     assertThat(FILES.keySet()).anyMatch(name -> name.matches("META-INF/licenses/uplot.*/LICENSE"));
+  }
+
+  @Test
+  void scannersFindEachBundledLibraryWithItsVersion() {
+    JsonObject sbom = new JsonObject(text("META-INF/sbom/balsa-shaded.cdx.json"));
+    List<JsonObject> libraries =
+        sbom.getJsonArray("components").stream().map(JsonObject.class::cast).toList();
+
+    assertThat(sbom.getString("bomFormat")).isEqualTo("CycloneDX");
+    assertThat(libraries)
+        .extracting(library -> library.getString("purl"))
+        .contains("pkg:maven/io.vertx/vertx-core@" + VertxInternal.version())
+        .anyMatch(purl -> purl.startsWith("pkg:maven/io.netty/netty-codec-http2@4.2."))
+        .noneMatch(purl -> purl.contains("hazelcast"));
+    for (JsonObject library : libraries) {
+      String folder = library.getString("group") + "/" + library.getString("name");
+      assertThat(text("META-INF/maven/" + folder + "/pom.properties"))
+          .contains("version=" + library.getString("version") + "\n");
+    }
   }
 
   @Test

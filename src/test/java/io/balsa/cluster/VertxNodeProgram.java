@@ -54,6 +54,9 @@ final class VertxNodeProgram {
     VertxOptions options =
         new VertxOptions().setMaxEventLoopExecuteTime(Long.MAX_VALUE); // It is frozen on purpose.
     options.setEventLoopPoolSize(settings.getInteger("loops", options.getEventLoopPoolSize()));
+    if (settings.getInteger("quorum") > 0) {
+      options.setHAEnabled(true).setQuorumSize(settings.getInteger("quorum"));
+    }
     options.getEventBusOptions().setHost(settings.getString("host"));
     Vertx vertx =
         Vertx.builder().with(options).withClusterManager(manager).buildClustered().await();
@@ -117,6 +120,8 @@ final class VertxNodeProgram {
     Router router = Router.router(vertx);
     VertxNodeLoad load = new VertxNodeLoad(vertx, manager);
     serve(router, "/nodes", call -> Future.succeededFuture(manager.getNodes().size()));
+    serve(router, "/deploy", call -> SoleJob.deploy(vertx, text(call, "file")));
+    serve(router, "/jobs", call -> Future.succeededFuture(SoleJob.RUNNING.size()));
     serve(router, "/consume", call -> consume(text(call, "address")));
     serve(
         router,

@@ -54,8 +54,13 @@ final class VertxNodes implements AutoCloseable {
    *
    * @param members how many of them, from the first on, run a member of Balsa; 0 for Hazelcast
    * @param timeoutSeconds after which a silent node counts as dead; null for the default
+   * @param quorum of HA; 0 for no HA
    */
-  record Setup(int members, Integer timeoutSeconds) {
+  record Setup(int members, Integer timeoutSeconds, int quorum) {
+    Setup(int members, Integer timeoutSeconds) {
+      this(members, timeoutSeconds, 0);
+    }
+
     @Override
     public String toString() {
       return (members == 0 ? "hazelcast" : "balsa")
@@ -94,6 +99,7 @@ final class VertxNodes implements AutoCloseable {
       if (setup.timeoutSeconds() != null) {
         node.put("timeoutSeconds", setup.timeoutSeconds());
       }
+      node.put("quorum", setup.quorum());
       if (setup.members() == 0) {
         node.put("hazelcast", String.join(",", peers))
             .put("hazelcastPort", Integer.valueOf(peers.get(i).split(":")[1]));

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.BalsaLock;
 import io.balsa.client.Change;
 import io.balsa.client.LeaseInfo;
 import io.balsa.client.Operation;
+import io.balsa.client.PutOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchEvent;
@@ -32,6 +34,7 @@ import io.balsa.restore.Restoration;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
@@ -63,6 +66,7 @@ class ClusterManagerTest {
 
   @TempVertx private static Vertx vertx;
   @RegisterExtension final TestNodes nodes = new TestNodes();
+  private FaultyProxy wayOfDoomed;
 
   @Test
   void isNeverPickedFromTheClassPath() {
@@ -306,18 +310,114 @@ class ClusterManagerTest {
   }
 
   @Test
-  void keepsTheHaEntryOfADeadNodeOnlyWhileAnotherNodeLives() {
-    TestNode a = nodes.client(member.url());
-    TestNode b = nodes.client(member.url());
-    assertThat(a.manager().getSyncMap("ha").put("a", "verticles")).isNull();
-    await(a.vertx().close());
-    TestNode c = nodes.client(member.url());
-    assertThat(c.manager().getSyncMap("ha")).containsExactly(Map.entry("a", "verticles"));
+  void aSyncMapIsShared() {
+    Map<String, String> map = nodes.client(member.url()).manager().getSyncMap("names");
+    assertThat(map.put("k", "first")).isNull();
+    assertThat(map.put("k", "second")).isEqualTo("first");
 
-    await(b.vertx().close());
-    await(c.vertx().close());
+    assertThat(nodes.client(member.url()).manager().getSyncMap("names"))
+        .containsExactly(Map.entry("k", "second"));
+  }
 
-    assertThat(nodes.client(member.url()).manager().getSyncMap("ha")).isEmpty();
+  @Test
+  void messagesAvoidAKilledNodeWhileItsLockWaitsForItsLease() {
+    TestNode sender = nodes.client(member.url());
+    TestNode living = nodes.client(member.url());
+    await(living.consume("work").completion());
+    int port = Ports.free();
+    TestNode killed = doomed(port);
+    await(killed.consume("work").completion());
+    await(killed.consume("own").completion());
+    await(killed.lock("job", 0));
+    until("both reply", () -> await(sender.request("work")).equals(killed.id()));
+
+    kill(killed);
+
+    until(
+        "it is avoided",
+        () -> {
+          sender.vertx().eventBus().send("work", "who");
+          return sender.consumers("work") == 1;
+        });
+    for (int i = 0; i < 4; i++) {
+      assertThat(await(sender.request("work"))).isEqualTo(living.id());
+    }
+    assertThat(sender.consumers("own")).as("there is no way around it").isOne();
+    assertThat(sender.manager().getNodes()).contains(killed.id());
+    assertThat(failure(sender.lock("job", 0))).hasMessageStartingWith("Timed out");
+
+    await(vertx.createNetServer().connectHandler(socket -> {}).listen(port, "127.0.0.1"));
+    until("its port accepts again", () -> sender.consumers("work") == 2);
+  }
+
+  @Test
+  void aNodeRetiresItsPredecessorAtTheSameAddress() {
+    TestNode other = nodes.client(member.url());
+    int port = Ports.free();
+    TestNode killed = doomed(port);
+    await(killed.consume("work").completion());
+    await(killed.lock("job", 0));
+    kill(killed);
+
+    TestNode successor = atPort(member.url(), port);
+    await(successor.consume("work").completion());
+
+    assertThat(other.consumers("work")).isOne();
+    assertThat(other.manager().getNodes()).containsExactlyInAnyOrder(other.id(), successor.id());
+    await(successor.lock("job", 0));
+  }
+
+  @Test
+  void aNodeRetiresThePredecessorThatRanItsMember(@TempDir Path directory) {
+    BalsaOptions options = TestMember.small(directory);
+    TestMember before = TestMember.start(vertx, options);
+    String lease = await(((InternalClient) before.client()).expiringLease(3_600)).id();
+    PutOptions leased = new PutOptions().setLeaseId(lease);
+    Buffer value = Nodes.value(null, Long.toHexString(before.id()));
+    await(before.client().put(nodes.keys().nodes() + "killed", value, leased));
+    before.stop();
+
+    TestNode successor = await(nodes.start(BalsaClusterManager.member(options, nodes.options())));
+
+    assertThat(successor.manager().getNodes()).containsExactly(successor.id());
+  }
+
+  /** A node with a long lease, for {@link #kill}. */
+  private TestNode doomed(int port) {
+    wayOfDoomed = FaultyProxy.start(vertx, member.port());
+    return atPort(wayOfDoomed.url(), port);
+  }
+
+  private TestNode atPort(String url, int port) {
+    VertxOptions options = new VertxOptions();
+    options.getEventBusOptions().setPort(port);
+    BalsaClientOptions impatient = TestNodes.clientOf(url).setRequestTimeoutMillis(2_000);
+    return await(
+        nodes.start(
+            BalsaClusterManager.client(impatient, nodes.options().setTtlSeconds(3_600)), options));
+  }
+
+  /** Closes its port, and leaves its lease. */
+  private void kill(TestNode doomed) {
+    wayOfDoomed.hangUp();
+    await(Future.<Void>future(doomed.manager()::leave));
+    await(doomed.vertx().close());
+  }
+
+  @Test
+  void lendsItsClientWhileItIsInTheCluster() {
+    BalsaClusterManager manager =
+        BalsaClusterManager.client(TestNodes.clientOf(member.url()), nodes.options());
+    assertThatThrownBy(manager::client).hasMessageContaining("has not joined");
+    TestNode node = await(nodes.start(manager));
+
+    BalsaLock lock = await(manager.client().lock("fenced"));
+    assertThat(await(member.client().get(lock.key()))).isNotNull();
+    await(node.vertx().close());
+
+    assertThat(await(member.client().get(lock.key()))).isNull();
+    assertThatThrownBy(manager::client).hasMessageContaining("has left");
+    assertThat(manager.ended().isComplete()).isFalse();
   }
 
   @Test
@@ -430,6 +530,7 @@ class ClusterManagerTest {
         "it is removed",
         () -> Set.of(200, 404).contains(Http.send("DELETE", url, "").statusCode()));
 
+    await(removed.manager().ended());
     until("it has noticed", () -> !removed.manager().isConnected());
     until(
         "calls say why",

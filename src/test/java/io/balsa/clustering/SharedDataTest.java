@@ -188,7 +188,6 @@ class SharedDataTest {
     List<Future<?>> calls =
         List.of(
             map.get("k"),
-            map.remove("k"),
             map.values(),
             map.put("k", Locale.JAPAN),
             map.removeIfPresent("k", Locale.ITALY));
@@ -206,6 +205,8 @@ class SharedDataTest {
         .hasMessageContaining("100000");
 
     assertThat(await(map.keys())).containsExactly("k");
+    assertThat(await(map.remove("k"))).as("a value that does not decode").isNull();
+    assertThat(await(map.size())).isZero();
   }
 
   @Test

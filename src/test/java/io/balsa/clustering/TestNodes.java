@@ -75,7 +75,11 @@ final class TestNodes implements AfterEachCallback {
   }
 
   Future<TestNode> start(BalsaClusterManager manager) {
-    VertxOptions options = new VertxOptions().setEventLoopPoolSize(2);
+    return start(manager, new VertxOptions());
+  }
+
+  Future<TestNode> start(BalsaClusterManager manager, VertxOptions options) {
+    options.setEventLoopPoolSize(2);
     options.getEventBusOptions().setHost("127.0.0.1");
     return Vertx.builder()
         .with(options)

@@ -22,8 +22,13 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.Month;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +36,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -129,6 +136,20 @@ class ValueCodecTest {
         assertThat(strict.decode(strict.encodeKey(value))).isEqualTo(value);
       }
     }
+  }
+
+  @Test
+  void takesConcurrentAndEnumCollectionsAndArraysOfTimes() {
+    for (Object value :
+        List.of(
+            new ConcurrentHashMap<>(Map.of("a", 1)),
+            new CopyOnWriteArrayList<>(List.of(1)),
+            EnumSet.of(Month.MAY),
+            new EnumMap<>(Map.of(Month.MAY, 1)),
+            new Instant[] {Instant.EPOCH})) {
+      assertThat(strict.decode(strict.encode(value))).isEqualTo(value);
+    }
+    assertThat(strict.decode(strict.encode(new ArrayDeque<>(List.of(1))))).hasToString("[1]");
   }
 
   @Test

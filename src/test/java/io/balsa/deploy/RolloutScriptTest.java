@@ -22,7 +22,8 @@ class RolloutScriptTest {
         'get statefulset') cat set ;;
         'get pods') cat balsa-* ;;
         'get persistentvolumeclaims') cat claims ;;
-        'delete pod') echo "$3" >> deleted; echo "$3,$(cat replacement)" > "$3" ;;
+        'delete pod') shift 3; echo "$*" >> deleted
+          for pod; do echo "$pod,$(cat replacement)" > "$pod"; done ;;
         *) exit 9 ;;
       esac
       """;
@@ -88,11 +89,18 @@ class RolloutScriptTest {
     }
     Files.delete(directory.resolve("balsa-0"));
     assertStopsAt("no further pod is stopped: balsa-0");
-    pod(0, "old,False,");
-    pod(1, "old,False,");
-    assertStopsAt("no further pod is stopped: balsa-1");
 
     assertThat(deleted()).isEmpty();
+  }
+
+  @Test
+  void replacesAllOutdatedPodsThatAreDownAtOnceAndFirst() throws IOException {
+    pod(0, "old,False,");
+    pod(1, "old,,");
+
+    assertThat(rollOut().exitCode()).isZero();
+
+    assertThat(deleted()).containsExactly("balsa-0 balsa-1", "balsa-2");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.client.LeaseInfo;
+import io.balsa.client.RangeResult;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
@@ -29,6 +30,8 @@ enum ClientFlaw {
   IGNORES_ITS_KEY("does not know"),
   /** A request for a lock takes the answer "waiting" for "first". */
   STOPS_WAITING("was not told|token"),
+  /** A reader, or a request for a permit, overlooks the first key that it reads. */
+  OVERLOOKS_A_KEY("was not told|token"),
   /** Each attempt of a session gets a deadline of its own. */
   RESTARTS_ITS_DEADLINE("took");
 
@@ -80,6 +83,9 @@ enum ClientFlaw {
                             .apply(new Reply.LockPlace(Reply.LockPlace.State.FIRST, 0))
                         : place);
       }
+      if (flaw == OVERLOOKS_A_KEY && document.encode().contains("keysOnly")) {
+        return link.send(call).map(page -> withoutFirst(call, (RangeResult) page));
+      }
       if (flaw == IGNORES_ITS_KEY && kind == RequestKind.LEASE_GET) {
         return Future.failedFuture(ClientErrors.timeout("not asked"));
       }
@@ -89,6 +95,14 @@ enum ClientFlaw {
         return Future.succeededFuture(call.remote().result().apply(lease.toJson()));
       }
       return answer;
+    }
+
+    private static <T> T withoutFirst(LinkCall<T> call, RangeResult page) {
+      JsonObject json = page.toJson();
+      if (page.items().size() > 1) {
+        json.getJsonArray("items").remove(0);
+      }
+      return call.remote().result().apply(json);
     }
 
     private void remember(AsyncResult<?> answer) {

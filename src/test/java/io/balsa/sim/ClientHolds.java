@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Judges who holds the locks: never two that have not been told, and tokens that rise. */
+/**
+ * Judges who holds the locks: never more than allowed that have not been told, and tokens that
+ * rise.
+ */
 final class ClientHolds {
   // A tenth of the time to live, less what the drift of a clock takes from nine tenths.
   private static final long MARGIN_NANOS = ClientProcess.TTL_SECONDS * Timeline.SECONDS * 6 / 100;
@@ -18,14 +21,16 @@ final class ClientHolds {
     final ClientProcess holder;
     private final String key;
     private final long token;
+    private final int limit;
     private final long sinceNanos;
     private boolean isReleased;
     private long toldNanos = -1;
 
-    private Hold(ClientProcess holder, String key, long token, long sinceNanos) {
+    private Hold(ClientProcess holder, String key, long token, int limit, long sinceNanos) {
       this.holder = holder;
       this.key = key;
       this.token = token;
+      this.limit = limit;
       this.sinceNanos = sinceNanos;
     }
 
@@ -38,7 +43,7 @@ final class ClientHolds {
     }
 
     String lease() {
-      return key.substring(key.lastIndexOf('/') + 1, key.lastIndexOf('-'));
+      return key.substring(key.lastIndexOf('/') + 1).replaceFirst("-\\d+(-read|-of-\\d+)?$", "");
     }
   }
 
@@ -46,23 +51,24 @@ final class ClientHolds {
   private final Map<String, List<Hold>> holds = new TreeMap<>();
   private final Set<String> broken = new HashSet<>(); // Keys and leases, by an operator.
   long losses;
+  long shared; // Grants beside another holder.
 
   ClientHolds(ClientWorld world) {
     this.world = world;
   }
 
-  Hold granted(String name, ClientProcess holder, String key, long token, Future<Void> ended) {
-    Hold hold = new Hold(holder, key, token, world.timeline.now());
+  /** The holder has asked for at most {@code limit} holders at a time. */
+  Hold granted(
+      String name, int limit, ClientProcess holder, String key, long token, Future<Void> ended) {
+    Hold hold = new Hold(holder, key, token, limit, world.timeline.now());
     ended.onFailure(
         lost -> {
           hold.toldNanos = world.timeline.now();
           losses++;
         });
     List<Hold> earlier = holds.computeIfAbsent(name, none -> new ArrayList<>());
-    for (Hold other : earlier) {
-      if (!isBroken(hold) && !isBroken(other)) {
-        judge(name, other, hold);
-      }
+    if (!isBroken(hold)) {
+      judge(name, earlier.stream().filter(other -> !isBroken(other)).toList(), hold);
     }
     earlier.removeIf(
         other -> other.isReleased && other.sinceNanos < hold.sinceNanos - 20 * Timeline.SECONDS);
@@ -74,22 +80,39 @@ final class ClientHolds {
     return broken.contains(hold.key) || broken.contains(hold.lease());
   }
 
-  private void judge(String name, Hold before, Hold now) {
+  private void judge(String name, List<Hold> earlier, Hold now) {
+    for (Hold before : earlier) {
+      world.require(
+          before.token < now.token || Math.min(before.limit, now.limit) > 1,
+          "lock %s: token %d follows %d",
+          name,
+          now.token,
+          before.token);
+    }
+    List<Hold> beside = earlier.stream().filter(before -> isStillHeld(before, now)).toList();
+    shared += Math.min(1, beside.size());
+    int limit = beside.stream().mapToInt(each -> each.limit).reduce(now.limit, Math::min);
     world.require(
-        before.token < now.token, "lock %s: token %d follows %d", name, now.token, before.token);
+        beside.size() < limit,
+        "lock %s for %d: granted to %s, and %s",
+        name,
+        limit,
+        now.holder.name,
+        beside.stream().map(before -> describe(before, now)).toList());
+  }
+
+  /** Whether its holder may be at work by no fault of its own. */
+  private static boolean isStillHeld(Hold before, Hold now) {
     long noticed = before.toldNanos < 0 ? now.sinceNanos : before.toldNanos;
     boolean couldKnow = before.holder.scheduler.pausedUntil() < noticed - Timeline.MILLIS;
-    if (couldKnow && !before.isReleased) {
-      world.require(
-          now.sinceNanos - noticed >= MARGIN_NANOS,
-          "lock %s: granted to %s, and %s %s",
-          name,
-          now.holder.name,
-          before.holder.name,
-          before.toldNanos < 0
-              ? "was not told"
-              : "was told only " + (now.sinceNanos - noticed) + " ns before");
-    }
+    return couldKnow && !before.isReleased && now.sinceNanos - noticed < MARGIN_NANOS;
+  }
+
+  private static String describe(Hold before, Hold now) {
+    return before.holder.name
+        + (before.toldNanos < 0
+            ? " was not told"
+            : " was told only " + (now.sinceNanos - before.toldNanos) + " ns before");
   }
 
   void released(Hold hold) {

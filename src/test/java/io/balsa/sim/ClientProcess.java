@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -27,7 +28,12 @@ import java.util.stream.Stream;
 final class ClientProcess {
   private static final String LOCK = "job";
   private static final String ELECTION = "scheduler";
-  static final List<String> QUEUES = List.of(RecipeKeys.lock(LOCK), RecipeKeys.election(ELECTION));
+  private static final String READ = "read lock";
+  private static final String SEMAPHORE = "exports";
+  private static final int PERMITS = 2;
+  static final List<String> QUEUES =
+      List.of(
+          RecipeKeys.lock(LOCK), RecipeKeys.election(ELECTION), RecipeKeys.semaphore(SEMAPHORE));
   static final String COUNTER = "sum";
   static final String MIRRORED = "balsa/settings/";
   static final long TTL_SECONDS = 5;
@@ -65,6 +71,17 @@ final class ClientProcess {
     repeat(this::add);
     repeat(this::add);
     repeat(this::write);
+    for (int i = 0; world.hasSharedLocks() && i < 2; i++) {
+      repeat(
+          () -> share(READ, LOCK, Integer.MAX_VALUE, stop -> client.readLock(LOCK, options, stop)));
+      repeat(
+          () ->
+              share(
+                  SEMAPHORE,
+                  SEMAPHORE,
+                  PERMITS,
+                  stop -> client.permit(SEMAPHORE, PERMITS, options, stop)));
+    }
     client
         .mirror(WatchOptions.ofPrefix(MIRRORED))
         .endHandler(none -> world.require(false, "the mirror of %s has ended", name))
@@ -82,7 +99,9 @@ final class ClientProcess {
 
   /** What has not succeeded since {@link #forgetProgress}. */
   Stream<String> unserved() {
-    return Stream.of(LOCK, ELECTION, COUNTER)
+    return (world.hasSharedLocks()
+            ? Stream.of(LOCK, ELECTION, COUNTER, READ, SEMAPHORE)
+            : Stream.of(LOCK, ELECTION, COUNTER))
         .filter(kind -> !served.contains(kind))
         .map(kind -> name + " is not served: " + kind);
   }
@@ -104,7 +123,8 @@ final class ClientProcess {
     client
         .lock(name, options)
         .onSuccess(
-            held -> world.holds.granted(name, this, held.key(), held.fencingToken(), held.ended()))
+            held ->
+                world.holds.granted(name, 1, this, held.key(), held.fencingToken(), held.ended()))
         .compose(BalsaLock::ended)
         .onComplete(lost -> scheduler.after(100, this::anchor));
   }
@@ -143,6 +163,27 @@ final class ClientProcess {
         held -> hold(LOCK, held.key(), held.fencingToken(), held.ended(), held::unlock));
   }
 
+  /** A read lock or a permit: waits for ever, for a time, or not at all. */
+  private Future<?> share(
+      String kind, String queue, int limit, Function<Future<?>, Future<BalsaLock>> request) {
+    int waitMillis = 1 + random.nextInt(3_000);
+    Future<BalsaLock> acquired =
+        switch (random.nextInt(3)) {
+          case 0 -> timed(kind, Integer.MAX_VALUE, request.apply(Promise.promise().future()));
+          case 1 -> timed(kind + " at once", 0, request.apply(Future.succeededFuture()));
+          default -> timed(kind + " with a time", waitMillis, request.apply(sleep(waitMillis)));
+        };
+    return acquired.compose(
+        held -> {
+          served.add(kind);
+          return keep(
+              world.holds.granted(
+                  queue, limit, this, held.key(), held.fencingToken(), held.ended()),
+              400,
+              held::unlock);
+        });
+  }
+
   private Future<?> lead() {
     return timed(
             "campaign",
@@ -154,9 +195,12 @@ final class ClientProcess {
   private Future<?> hold(
       String what, String key, long token, Future<Void> ended, Supplier<Future<Void>> release) {
     served.add(what);
-    ClientHolds.Hold hold = world.holds.granted(what, this, key, token, ended);
+    return keep(world.holds.granted(what, 1, this, key, token, ended), 100, release);
+  }
+
+  private Future<?> keep(ClientHolds.Hold hold, int millisMax, Supplier<Future<Void>> release) {
     boolean isLong = world.isDisturbed() && random.nextInt(8) == 0;
-    return sleep(random.nextInt(isLong ? 12_000 : 100))
+    return sleep(random.nextInt(isLong ? 12_000 : millisMax))
         .compose(
             none -> {
               world.holds.released(hold);

@@ -57,11 +57,21 @@ class ClientSimulationTest {
     assertThat(first.failures).containsKey(ErrorKinds.SPACE_EXCEEDED);
   }
 
+  @Test
+  void readersAndPermitsHoldSideBySide() {
+    ClientWorld world = new ClientWorld(9, ClientFlaw.NONE);
+
+    world.run();
+
+    assertThat(world.holds.shared).isPositive();
+  }
+
   /** The seeds before it find nothing and take a second each. */
   private static long firstSeed(ClientFlaw flaw) {
     return switch (flaw) {
       case IGNORES_ITS_KEY -> 4;
-      case DOES_NOT_USE_UP_CREATION -> 17;
+      case DOES_NOT_USE_UP_CREATION -> 22;
+      case OVERLOOKS_A_KEY -> 2;
       default -> 1;
     };
   }

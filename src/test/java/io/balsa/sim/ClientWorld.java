@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * clocks drift, their connections stall in one direction or both, and an operator breaks locks and
  * fills the quota. Every fourth seed has only broken locks, so that a holder must know of it within
  * a second. Every third ends with a restore, and every fifth has the cluster version of 0.3.0.
+ * Those with a remainder of 2 or 5 by 7 add readers and a semaphore.
  */
 final class ClientWorld {
   private static final int OLD_RELEASE = 3;
@@ -101,6 +102,10 @@ final class ClientWorld {
             throw new Violation(violation);
           });
     }
+  }
+
+  boolean hasSharedLocks() {
+    return seed % 7 == 2 || seed % 7 == 5;
   }
 
   /** Whether clients begin further calls. */

@@ -82,6 +82,38 @@ class BalsaAutoConfigurationTest {
             });
   }
 
+  @Test
+  void aTemporaryMemberLeavesTheDeploymentAloneAndKeepsTheMachines() {
+    Contexts.plain()
+        .withBean(Tally.class)
+        .withPropertyValues(
+            "balsa.autoconfigure=temporary",
+            "balsa.member.name=${NO_SUCH_VARIABLE}",
+            "balsa.member.data-dir=" + directory,
+            "balsa.member.listen-client-urls=https://0.0.0.0:2379",
+            "balsa.member.cert-file=/run/secrets/balsa.pem",
+            "balsa.member.initial-cluster=app-1=http://app-1:2380",
+            "balsa.member.machines=" + Stock.class.getName(),
+            "balsa.client.endpoints=http://balsa:2379")
+        .run(
+            context -> {
+              BalsaMember balsa = context.getBean(BalsaMember.class);
+              assertThat(balsa.machine(Tally.TYPE).submit(2L)).isEqualTo(2);
+              assertThat(balsa.machineVersions()).hasSize(2);
+              assertThat(balsa.clientPorts()).isEmpty();
+            });
+
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void aTemporaryMemberOpensAPortForPortZero() {
+    Contexts.plain()
+        .withPropertyValues(
+            "balsa.autoconfigure=temporary", "balsa.member.listen-client-urls=http://127.0.0.1:0")
+        .run(context -> assertThat(context.getBean(BalsaMember.class).clientPorts()).hasSize(1));
+  }
+
   static final class EarlyAndLateWriter implements DisposableBean {
     private final BalsaStore balsa;
 

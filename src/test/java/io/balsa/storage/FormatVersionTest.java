@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * release 0.1.0; the log is in version 2.
  */
 class FormatVersionTest {
-  private static final Path ROOT = Path.of("/data");
+  private static final Path ROOT = Path.of("/data").toAbsolutePath();
   private static final Path IDENTITY = ROOT.resolve("member/identity");
   private static final Path SEGMENT = ROOT.resolve("member/wal/0000000000000001.wal");
   private static final Path SNAPSHOT =

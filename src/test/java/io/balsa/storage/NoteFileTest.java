@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class NoteFileTest {
-  private static final Path DIRECTORY = Path.of("/data");
+  private static final Path DIRECTORY = Path.of("/data").toAbsolutePath();
   private static final List<String> OLD = List.of("a b", "c");
   private static final List<String> NEW = List.of("d", "", "e".repeat(5_000));
 

@@ -54,7 +54,7 @@ class WalInspectorTest {
     assertThat(report.verdict()).isEqualTo(Verdict.CLEAN);
     assertThat(report.lines())
         .containsExactly(
-            "data directory /data: member a1 (n1) of cluster c1",
+            "data directory " + ROOT.toAbsolutePath() + ": member a1 (n1) of cluster c1",
             "segment 0000000000000001.wal bytes=280/4096 records=5 entries=6 index=1..6"
                 + " term=1..2",
             "hard state term=2 vote=a1 commit=4",
@@ -109,6 +109,6 @@ class WalInspectorTest {
   void refusesADirectoryWithoutAMember() {
     assertThatThrownBy(() -> WalInspector.inspect(files, Path.of("/elsewhere")))
         .isInstanceOf(StorageException.class)
-        .hasMessage("storage: no member's data in /elsewhere");
+        .hasMessage("storage: no member's data in " + Path.of("/elsewhere").toAbsolutePath());
   }
 }

@@ -15,11 +15,12 @@ import java.util.stream.Collectors;
 
 /** The licences and notices of what the shaded jar bundles. */
 final class Notices {
+  static final String THIRD_PARTY = "META-INF/THIRD-PARTY.txt";
   private static final String LICENSE = "META-INF/LICENSE";
   private static final String NOTICE = "META-INF/NOTICE";
   private static final Pattern LICENCE_FILE = Pattern.compile("META-INF/(.*/)?(.*LICENSE[^/]*)");
   // The two forms of src/main/licenses/third-party.ftl.
-  private static final Pattern LISTED = Pattern.compile("([^ :]+):([^ :]+):([^ :]+) \\(.+\\)");
+  static final Pattern LISTED = Pattern.compile("([^ :]+):([^ :]+):([^ :]+) \\(.+\\)");
   private static final String BEFORE_SECTION = "(?m)(?=^=+\n.+\n=+$)";
 
   private Notices() {}
@@ -49,7 +50,7 @@ final class Notices {
     }
     files.put(LICENSE, balsa.files().get(LICENSE));
     files.put(NOTICE, String.join("\n", notices).getBytes(UTF_8));
-    files.put("META-INF/THIRD-PARTY.txt", restrict(thirdParty, bundled).getBytes(UTF_8));
+    files.put(THIRD_PARTY, restrict(thirdParty, bundled).getBytes(UTF_8));
     return files;
   }
 

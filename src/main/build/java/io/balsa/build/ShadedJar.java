@@ -100,6 +100,7 @@ public final class ShadedJar {
       }
     }
     files.putAll(Notices.of(balsa, bundled, thirdParty));
+    files.putAll(Inventory.of(version, new String(files.get(Notices.THIRD_PARTY), UTF_8)));
     return files;
   }
 

@@ -2,6 +2,7 @@ package io.balsa.cli.server;
 
 import io.balsa.config.MemberConfig;
 import io.balsa.config.ProcessConfig;
+import io.balsa.data.Endpoint;
 import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.logging.ServerLog;
 import io.balsa.member.Member;
@@ -16,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,10 +66,11 @@ public final class Launch {
    *
    * @param ended succeeds when the member was removed from its cluster, fails when it had to stop
    * @param stop completes when everything is closed
+   * @param clientUrls with the ports that were chosen for port 0
    */
-  record Running(Future<Void> ended, Supplier<Future<Void>> stop) {
+  record Running(Future<Void> ended, Supplier<Future<Void>> stop, List<Endpoint> clientUrls) {
     static Running of(Member member) {
-      return new Running(member.ended(), member::stop);
+      return new Running(member.ended(), member::stop, member.clientUrls());
     }
   }
 
@@ -92,10 +95,11 @@ public final class Launch {
    * Runs members on a new Vert.x until they end, or until a signal stops the process.
    *
    * @param err for the reason why members ended
-   * @param serving called once all members serve
+   * @param serving gets their client URLs once all members serve
    * @throws Failure when one cannot start, or had to stop
    */
-  public static void run(List<MemberConfig> configs, Logger log, PrintWriter err, Runnable serving)
+  public static void run(
+      List<MemberConfig> configs, Logger log, PrintWriter err, Consumer<List<Endpoint>> serving)
       throws Failure {
     LostThread lostThread = new LostThread(log);
     Thread.setDefaultUncaughtExceptionHandler(lostThread);
@@ -125,7 +129,8 @@ public final class Launch {
       launch.await(
           configs,
           () -> {
-            serving.run();
+            serving.accept(
+                launch.running.stream().flatMap(member -> member.clientUrls().stream()).toList());
             Systemd.notifyReady(System.getenv(), log);
           });
     } finally {
@@ -223,7 +228,12 @@ public final class Launch {
       Supplier<Future<Void>> close, Supplier<Future<Running>> start) {
     return Future.succeededFuture()
         .compose(none -> start.get())
-        .map(member -> new Running(member.ended(), () -> member.stop().get().eventually(close)))
+        .map(
+            member ->
+                new Running(
+                    member.ended(),
+                    () -> member.stop().get().eventually(close),
+                    member.clientUrls()))
         .recover(failure -> close.get().transform(closed -> Future.failedFuture(failure)));
   }
 

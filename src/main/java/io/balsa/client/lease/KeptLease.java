@@ -139,7 +139,12 @@ public final class KeptLease implements Lease {
 
   /** Whether more than half of its time to live is left, as it is while renewals succeed. */
   public boolean isFresh() {
-    return !isOver() && scheduler.nanos() - askedNanos < ttlNanos / 2;
+    return hasLeft(0.5);
+  }
+
+  /** Whether more than this share of its time to live is left. Any thread. */
+  public boolean hasLeft(double share) {
+    return !isOver() && scheduler.nanos() - askedNanos < ttlNanos * (1 - share);
   }
 
   /** Whether no renewal has succeeded in time. */

@@ -12,7 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The queue of a lock at one revision: the keys with its prefix, by create revision.
@@ -78,10 +78,10 @@ record LockQueue(long revision, List<KeyValue> keys) {
     return keys.stream().anyMatch(key -> key.createRevision() == createRevision);
   }
 
-  /** The key directly before the one created at this revision. */
-  Optional<KeyValue> before(long createRevision) {
+  /** A copy of the keys before the one created at this revision. */
+  List<KeyValue> before(long createRevision) {
     return keys.stream()
         .filter(key -> key.createRevision() < createRevision)
-        .reduce((earlier, later) -> later);
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 }

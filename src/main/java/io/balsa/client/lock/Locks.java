@@ -38,9 +38,11 @@ public final class Locks {
    * Completes when the lock is held.
    *
    * @param prefix gives that of the lock's keys; what it throws fails the request
+   * @param limit see {@link HolderLimit}
    * @param stop once it completes, the request is refused instead of waiting behind another
    */
-  public Future<BalsaLock> lock(Supplier<String> prefix, LockOptions options, Future<?> stop) {
+  public Future<BalsaLock> lock(
+      Supplier<String> prefix, int limit, LockOptions options, Future<?> stop) {
     LockOptions copy = new LockOptions(options);
     return channel
         .context()
@@ -48,7 +50,7 @@ public final class Locks {
             () -> {
               String keys = prefix.get();
               return holder(copy.getHolder())
-                  .compose(holder -> acquire(keys, holder, copy, stop))
+                  .compose(holder -> acquire(keys, limit, holder, copy, stop))
                   .map(lock -> lock);
             });
   }
@@ -57,7 +59,9 @@ public final class Locks {
   public Future<Leadership> campaign(
       String prefix, Buffer value, LockOptions options, Future<?> stop) {
     LockOptions copy = new LockOptions(options);
-    return channel.context().call(() -> acquire(prefix, value, copy, stop).map(lock -> lock));
+    return channel
+        .context()
+        .call(() -> acquire(prefix, HolderLimit.EXCLUSIVE, value, copy, stop).map(lock -> lock));
   }
 
   /** The election whose candidates' keys have this prefix. */
@@ -88,9 +92,9 @@ public final class Locks {
   }
 
   private Future<QueuedLock> acquire(
-      String prefix, Buffer value, LockOptions options, Future<?> stop) {
+      String prefix, int limit, Buffer value, LockOptions options, Future<?> stop) {
     return acquire(
-        new LockRequest(prefix, value, options.getWaitMillis(), stop),
+        new LockRequest(prefix, limit, value, options.getWaitMillis(), stop),
         () -> sharedLease(options.getTtlSeconds()));
   }
 

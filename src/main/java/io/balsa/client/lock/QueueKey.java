@@ -52,6 +52,7 @@ final class QueueKey {
   private final Scheduler scheduler;
   private final SharedLease shared;
   private final String prefix;
+  private final String suffix;
   private final boolean isLeaseReused;
   private final Promise<Created> created = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
@@ -63,10 +64,11 @@ final class QueueKey {
   private boolean isAskingIfHeld; // The first deletion of a held key is in flight.
   private Promise<Void> deleted; // Null until it is requested.
 
-  QueueKey(Channel channel, String prefix, SharedLease shared) {
+  QueueKey(Channel channel, LockRequest request, SharedLease shared) {
     this.channel = channel;
     this.scheduler = channel.scheduler();
-    this.prefix = prefix;
+    this.prefix = request.prefix();
+    this.suffix = HolderLimit.suffix(request.limit());
     this.shared = shared;
     this.isLeaseReused = shared.granted().succeeded();
     shared.join(this);
@@ -121,7 +123,7 @@ final class QueueKey {
 
   /** A transaction that reads nothing shares a batch with other calls, such as a release. */
   private Future<Created> createWith(Buffer value, boolean mayWait) {
-    name = prefix + lease.id() + "-" + shared.nextNumber();
+    name = prefix + lease.id() + "-" + shared.nextNumber() + suffix;
     Operation put = Operation.put(name, value, lease.id());
     if (mayWait && shared.hasOldMembers()) {
       return createIfMissing(put);
@@ -219,7 +221,7 @@ final class QueueKey {
 
   // ---- Holding
 
-  /** The key is the first of its queue. */
+  /** The key has its turn. */
   void hold() {
     isHeld = true;
     shared.observe(this);

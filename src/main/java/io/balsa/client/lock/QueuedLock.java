@@ -18,6 +18,7 @@ import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -25,7 +26,8 @@ import java.util.function.Supplier;
  * of its client, and then with a {@link QueueKey} in the cluster.
  *
  * <p>A member holds the waiter and answers when its key is first. If the member refuses that, as
- * those before 0.3.0 do, the waiter reads the queue and watches the key directly before its own.
+ * those before 0.3.0 do, the waiter reads the queue and watches the key directly before its own. A
+ * waiter that can hold beside others reads the queue too, and watches all of it.
  *
  * <p>Once its wait has ended, the request takes at most the request timeout more. Confined to the
  * client's scheduler, except for the methods of the interfaces.
@@ -61,12 +63,16 @@ final class QueuedLock implements BalsaLock, Leadership {
 
   /** Completes when the lock is held. */
   Future<QueuedLock> acquire() {
-    hasTurn = queues.enter(request.prefix(), this);
+    // It must not be refused merely because another request of this client is in flight.
+    boolean isSharedAttempt = request.isShared() && !mayWait();
+    hasTurn = isSharedAttempt || queues.enter(request.prefix(), this);
     long millis = request.waitMillis();
     if (millis > 0) {
       waitTimer = scheduler.after(millis, () -> giveUp(ClientErrors.lockTimeout(millis)));
     }
-    if (hasTurn) {
+    if (isSharedAttempt) {
+      enqueueIfThereIsRoom();
+    } else if (hasTurn) {
       enqueue(true);
     }
     request.stop().onComplete(none -> scheduler.run(this::stopWaiting));
@@ -156,10 +162,24 @@ final class QueuedLock implements BalsaLock, Leadership {
     }
   }
 
+  /** The keys of attempts that are bound to fail would turn other attempts away. */
+  private void enqueueIfThereIsRoom() {
+    LockQueue.read(channel, request.prefix(), 0)
+        .onSuccess(
+            queue -> {
+              if (!HolderLimit.hasRoom(queue.keys(), request.limit())) {
+                giveUp(ClientErrors.lockBusy());
+              } else if (isWaiting()) {
+                enqueue(true);
+              }
+            })
+        .onFailure(this::failed);
+  }
+
   /** A lease that was kept from earlier locks may be gone, or unusable because of their keys. */
   private void enqueue(boolean mayChangeLease) {
-    key = new QueueKey(channel, request.prefix(), leases.get());
-    key.create(request.value(), mayWait())
+    key = new QueueKey(channel, request, leases.get());
+    key.create(request.value(), mayWait() || request.isShared())
         .onSuccess(this::enqueued)
         .onFailure(
             failure -> {
@@ -183,7 +203,9 @@ final class QueuedLock implements BalsaLock, Leadership {
       case FIRST -> hold();
       case UNKNOWN -> readQueue();
       case BEHIND, NONE -> {
-        if (staysBehind()) {
+        if (request.isShared()) {
+          readQueue();
+        } else if (staysBehind()) {
           waitAtMember();
         }
       }
@@ -233,15 +255,30 @@ final class QueuedLock implements BalsaLock, Leadership {
     if (!isWaiting()) {
       return;
     }
-    KeyValue before = queue.before(createRevision).orElse(null);
+    List<KeyValue> ahead = queue.before(createRevision);
     if (!queue.has(createRevision)) {
       lost();
-    } else if (before == null) {
+    } else if (HolderLimit.hasRoom(ahead, request.limit())) {
       hold();
     } else if (staysBehind()) {
-      predecessor = new DeletionWatch(watches, before.key(), queue.revision() + 1);
+      predecessor = watch(ahead, queue.revision() + 1);
       predecessor.deleted().onSuccess(none -> readQueue()).onFailure(this::failed);
     }
+  }
+
+  /** Waits for the deletion that makes room for this key, or for its own. */
+  private DeletionWatch watch(List<KeyValue> ahead, long from) {
+    if (!request.isShared()) {
+      return new DeletionWatch(watches, ahead.get(ahead.size() - 1).key(), from);
+    }
+    return DeletionWatch.ofPrefix(
+        watches,
+        request.prefix(),
+        from,
+        deleted ->
+            ahead.removeIf(other -> other.key().equals(deleted))
+                ? HolderLimit.hasRoom(ahead, request.limit())
+                : deleted.toString().equals(key()));
   }
 
   // ---- The end of the wait

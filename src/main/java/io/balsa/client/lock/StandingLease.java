@@ -39,6 +39,11 @@ public final class StandingLease {
     return lease.isFresh();
   }
 
+  /** Whether more than this share of its time to live is left. */
+  public boolean hasLeft(double share) {
+    return lease.hasLeft(share);
+  }
+
   /** Whether it has ended, or may have. */
   public boolean isOverdue() {
     return lease.isOver() || lease.isOverdue();
@@ -67,7 +72,9 @@ public final class StandingLease {
         () ->
             locks
                 .holder(null)
-                .map(holder -> new LockRequest(prefix, holder, waitMillis, stop))
+                .map(
+                    holder ->
+                        new LockRequest(prefix, HolderLimit.EXCLUSIVE, holder, waitMillis, stop))
                 .compose(request -> locks.acquire(request, () -> ofLocks))
                 .compose(
                     lock -> refresh().onFailure(failure -> lock.unlock()).<BalsaLock>map(lock)));

@@ -13,7 +13,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 
 /** A latch that is closed while its key exists. The value of the key is the count. */
-final class KeyLatch implements Latch {
+public final class KeyLatch implements Latch {
   private final ClientContext clientContext;
   private final Numbers numbers;
   private final Watches watches;
@@ -47,37 +47,45 @@ final class KeyLatch implements Latch {
 
   @Override
   public Future<Void> await() {
+    return await(Promise.promise().future()).mapEmpty();
+  }
+
+  /** Whether it is open, or opens before {@code stop} completes. */
+  public Future<Boolean> await(Future<?> stop) {
     return clientContext.call(
         () -> {
-          Promise<Void> open = Promise.promise();
-          look(open);
+          Promise<Boolean> open = Promise.promise();
+          look(open, stop);
           return open.future();
         });
   }
 
-  private void look(Promise<Void> open) {
+  private void look(Promise<Boolean> open, Future<?> stop) {
     clientContext
-        .retry(() -> number.read(Deadline.NEVER), () -> true)
+        .retry(() -> number.read(Deadline.NEVER), () -> !stop.isComplete())
         .onSuccess(
             seen -> {
-              if (seen.isMissing()) {
-                open.complete();
+              if (seen.isMissing() || stop.isComplete()) {
+                open.complete(seen.isMissing());
               } else {
-                watch(seen, open);
+                watch(seen, open, stop);
               }
             })
         .onFailure(open::fail);
   }
 
-  private void watch(Seen seen, Promise<Void> open) {
-    new DeletionWatch(watches, Buffer.buffer(number.key()), seen.revision() + 1, Outage.USUAL)
+  private void watch(Seen seen, Promise<Boolean> open, Future<?> stop) {
+    DeletionWatch watch =
+        new DeletionWatch(watches, Buffer.buffer(number.key()), seen.revision() + 1, Outage.USUAL);
+    stop.onComplete(none -> clientContext.scheduler().run(watch::cancel));
+    watch
         .deleted()
         .onSuccess(
             deleted -> {
-              if (deleted) {
-                open.complete();
+              if (deleted || stop.isComplete()) {
+                open.complete(deleted);
               } else {
-                look(open);
+                look(open, stop);
               }
             })
         .onFailure(open::fail);

@@ -1,7 +1,6 @@
 package io.balsa.client.recipe;
 
 import io.balsa.client.Counter;
-import io.balsa.client.Latch;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.link.Channel;
 import io.balsa.client.watch.Watches;
@@ -29,7 +28,7 @@ public final class Numbers {
   }
 
   /** The latch in this key. */
-  public Latch latch(String key) {
+  public KeyLatch latch(String key) {
     return new KeyLatch(this, watches, new NumberKey(channel, key, true));
   }
 

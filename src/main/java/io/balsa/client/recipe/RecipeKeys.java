@@ -3,10 +3,16 @@ package io.balsa.client.recipe;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.data.Names;
 
-/** The keys of locks, elections, counters, latches and services, under a prefix of their own. */
+/**
+ * The keys of locks, semaphores, elections, counters, latches and services, under a prefix of their
+ * own.
+ */
 public final class RecipeKeys {
   /** The prefix of all locks. */
   public static final String LOCKS = "balsa/lock/";
+
+  /** The prefix of all semaphores. */
+  public static final String SEMAPHORES = "balsa/semaphore/";
 
   /** The prefix of all elections. */
   public static final String ELECTIONS = "balsa/election/";
@@ -16,6 +22,11 @@ public final class RecipeKeys {
   /** The prefix of the keys of all holders and waiters of a lock. */
   public static String lock(String name) {
     return LOCKS + checked("lock", name) + "/";
+  }
+
+  /** The same of a semaphore. */
+  public static String semaphore(String name) {
+    return SEMAPHORES + checked("semaphore", name) + "/";
   }
 
   /** The prefix of the keys of all candidates. */

@@ -18,6 +18,7 @@ import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Link;
 import io.balsa.client.lock.StandingLease;
+import io.balsa.client.recipe.KeyLatch;
 import io.balsa.client.recipe.TypedMachine;
 import io.balsa.machine.MachineType;
 import io.vertx.core.Future;
@@ -74,6 +75,9 @@ public interface InternalClient extends BalsaClient {
   /** Grants a lease, and keeps it alive through outages of any length. */
   Future<StandingLease> standingLease(long ttlSeconds);
 
+  /** Revokes another owner's lease. */
+  Future<Void> revoke(String leaseId);
+
   /** Keeps another owner's lease alive while the stream is open. Its items are the renewals. */
   ReadStream<LeaseInfo> keepAlive(String leaseId);
 
@@ -88,6 +92,15 @@ public interface InternalClient extends BalsaClient {
    * has completed. If that has completed already, the request leaves no key behind another.
    */
   Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop);
+
+  /** As the other, with the {@code stop} of a lock. */
+  Future<BalsaLock> readLock(String name, LockOptions options, Future<?> stop);
+
+  /** As the other, with the {@code stop} of a lock. */
+  Future<BalsaLock> permit(String semaphore, int permits, LockOptions options, Future<?> stop);
+
+  @Override
+  KeyLatch latch(String name);
 
   /** As {@link Election#campaign}, with the {@code stop} of a lock. */
   Future<Leadership> campaign(String name, Buffer value, LockOptions options, Future<?> stop);

@@ -10,7 +10,6 @@ import io.balsa.client.Election;
 import io.balsa.client.GetOptions;
 import io.balsa.client.Identity;
 import io.balsa.client.KeyValue;
-import io.balsa.client.Latch;
 import io.balsa.client.Leadership;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseInfo;
@@ -40,8 +39,10 @@ import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.Sender;
+import io.balsa.client.lock.HolderLimit;
 import io.balsa.client.lock.Locks;
 import io.balsa.client.lock.StandingLease;
+import io.balsa.client.recipe.KeyLatch;
 import io.balsa.client.recipe.KeyService;
 import io.balsa.client.recipe.Numbers;
 import io.balsa.client.recipe.RecipeKeys;
@@ -214,6 +215,11 @@ final class StandardClient implements InternalClient {
   }
 
   @Override
+  public Future<Void> revoke(String leaseId) {
+    return channel.sendPlain(LinkCalls.revokeLease(leaseId));
+  }
+
+  @Override
   public ReadStream<LeaseInfo> keepAlive(String leaseId) {
     return new RenewalStream(channel, leaseId);
   }
@@ -248,7 +254,33 @@ final class StandardClient implements InternalClient {
 
   @Override
   public Future<BalsaLock> lock(String name, LockOptions options, Future<?> stop) {
-    return locks.lock(() -> RecipeKeys.lock(name), options, stop);
+    return locks.lock(() -> RecipeKeys.lock(name), HolderLimit.EXCLUSIVE, options, stop);
+  }
+
+  @Override
+  public Future<BalsaLock> readLock(String name, LockOptions options) {
+    return readLock(name, options, Promise.promise().future());
+  }
+
+  @Override
+  public Future<BalsaLock> readLock(String name, LockOptions options, Future<?> stop) {
+    return locks.lock(() -> RecipeKeys.lock(name), HolderLimit.READERS, options, stop);
+  }
+
+  @Override
+  public Future<BalsaLock> permit(String semaphore, int permits, LockOptions options) {
+    return permit(semaphore, permits, options, Promise.promise().future());
+  }
+
+  @Override
+  public Future<BalsaLock> permit(
+      String semaphore, int permits, LockOptions options, Future<?> stop) {
+    if (permits < 1 || permits > HolderLimit.PERMITS_MAX) {
+      return Future.failedFuture(
+          ClientErrors.invalid(
+              "permits: found " + permits + ", expected 1 to " + HolderLimit.PERMITS_MAX));
+    }
+    return locks.lock(() -> RecipeKeys.semaphore(semaphore), permits, options, stop);
   }
 
   @Override
@@ -278,7 +310,7 @@ final class StandardClient implements InternalClient {
   }
 
   @Override
-  public Latch latch(String name) {
+  public KeyLatch latch(String name) {
     return numbers.latch(RecipeKeys.latch(name));
   }
 

@@ -7,10 +7,12 @@ import io.balsa.client.core.ClientErrors;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Predicate;
 
 /** Waits until a key is deleted. Confined to the client's scheduler. */
 public final class DeletionWatch {
   private final Promise<Boolean> deleted = Promise.promise();
+  private final Predicate<Buffer> isAwaited;
   private WatchStream watch; // Null until it is open.
   private boolean isClosing;
 
@@ -25,8 +27,20 @@ public final class DeletionWatch {
 
   /** The same for a waiter that has no lease whose loss would end its wait. */
   public DeletionWatch(Watches watches, Buffer key, long from, long outageMillis) {
-    WatchOptions options =
-        new WatchOptions().setKey(key).setFrom(from).setOutageMillis(outageMillis);
+    this(watches, new WatchOptions().setKey(key).setFrom(from), outageMillis, any -> true);
+  }
+
+  /** Waits, through any outage, until {@code isAwaited} accepts a deleted key with this prefix. */
+  public static DeletionWatch ofPrefix(
+      Watches watches, String prefix, long from, Predicate<Buffer> isAwaited) {
+    return new DeletionWatch(
+        watches, WatchOptions.ofPrefix(prefix).setFrom(from), Outage.ENDLESS, isAwaited);
+  }
+
+  private DeletionWatch(
+      Watches watches, WatchOptions options, long outageMillis, Predicate<Buffer> isAwaited) {
+    this.isAwaited = isAwaited;
+    options.setOutageMillis(outageMillis);
     Outage.retry(watches.channel(), outageMillis, () -> watches.watch(options), () -> !isOver())
         .onSuccess(this::opened)
         .onFailure(deleted::tryFail);
@@ -69,7 +83,10 @@ public final class DeletionWatch {
             })
         .handler(
             event -> {
-              if (event.changes().stream().anyMatch(Change::isDelete)) {
+              if (event.changes().stream()
+                  .filter(Change::isDelete)
+                  .map(Change::key)
+                  .anyMatch(isAwaited)) {
                 complete(true);
               }
             });

@@ -20,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The files of this machine. */
@@ -29,6 +30,7 @@ public final class LocalFileSystem implements FileSystem {
   // A property of the JVM, where all see it that have loaded this class: an application may have
   // it from more than one class loader.
   private static final String HELD = "io.balsa.held:";
+  private static final String DELETED = ".balsa-deleted";
   private static final Path DEVICE = Path.of("/dev/null");
 
   /** For their owner alone where the file system knows owners: values may be secrets. */
@@ -53,8 +55,21 @@ public final class LocalFileSystem implements FileSystem {
   @Override
   public List<String> list(Path directory) throws IOException {
     try (Stream<Path> paths = opened(directory, () -> Files.list(directory))) {
-      return paths.map(path -> path.getFileName().toString()).sorted().toList();
+      return paths
+          .filter(path -> POSIX || !finishesDeleting(path))
+          .map(path -> path.getFileName().toString())
+          .sorted()
+          .toList();
     }
+  }
+
+  /** Whether {@link #delete} has renamed this file. After a crash it is still there. */
+  private static boolean finishesDeleting(Path path) {
+    boolean isDoomed = path.getFileName().toString().endsWith(DELETED);
+    if (isDoomed) {
+      path.toFile().delete(); // Fails while it has a reader, and then Windows deletes it.
+    }
+    return isDoomed;
   }
 
   /** For its owner alone, as {@link #createDirectories}: others may have made the directory. */
@@ -123,9 +138,16 @@ public final class LocalFileSystem implements FileSystem {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
+  /** Windows may keep a file's name until its last reader is done, so that is renamed first. */
   @Override
   public void delete(Path path) throws IOException {
-    Files.delete(path);
+    if (POSIX || Files.isDirectory(path)) {
+      Files.delete(path);
+      return;
+    }
+    Path doomed = path.resolveSibling(UUID.randomUUID() + DELETED);
+    Files.move(path, doomed, StandardCopyOption.ATOMIC_MOVE);
+    Files.delete(doomed);
   }
 
   /** Takes the descriptor for the sync first: without one, nothing is renamed. */

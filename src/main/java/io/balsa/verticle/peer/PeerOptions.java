@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * @param memberId this member
  * @param name its name, for logs
  * @param host address to listen on
- * @param port port to listen on; 0 selects a free one
+ * @param port port to listen on; 0 selects a free one, and a negative number opens none
  * @param peerUrls URLs of this member, sent to the others; may be empty
  * @param tls empty for cleartext
  * @param queueBytesMax limit of the queue for one member; messages beyond it are dropped

@@ -114,6 +114,9 @@ public final class PeerTransport {
 
   /** Starts to listen. */
   public Future<?> listen() {
+    if (options.port() < 0) {
+      return Future.succeededFuture();
+    }
     return server
         .listen()
         .onSuccess(none -> LOG.info("listening for peers host={} port={}", options.host(), port()));

@@ -96,7 +96,8 @@ class LaunchTest {
             () -> {
               stopped.add(name);
               return Future.succeededFuture();
-            }));
+            },
+            List.of()));
   }
 
   private static MemberConfig config(String name) throws Exception {

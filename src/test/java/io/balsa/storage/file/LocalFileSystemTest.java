@@ -16,6 +16,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalFileSystemTest {
@@ -23,6 +25,7 @@ class LocalFileSystemTest {
   @TempDir Path directory;
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "files inherit the ACL of their folder")
   void makesDirectoriesForTheirOwnerAlone() throws IOException {
     Path made = directory.resolve("a/b");
     new LocalFileSystem().createDirectories(made);
@@ -31,6 +34,22 @@ class LocalFileSystemTest {
   }
 
   @Test
+  void aDeletedFileGivesUpItsNameThoughItHasAReader() throws IOException {
+    Path path = directory.resolve("f");
+    try (StoreFile old = files.create(path)) {
+      old.write(ByteBuffer.allocate(3), 0);
+
+      files.delete(path);
+
+      assertThat(files.list(directory)).isEmpty();
+      files.create(path).close();
+      assertThat(old.size()).isEqualTo(3);
+    }
+    assertThat(directory.toFile().list()).containsExactly("f");
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "files inherit the ACL of their folder")
   void makesFilesForTheirOwnerAlone() throws IOException {
     files.create(directory.resolve("f")).close();
     files.lock(directory.resolve("lock")).close();

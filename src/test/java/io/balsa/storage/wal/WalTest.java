@@ -258,7 +258,9 @@ class WalTest {
                     () -> 0))
         .isInstanceOf(StorageException.class)
         .hasMessage(
-            "wal: log of another member in /wal: expected member a2 of cluster c1, found member a1"
+            "wal: log of another member in "
+                + WalHarness.DIRECTORY
+                + ": expected member a2 of cluster c1, found member a1"
                 + " of cluster c1");
   }
 
@@ -270,7 +272,9 @@ class WalTest {
     files.capacity(4096 + 4096 + 999);
     assertThatThrownBy(wal::prepare)
         .isInstanceOf(DiskFullException.class)
-        .hasMessage("disk full: 4096 bytes needed and 1000 kept in reserve, 5095 usable in /wal");
+        .hasMessage(
+            "disk full: 4096 bytes needed and 1000 kept in reserve, 5095 usable in "
+                + WalHarness.DIRECTORY);
     fillSegment(); // What is prepared can be used up.
     long writes = files.calls(Call.WRITE);
     List<StorageAppend> more =

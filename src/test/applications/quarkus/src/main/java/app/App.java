@@ -5,10 +5,10 @@ import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import io.smallrye.common.annotation.NonBlocking;
+import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import java.util.concurrent.CompletionStage;
@@ -43,7 +43,7 @@ public class App implements QuarkusApplication {
 
   static class Beans {
     @Produces
-    @Singleton
+    @ApplicationScoped
     BalsaMember start() {
       return BalsaMember.start(Checks.settings());
     }

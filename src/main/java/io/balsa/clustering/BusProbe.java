@@ -1,0 +1,40 @@
+package io.balsa.clustering;
+
+import io.netty.channel.ConnectTimeoutException;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.net.ConnectException;
+
+/** Connects to the event bus port of a node, and sends nothing. Confined to the loop. */
+final class BusProbe {
+  private static final int CONNECT_MILLIS_MAX = 2_000;
+
+  enum Answer {
+    ACCEPTS,
+    /** Its host says that nobody listens there. */
+    REFUSES,
+    NONE
+  }
+
+  private final NetClient client;
+
+  BusProbe(Vertx vertx) {
+    client = vertx.createNetClient(new NetClientOptions().setConnectTimeout(CONNECT_MILLIS_MAX));
+  }
+
+  /** Never fails. */
+  Future<Answer> ask(NodeInfo node) {
+    return Future.succeededFuture()
+        .compose(none -> client.connect(node.port(), node.host()))
+        .onSuccess(socket -> socket.close())
+        .map(Answer.ACCEPTS)
+        .otherwise(
+            failure ->
+                failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException)
+                    ? Answer.REFUSES
+                    : Answer.NONE);
+  }
+}

@@ -1,0 +1,161 @@
+package io.balsa.clustering;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.core.Scheduler;
+import io.balsa.clustering.HaStore.Stored;
+import io.vertx.core.Future;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.cluster.NodeListener;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stands between the events of {@link Nodes} and Vert.x's HA, which fails over every entry that it
+ * finds without a node. So Vert.x sees the entries of listed nodes, and orphans only under a lock
+ * of the cluster. While an orphan is left, each node of its group tries again and again.
+ *
+ * <p>Runs on the thread of those events, unless a method says otherwise.
+ */
+final class Failovers implements NodeListener {
+  private static final Logger LOG = LoggerFactory.getLogger(Failovers.class);
+
+  // When a node without an entry leaves, Vert.x counts its quorum and looks for orphans.
+  private static final String NOBODY = "";
+  private static final long LOCK_MILLIS = 10_000;
+  private static final long PAUSE_MILLIS_MIN = 1_000;
+  private static final long PAUSE_MILLIS_MAX = 8_000;
+
+  /** The nodes and the entries at one time. */
+  private record View(List<String> ids, List<Stored> listed, List<Stored> orphans) {}
+
+  private final PrivateLoop loop;
+  private final Nodes nodes;
+  private final Locks locks;
+  private final HaStore store;
+  private final HaVerticles verticles;
+  private final HaMap map;
+  private final NodeListener vertx;
+  private Scheduler.Pending retry = Scheduler.Pending.NONE; // On the loop.
+
+  Failovers(
+      PrivateLoop loop,
+      Nodes nodes,
+      Locks locks,
+      HaStore store,
+      HaVerticles verticles,
+      HaMap map,
+      NodeListener vertx) {
+    this.loop = loop;
+    this.nodes = nodes;
+    this.locks = locks;
+    this.store = store;
+    this.verticles = verticles;
+    this.map = map;
+    this.vertx = vertx;
+  }
+
+  @Override
+  public void nodeAdded(String id) {
+    update(id, PAUSE_MILLIS_MIN);
+  }
+
+  @Override
+  public void nodeLeft(String id) {
+    update(NOBODY, PAUSE_MILLIS_MIN);
+  }
+
+  /** Any thread. */
+  void refresh() {
+    nodes.inTurn(() -> update(NOBODY, PAUSE_MILLIS_MIN));
+  }
+
+  private void update(String added, long pauseMillis) {
+    try {
+      View view = await(this::view);
+      tell(view.ids(), view.listed(), view.ids().contains(added) ? added : NOBODY);
+      if (view.orphans().isEmpty() || failOver()) {
+        return;
+      }
+    } catch (BalsaException e) {
+      LOG.debug("cannot update the HA quorum, retrying reason=\"{}\"", e.getMessage());
+    }
+    long next = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
+    loop.run(
+        () -> {
+          retry.cancel();
+          retry =
+              loop.scheduler().after(pauseMillis, () -> nodes.inTurn(() -> update(NOBODY, next)));
+        });
+  }
+
+  private void tell(List<String> ids, List<Stored> entries, String added) {
+    Runnable event =
+        added.equals(NOBODY) ? () -> vertx.nodeLeft(NOBODY) : () -> vertx.nodeAdded(added);
+    nodes.showing(ids, () -> map.showing(entries, event));
+  }
+
+  /** Lets Vert.x deploy the orphans for which it chooses this node; true if there are none. */
+  private boolean failOver() {
+    Lock lock =
+        await(() -> locks.acquire("of the HA failover", store.keys().haLock(), LOCK_MILLIS));
+    try {
+      View view = await(this::view);
+      if (view.orphans().isEmpty()) {
+        return true;
+      }
+      loop.run(
+          () ->
+              verticles.beginFailover(
+                  view.orphans().stream()
+                      .flatMap(each -> each.entry().verticles().stream())
+                      .toList()));
+      tell(
+          view.ids(),
+          Stream.concat(view.listed().stream(), view.orphans().stream()).toList(),
+          NOBODY);
+      return false;
+    } finally {
+      loop.run(verticles::endFailover);
+      lock.release();
+    }
+  }
+
+  private <T> T await(Supplier<Future<T>> work) {
+    return BlockingMap.await(loop.call(work));
+  }
+
+  /** On the loop. */
+  private Future<View> view() {
+    if (verticles.isOut()) {
+      return Future.succeededFuture(new View(List.of(), List.of(), List.of()));
+    }
+    return verticles.whileRunning(() -> store.all().compose(this::declareDead).map(this::view));
+  }
+
+  /** Completes with the entries after that. */
+  private Future<Map<String, Stored>> declareDead(Map<String, Stored> all) {
+    List<Future<Void>> declared =
+        all.values().stream()
+            .filter(each -> !each.isOrphan() && !each.name().equals(store.self()))
+            .filter(each -> !nodes.ids().contains(each.name()))
+            .map(store::declareDead)
+            .toList();
+    return declared.isEmpty()
+        ? Future.succeededFuture(all)
+        : Future.all(declared).compose(done -> store.all());
+  }
+
+  private View view(Map<String, Stored> all) {
+    List<String> ids = nodes.ids();
+    return new View(
+        ids,
+        all.values().stream().filter(each -> ids.contains(each.name())).toList(),
+        all.values().stream()
+            .filter(each -> each.isOrphan() && each.entry().group().equals(verticles.group()))
+            .toList());
+  }
+}

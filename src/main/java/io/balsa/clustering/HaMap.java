@@ -1,0 +1,105 @@
+package io.balsa.clustering;
+
+import io.balsa.clustering.HaStore.Stored;
+import io.vertx.core.Future;
+import java.util.AbstractMap;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * The HA entries as Vert.x sees them. In its node listener, that is a snapshot which {@link
+ * Failovers} has chosen. Blocks. Any thread.
+ */
+final class HaMap extends AbstractMap<String, String> {
+  private final PrivateLoop loop;
+  private final HaStore store;
+  private final HaVerticles verticles;
+  private final ThreadLocal<Map<String, String>> snapshot = new ThreadLocal<>();
+
+  HaMap(PrivateLoop loop, HaStore store, HaVerticles verticles) {
+    this.loop = loop;
+    this.store = store;
+    this.verticles = verticles;
+  }
+
+  /** Runs the node listener, which sees only these entries. */
+  void showing(Collection<Stored> entries, Runnable listener) {
+    snapshot.set(texts(entries));
+    try {
+      listener.run();
+    } finally {
+      snapshot.remove();
+    }
+  }
+
+  private static Map<String, String> texts(Collection<Stored> entries) {
+    Map<String, String> texts = new TreeMap<>();
+    entries.forEach(stored -> texts.put(stored.name(), stored.entry().json().encode()));
+    return texts;
+  }
+
+  @Override
+  public String get(Object name) {
+    if (snapshot.get() != null) {
+      return snapshot.get().get(name);
+    }
+    return read(() -> store.get((String) name), Optional.empty())
+        .map(stored -> stored.entry().json().encode())
+        .orElse(null);
+  }
+
+  @Override
+  public boolean containsKey(Object name) {
+    return get(name) != null;
+  }
+
+  @Override
+  public Set<Map.Entry<String, String>> entrySet() {
+    Map<String, String> copy =
+        snapshot.get() != null
+            ? new TreeMap<>(snapshot.get())
+            : texts(read(store::all, Map.of()).values());
+    return Collections.unmodifiableMap(copy).entrySet();
+  }
+
+  /** A node that is cut off counts nobody for its quorum. */
+  private <T> T read(Supplier<Future<T>> work, T whileOut) {
+    return BlockingMap.await(
+        loop.call(
+            () ->
+                verticles.isOut()
+                    ? Future.succeededFuture(whileOut)
+                    : verticles.whileRunning(work)));
+  }
+
+  /** Takes this node's entry, the only one that Vert.x writes. Does not return the previous one. */
+  @Override
+  public String put(String name, String text) {
+    HaEntry entry =
+        HaEntry.parse(text)
+            .filter(parsed -> name.equals(store.self()))
+            .orElseThrow(() -> new IllegalArgumentException("not this node's HA entry: " + name));
+    BlockingMap.await(loop.call(() -> verticles.report(entry)));
+    if (snapshot.get() != null) {
+      snapshot.get().put(name, text);
+    }
+    return null;
+  }
+
+  /** Vert.x closes, or has deployed the verticles of an orphan. Does not return the entry. */
+  @Override
+  public String remove(Object name) {
+    BlockingMap.await(
+        loop.call(
+            () ->
+                name.equals(store.self())
+                    ? verticles.whileRunning(store::deleteOwn)
+                    : verticles.inherit((String) name)));
+    return null;
+  }
+}

@@ -1,0 +1,43 @@
+package io.balsa.config;
+
+import io.balsa.data.Endpoint;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads the settings that say where a member listens. A member that nobody has to find may take any
+ * free port, and if it is embedded, none at all.
+ */
+final class ListenUrls {
+  /** In place of the client URLs, or of the peer URL. */
+  static final String NONE = "none";
+
+  private ListenUrls() {}
+
+  /** Empty for {@link #NONE}. */
+  static List<Endpoint> of(Settings settings, Flag listening) throws BadSettingException {
+    Setting setting = settings.get(listening);
+    boolean isNone = settings.isEmbedded() && setting.value().strip().equalsIgnoreCase(NONE);
+    List<Endpoint> urls = isNone ? List.of() : setting.endpointsToListenOn();
+    if (areFixed(urls)) {
+      return urls;
+    }
+    Flag advertising =
+        listening == Flag.LISTEN_PEER_URLS
+            ? Flag.INITIAL_ADVERTISE_PEER_URLS
+            : Flag.ADVERTISE_CLIENT_URLS;
+    for (Flag flag : List.of(advertising, Flag.INITIAL_CLUSTER, Flag.FOUNDERS)) {
+      Optional<Setting> other = settings.given(flag);
+      if (other.isPresent()) {
+        throw setting.refused(
+            "must have a fixed port, because " + other.get().origin() + " is set");
+      }
+    }
+    return urls;
+  }
+
+  /** Whether the member listens there, on ports that are known before it starts. */
+  static boolean areFixed(List<Endpoint> urls) {
+    return !urls.isEmpty() && urls.stream().noneMatch(url -> url.port() == Endpoint.ANY_PORT);
+  }
+}

@@ -1,0 +1,55 @@
+package io.balsa.config;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The data directory and the defaults of a member for a test. Any thread. */
+public final class TemporaryStore {
+  private static final long QUOTA_BYTES = 128 << 20; // A small log is preallocated sooner.
+  private static final long HEARTBEAT_MILLIS = 20; // The member leads from its first tick.
+
+  private final Path directory;
+
+  /** Creates an empty directory. */
+  public TemporaryStore() {
+    try {
+      directory = Files.createTempDirectory("balsa-test-");
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot create a temporary directory: " + e, e);
+    }
+  }
+
+  /** By the names of an embedded member's options. */
+  public Map<String, Object> defaults() {
+    return Map.of(
+        Flag.DATA_DIR.property(),
+        directory.toString(),
+        Flag.LISTEN_CLIENT_URLS.property(),
+        ListenUrls.NONE,
+        Flag.LISTEN_PEER_URLS.property(),
+        ListenUrls.NONE,
+        Flag.QUOTA_BACKEND_BYTES.property(),
+        QUOTA_BYTES,
+        Flag.HEARTBEAT_INTERVAL.property(),
+        HEARTBEAT_MILLIS);
+  }
+
+  /** Deletes the directory, if it still exists. The member must have stopped. */
+  public synchronized void delete() {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    try (Stream<Path> paths = Files.walk(directory)) {
+      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot delete " + directory + ": " + e, e);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.balsa.jdk;
+
+import java.util.concurrent.locks.ReadWriteLock;
+
+/**
+ * A fair read-write lock across processes. Any number of readers hold it together, or one writer.
+ * Requests are served in order, so a reader waits behind a waiting writer, and neither starves.
+ *
+ * <p>Both locks are reentrant, and can be lost, as any {@link FencedLock}. A thread that holds one
+ * cannot acquire the other: that throws {@link IllegalMonitorStateException}.
+ *
+ * <p>A writer's fencing token is larger than that of every earlier reader and writer, and smaller
+ * than that of every later one. So a resource should reject a write whose token is lower than any
+ * that it has seen, and a read whose token is lower than the last writer's.
+ */
+public class FencedReadWriteLock implements ReadWriteLock {
+  private final FencedLock read;
+  private final FencedLock write;
+
+  FencedReadWriteLock(FencedLock read, FencedLock write) {
+    this.read = read;
+    this.write = write;
+  }
+
+  /** The lock of readers. Its {@code tryLock()} succeeds unless a writer holds or waits. */
+  @Override
+  public FencedLock readLock() {
+    return read;
+  }
+
+  /** The lock of writers, which is the same as {@link BalsaStore#lock(String)} with this name. */
+  @Override
+  public FencedLock writeLock() {
+    return write;
+  }
+
+  @Override
+  public String toString() {
+    return "FencedReadWriteLock[" + write.name() + "]";
+  }
+}

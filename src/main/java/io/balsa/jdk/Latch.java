@@ -1,0 +1,80 @@
+package io.balsa.jdk;
+
+import io.balsa.client.recipe.KeyLatch;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A countdown latch across processes. It is open until it is {@linkplain #trySet set}, and can be
+ * set again once it has opened. To count down exactly once across a failover, get the latch from
+ * {@link BalsaStore#exactlyOnce}.
+ */
+public class Latch {
+  private final Loop loop;
+  private final KeyLatch latch;
+
+  Latch(Loop loop, KeyLatch latch) {
+    this.loop = loop;
+    this.latch = latch;
+  }
+
+  /** Closes an open latch with a count of 1 or more; returns false if it is closed already. */
+  public boolean trySet(long count) {
+    return loop.write(() -> latch.trySet(count)).get();
+  }
+
+  /** The non-blocking twin of {@link #trySet}. */
+  public CompletionStage<Boolean> trySetAsync(long count) {
+    return loop.write(() -> latch.trySet(count)).stage();
+  }
+
+  /** Reads the count, which is 0 while the latch is open. */
+  public long count() {
+    return loop.read(latch::count).get();
+  }
+
+  /** The non-blocking twin of {@link #count}. */
+  public CompletionStage<Long> countAsync() {
+    return loop.read(latch::count).stage();
+  }
+
+  /** Decrements the count unless it is 0, and returns the new count. */
+  public long countDown() {
+    return loop.write(latch::countDown).get();
+  }
+
+  /** The non-blocking twin of {@link #countDown}. */
+  public CompletionStage<Long> countDownAsync() {
+    return loop.write(latch::countDown).stage();
+  }
+
+  /** Waits until the latch is open. */
+  public void await() throws InterruptedException {
+    opening().getInterruptibly();
+  }
+
+  /** The non-blocking twin of {@link #await()}. Cancelling the stage ends the wait. */
+  public CompletionStage<Void> awaitAsync() {
+    return opening().stage();
+  }
+
+  private Call<Void> opening() {
+    return loop.open(abandoned -> latch.await(abandoned).mapEmpty(), null);
+  }
+
+  /** Waits until the latch is open; returns false if it is still closed after this time. */
+  public boolean await(Duration wait) throws InterruptedException {
+    return opening(wait).getInterruptibly();
+  }
+
+  /** The non-blocking twin of {@link #await(Duration)}. */
+  public CompletionStage<Boolean> awaitAsync(Duration wait) {
+    return opening(wait).stage();
+  }
+
+  private Call<Boolean> opening(Duration wait) {
+    long nanos = TimeUnit.NANOSECONDS.convert(wait);
+    return loop.open(abandoned -> loop.within(nanos, abandoned, latch::await), null);
+  }
+}

@@ -1,0 +1,97 @@
+package io.balsa.jdk;
+
+import io.balsa.client.Admin;
+import io.balsa.client.Membership;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Lists and changes the members of a cluster. With authentication, changes need the role root.
+ *
+ * <p>A member is given by its name or ID; an unknown one is refused as {@code member-not-found}. A
+ * change that is not safe now, such as one that would lose the quorum, is refused as {@code
+ * conflict}. A change whose outcome is unknown is not retried. Each change returns the members
+ * after it.
+ */
+public class Members {
+  private final Loop loop;
+  private final Admin admin;
+
+  Members(Loop loop, Admin admin) {
+    this.loop = loop;
+    this.admin = admin;
+  }
+
+  /** The members as the one that responds knows them. Needs no quorum, so it may be stale. */
+  public List<ClusterMember> list() {
+    return loop.read(() -> admin.members().map(Members::of)).get();
+  }
+
+  /** The non-blocking twin of {@link #list}. */
+  public CompletionStage<List<ClusterMember>> listAsync() {
+    return loop.read(() -> admin.members().map(Members::of)).stage();
+  }
+
+  /**
+   * Adds a member that does not vote until it is {@linkplain #promote promoted}. Then start it with
+   * {@code initial-cluster-state} set to {@code existing}.
+   */
+  public List<ClusterMember> addLearner(String name, String peerUrl) {
+    return change(() -> admin.addMember(name, List.of(peerUrl), true)).get();
+  }
+
+  /** The non-blocking twin of {@link #addLearner}. */
+  public CompletionStage<List<ClusterMember>> addLearnerAsync(String name, String peerUrl) {
+    return change(() -> admin.addMember(name, List.of(peerUrl), true)).stage();
+  }
+
+  /** Makes a learner a voter. Refused as {@code conflict} until it has caught up. */
+  public List<ClusterMember> promote(String member) {
+    return change(() -> admin.promoteMember(member)).get();
+  }
+
+  /** The non-blocking twin of {@link #promote}. */
+  public CompletionStage<List<ClusterMember>> promoteAsync(String member) {
+    return change(() -> admin.promoteMember(member)).stage();
+  }
+
+  /** Changes the URL at which the other members reach a member. */
+  public List<ClusterMember> updatePeerUrl(String member, String peerUrl) {
+    return change(() -> admin.updateMember(member, List.of(peerUrl))).get();
+  }
+
+  /** The non-blocking twin of {@link #updatePeerUrl}. */
+  public CompletionStage<List<ClusterMember>> updatePeerUrlAsync(String member, String peerUrl) {
+    return change(() -> admin.updateMember(member, List.of(peerUrl))).stage();
+  }
+
+  /** Removes a member, which then stops. Do this before an instance is shut down for good. */
+  public List<ClusterMember> remove(String member) {
+    return change(() -> admin.removeMember(member, false)).get();
+  }
+
+  /** The non-blocking twin of {@link #remove}. */
+  public CompletionStage<List<ClusterMember>> removeAsync(String member) {
+    return change(() -> admin.removeMember(member, false)).stage();
+  }
+
+  /** Transfers leadership to a voter, and returns when that is the leader. */
+  public List<ClusterMember> moveLeader(String member) {
+    return change(() -> admin.moveLeader(member)).get();
+  }
+
+  /** The non-blocking twin of {@link #moveLeader}. */
+  public CompletionStage<List<ClusterMember>> moveLeaderAsync(String member) {
+    return change(() -> admin.moveLeader(member)).stage();
+  }
+
+  private Call<List<ClusterMember>> change(Supplier<Future<Membership>> work) {
+    return loop.write(() -> work.get().map(Members::of));
+  }
+
+  private static List<ClusterMember> of(Membership cluster) {
+    return cluster.members().stream().map(info -> new ClusterMember(info, cluster)).toList();
+  }
+}
