@@ -27,10 +27,10 @@ import io.vertx.core.streams.ReadStream;
  * they reached a log. Everything else it repeats only with a session, see {@link #exactlyOnce}.
  *
  * <p>Keys have 1 to 4,096 bytes; where they are given as text they are its UTF-8 form. Those that
- * begin with {@code balsa/} are for what this client makes itself: {@code balsa/lock/NAME/} and
- * {@code balsa/election/NAME/} with a key for each who wants it, {@code balsa/counter/NAME}, {@code
- * balsa/latch/NAME}, {@code balsa/service/NAME/ID}. Such names have 1 to 128 characters without
- * spaces, control characters, commas, slashes and equals signs.
+ * begin with {@code balsa/} are for what this client makes itself: {@code balsa/lock/NAME/}, {@code
+ * balsa/semaphore/NAME/} and {@code balsa/election/NAME/} with a key for each who wants it, {@code
+ * balsa/counter/NAME}, {@code balsa/latch/NAME}, {@code balsa/service/NAME/ID}. Such names have 1
+ * to 128 characters without spaces, control characters, commas, slashes and equals signs.
  *
  * <p>A client of {@link #create} or {@link #onEventBus} is closed with the verticle that created
  * it, or else with the Vert.x, and gives its leases, locks and registrations back. That end waits

@@ -41,11 +41,11 @@ record Connection(InternalClient client, Balsa member) {
         how.succeeded() ? "removed from its cluster" : how.cause().getMessage());
   }
 
-  /** Completes with null if the node is only a client. */
+  /** Completes with null if the node is only a client, or its member does not tell. */
   Future<String> memberId() {
     return member == null
         ? Future.succeededFuture()
-        : client.admin().status().map(MemberStatus::id);
+        : client.admin().status().map(MemberStatus::id).otherwiseEmpty();
   }
 
   /** Revokes the client's leases, then stops the member. */

@@ -488,6 +488,9 @@ public class BalsaStore implements AutoCloseable {
   public void close() {
     EventLoops.refuseToBlock();
     Call.join(closer.get());
+    if (loop.isClosed()) { // Not by a session.
+      loop.threads().awaitEnd();
+    }
   }
 
   /** The non-blocking twin of {@link #close}. */

@@ -290,6 +290,17 @@ class LivePageTest {
     browser.await("balsa/lock/nightly was taken from web-1 pid 4711.");
     browser.await("nobody");
     assertThat(browser.texts("[data-title='Held by']")).containsExactly("web-2 pid 815");
+
+    for (String holder : List.of("first permit", "second permit", "no permit")) {
+      String lease = grant(member);
+      member.send(
+          "PUT",
+          "/v1/kv/balsa/semaphore/exports/" + lease + "-1-of-2?lease=" + lease,
+          holder.getBytes(StandardCharsets.UTF_8));
+    }
+    browser.await("no permit");
+    assertThat(browser.texts("[data-title='Held by']"))
+        .containsExactly("web-2 pid 815", "first permit", "second permit");
   }
 
   @Test

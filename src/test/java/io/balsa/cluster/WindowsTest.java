@@ -107,16 +107,13 @@ class WindowsTest {
       }
     }
 
-    member(2, clients, peers);
-    assertHas(clients.get(2), written);
-    assertThat(Http.send("GET", clients.get(2) + "/metrics", "").body())
-        .containsPattern("(?m)^balsa_snapshots_installed\\w*(\\{.*})? [1-9]");
-
-    killAll();
+    killAll(); // The log before their last snapshots is gone afterwards.
     for (int i = 0; i < 3; i++) {
       member(i, clients, peers);
     }
     assertHas(clients.get(2), written);
+    assertThat(Http.send("GET", clients.get(2) + "/metrics", "").body().lines())
+        .anyMatch(line -> line.matches("balsa_snapshots_installed\\S* [1-9].*"));
     balsa("snapshot", "save", "a backup.db", "--endpoints", clients.get(2)).output(0);
 
     killAll();

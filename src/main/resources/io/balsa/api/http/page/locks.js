@@ -4,35 +4,49 @@ import { writes } from "./settings.js";
 import { writeFailure } from "./value.js";
 
 const WAITERS_MAX = 5;
+const HOLDERS_MAX = 20;
 
 /**
  * The locks and elections on these leases. A lock is a queue: keys NAME/LEASE or NAME/LEASE-NUMBER,
- * each attached to its lease. The oldest holds it.
+ * each attached to its lease. The oldest holds it. Keys of readers end in -read, and those of a
+ * semaphore in -of-PERMITS: several of them hold, and each has a row.
  *
  * @param tell is given the outcome of breaking a lock
  */
 export async function lockTable(leases, signal, tell) {
   const names = new Set(leases.flatMap((lease) =>
-    lease.keys.filter((key) => key.replace(/-\d+$/, "").endsWith(`/${lease.id}`))
+    lease.keys.filter((key) => key.replace(/-\d+(-read|-of-\d+)?$/, "").endsWith(`/${lease.id}`))
       .map((key) => key.slice(0, key.lastIndexOf("/")))));
   const left = new Map(leases.map((lease) => [lease.id, lease.remainingSeconds]));
   const rows = await Promise.all([...names].sort().map(async (name) => {
     const prefix = escaped(new TextEncoder().encode(`${name}/`));
     const queue = await ask(`/v1/kv?prefix=${prefix}&limit=1000`, { signal }).catch(skipIfHidden);
-    const [holder, ...waiters] = queue?.items.sort((one, other) => one.createRevision - other.createRevision) ?? [];
-    return holder && [
+    const keys = queue?.items.sort((one, other) => one.createRevision - other.createRevision) ?? [];
+    const holders = holderCount(keys);
+    return keys.slice(0, Math.min(holders, HOLDERS_MAX)).map((holder, index) => [
       element("code", { class: "key" }, name),
       element("code", { class: "value" }, ownerOf(holder)),
       element("code", { class: "whole" }, holder.lease ?? "–"),
       holder.createRevision,
       left.get(holder.lease) ?? "–",
-      waiterList(waiters.slice(0, WAITERS_MAX), queue.count - 1),
+      index === 0 ? waiterList(keys.slice(holders, holders + WAITERS_MAX), queue.count - holders) : "–",
       ...(writes ? [breakButton(name, holder, tell)] : []),
-    ];
+    ]);
   }));
-  const held = rows.filter(Boolean);
+  const held = rows.flat();
   const titles = ["Name", "Held by", "Lease", "Since revision", "Seconds left", "Waiting", ...(writes ? ["Action"] : [])];
   return held.length === 0 ? element("p", { class: "quiet" }, "None.") : table("Locks", titles, held);
+}
+
+/** The rule of the client's HolderLimit. */
+function holderCount(keys) {
+  let limit = Infinity;
+  const firstWaiter = keys.findIndex((item, ahead) => {
+    const key = textOf(bytesOf(item, "key"));
+    limit = Math.min(limit, key.endsWith("-read") ? Infinity : Number(/-of-([1-9]\d*)$/.exec(key)?.[1] ?? 1));
+    return ahead >= limit;
+  });
+  return firstWaiter < 0 ? keys.length : firstWaiter;
 }
 
 /** Null for what has ended meanwhile, or what this user may not read. */

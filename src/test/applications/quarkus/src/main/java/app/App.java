@@ -1,8 +1,10 @@
 package app;
 
 import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.MemberSettings;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
+import io.quarkus.runtime.Startup;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import io.smallrye.common.annotation.NonBlocking;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -44,12 +46,17 @@ public class App implements QuarkusApplication {
   static class Beans {
     @Produces
     @ApplicationScoped
+    @Startup
     BalsaMember start() {
-      return BalsaMember.start(Checks.settings());
+      return BalsaMember.start(settings());
     }
 
     void stop(@Disposes BalsaMember balsa) {
       balsa.close();
+    }
+
+    private static MemberSettings settings() {
+      return Checks.settings();
     }
   }
 
