@@ -488,9 +488,7 @@ public class BalsaStore implements AutoCloseable {
   public void close() {
     EventLoops.refuseToBlock();
     Call.join(closer.get());
-    if (loop.isClosed()) { // Not by a session.
-      loop.threads().awaitEnd();
-    }
+    OpenLoops.awaitThreads();
   }
 
   /** The non-blocking twin of {@link #close}. */

@@ -1,8 +1,5 @@
 package io.balsa.jdk;
 
-import java.util.Collections;
-import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -18,13 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The daemon threads that run the application's code, which may block. */
 final class CallbackThreads {
   private static final long IDLE_SECONDS = 30;
-  private static final long END_MILLIS_MAX = 200;
   private static final AtomicInteger NUMBERS = new AtomicInteger();
 
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
-
-  private final Set<Thread> started =
-      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   // At most one thread for each subscription and hold, so a slow listener delays no loss notice.
   private final ExecutorService listeners =
@@ -43,7 +36,6 @@ final class CallbackThreads {
     thread.setName(prefix + NUMBERS.incrementAndGet());
     thread.setDaemon(true);
     thread.setContextClassLoader(loader);
-    started.add(thread);
     return thread;
   }
 
@@ -86,19 +78,5 @@ final class CallbackThreads {
   void shutdown() {
     stages.shutdown();
     listeners.shutdown();
-  }
-
-  /** Waits for idle threads to end, because a container looks for them right after a close. */
-  void awaitEnd() {
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(END_MILLIS_MAX);
-    try {
-      for (Thread thread : started.toArray(new Thread[0])) {
-        if (!thread.equals(Thread.currentThread())) {
-          TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -46,6 +46,7 @@ final class Loop {
         new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
     context = aside(() -> Vertx.vertx(options.setFileSystemOptions(files)).getOrCreateContext());
     vertx = context.owner();
+    OpenLoops.add();
   }
 
   /**
@@ -203,6 +204,7 @@ final class Loop {
   }
 
   private void end(Throwable failure) {
+    OpenLoops.remove();
     try {
       afterStop.run();
     } catch (RuntimeException e) {

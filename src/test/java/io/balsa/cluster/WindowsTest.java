@@ -127,7 +127,7 @@ class WindowsTest {
         place);
     assertHas(clients.get(0), written);
     assertThat(balsa("get", "missing", "--endpoints", clients.get(0)).output(4))
-        .contains("missing");
+        .contains("does not exist");
   }
 
   private static void member(int index, List<String> clients, List<String> peers)

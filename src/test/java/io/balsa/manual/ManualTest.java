@@ -27,7 +27,8 @@ class ManualTest {
 
   /** Options of other programs and of scripts. */
   private static final Pattern OTHER_COMMAND =
-      Pattern.compile("(?m)\\b(kubectl|docker|etcdctl|sudo|systemctl|python3|apt|mv) .*$");
+      Pattern.compile(
+          "(?m)\\b(kubectl|docker|etcdctl|sudo|systemctl|python3|apt|micromamba|mv) .*$");
 
   private final List<Page> pages = Page.all();
 
@@ -111,6 +112,7 @@ class ManualTest {
             "Spring Boot " + version("spring-boot-3", "spring-boot-starter-parent"),
             "Spring Boot " + version("spring-boot-4", "spring-boot-starter-parent"),
             "Quarkus " + version("quarkus", "quarkus-bom"),
+            "Tomcat " + version("tomcat", "tomcat-embed-core"),
             "Vert.x " + version("vertx-4", "vertx-stack-depchain"),
             "grpc-java " + version("grpc-java", "grpc-bom"),
             "Hazelcast " + version("hazelcast", "hazelcast"));
