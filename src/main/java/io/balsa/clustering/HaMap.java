@@ -16,10 +16,11 @@ import java.util.function.Supplier;
  * Failovers} has chosen. Blocks. Any thread.
  */
 final class HaMap extends AbstractMap<String, String> {
+  private static final ThreadLocal<Map<String, String>> SNAPSHOT = new ThreadLocal<>();
+
   private final PrivateLoop loop;
   private final HaStore store;
   private final HaVerticles verticles;
-  private final ThreadLocal<Map<String, String>> snapshot = new ThreadLocal<>();
 
   HaMap(PrivateLoop loop, HaStore store, HaVerticles verticles) {
     this.loop = loop;
@@ -29,11 +30,11 @@ final class HaMap extends AbstractMap<String, String> {
 
   /** Runs the node listener, which sees only these entries. */
   void showing(Collection<Stored> entries, Runnable listener) {
-    snapshot.set(texts(entries));
+    SNAPSHOT.set(texts(entries));
     try {
       listener.run();
     } finally {
-      snapshot.remove();
+      SNAPSHOT.remove();
     }
   }
 
@@ -45,8 +46,8 @@ final class HaMap extends AbstractMap<String, String> {
 
   @Override
   public String get(Object name) {
-    if (snapshot.get() != null) {
-      return snapshot.get().get(name);
+    if (SNAPSHOT.get() != null) {
+      return SNAPSHOT.get().get(name);
     }
     return read(() -> store.get((String) name), Optional.empty())
         .map(stored -> stored.entry().json().encode())
@@ -61,8 +62,8 @@ final class HaMap extends AbstractMap<String, String> {
   @Override
   public Set<Map.Entry<String, String>> entrySet() {
     Map<String, String> copy =
-        snapshot.get() != null
-            ? new TreeMap<>(snapshot.get())
+        SNAPSHOT.get() != null
+            ? new TreeMap<>(SNAPSHOT.get())
             : texts(read(store::all, Map.of()).values());
     return Collections.unmodifiableMap(copy).entrySet();
   }
@@ -85,8 +86,8 @@ final class HaMap extends AbstractMap<String, String> {
             .filter(parsed -> name.equals(store.self()))
             .orElseThrow(() -> new IllegalArgumentException("not this node's HA entry: " + name));
     BlockingMap.await(loop.call(() -> verticles.report(entry)));
-    if (snapshot.get() != null) {
-      snapshot.get().put(name, text);
+    if (SNAPSHOT.get() != null) {
+      SNAPSHOT.get().put(name, text);
     }
     return null;
   }

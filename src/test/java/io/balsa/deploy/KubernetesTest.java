@@ -77,7 +77,10 @@ class KubernetesTest {
             DeployFiles.endingWith(".yaml").stream()
                 .filter(file -> file.startsWith(DeployFiles.path(FOLDER)))
                 .map(file -> file.getFileName().toString())
-                .filter(file -> !Set.of("kustomization.yaml", MAINTENANCE).contains(file))
+                .filter(
+                    file ->
+                        !Set.of("kustomization.yaml", "application.yaml", MAINTENANCE)
+                            .contains(file))
                 .toList());
     assertThat(kustomization.images()).containsExactly(new Image("balsa", DeployFiles.version()));
     assertThat(container.getImage()).isEqualTo("balsa:" + DeployFiles.version());

@@ -17,6 +17,7 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.TempVertx;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -74,9 +75,14 @@ class GrpcCallTest {
             .compose(
                 request -> {
                   put(request, headers);
-                  return request.send(frame(flag, message));
-                })
-            .compose(response -> response.body().map(body -> answer(response, body))));
+                  // A body that is asked for after it has arrived is empty.
+                  Future<Answer> answer =
+                      request
+                          .response()
+                          .compose(response -> response.body().map(body -> answer(response, body)));
+                  request.end(frame(flag, message));
+                  return answer;
+                }));
   }
 
   private static void put(HttpClientRequest request, String... headers) {
