@@ -126,7 +126,7 @@ class SharedLocksTest {
     assertThat(done(reentrant.tryLockAsync(Duration.ZERO))).isEmpty();
     CompletableFuture<Hold> late = queued(reentrant.lockAsync(), 4);
 
-    reentrant.lock(); // It does not wait for the writer, which waits for it.
+    assertThat(reentrant.tryLock()).as("in spite of the writer, which waits for it").isTrue();
     long token = reentrant.fencingToken();
     first.close();
     reentrant.unlock();
@@ -144,13 +144,13 @@ class SharedLocksTest {
   @Test
   void aThreadCannotWaitForItsOwnOtherLock() {
     FencedReadWriteLock lock = remote.readWriteLock(name);
-    lock.readLock().lock();
+    assertThat(lock.readLock().tryLock()).isTrue();
     assertThatThrownBy(lock.writeLock()::lock)
         .isInstanceOf(IllegalMonitorStateException.class)
         .hasMessageContaining("holds the read lock '" + name + "'");
     lock.readLock().unlock();
 
-    lock.writeLock().lock();
+    assertThat(lock.writeLock().tryLock()).isTrue();
     assertThatThrownBy(lock.readLock()::lock).hasMessageContaining("holds the write lock");
     lock.writeLock().unlock();
   }
