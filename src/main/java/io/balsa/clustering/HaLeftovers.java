@@ -23,15 +23,21 @@ record HaLeftovers(HaStore store, BusProbe probe) {
         .compose(groups -> Future.all(groups.values().stream().map(this::clear).toList()));
   }
 
+  /** Fails if an address cannot be read: that says nothing about its node. */
   private Future<?> clear(List<Stored> group) {
-    // The first survivor settles it; the probe of a host that is gone takes its timeout.
-    return Future.any(group.stream().map(this::requireAlive).toList())
-        .recover(noSurvivor -> Future.all(group.stream().map(store::delete).toList()));
+    List<Future<Optional<NodeInfo>>> buses = group.stream().map(this::eventBus).toList();
+    return Future.all(buses)
+        .compose(
+            read ->
+                // The first survivor settles it; the probe of a host that is gone takes its
+                // timeout.
+                Future.any(buses.stream().map(bus -> requireAlive(bus.result())).toList())
+                    .recover(noSurvivor -> Future.all(group.stream().map(store::delete).toList())));
   }
 
-  private Future<?> requireAlive(Stored node) {
-    return eventBus(node)
-        .compose(bus -> bus.map(probe::ask).orElse(Future.succeededFuture(BusProbe.Answer.NONE)))
+  private Future<?> requireAlive(Optional<NodeInfo> bus) {
+    return bus.map(probe::ask)
+        .orElse(Future.succeededFuture(BusProbe.Answer.NONE))
         .expecting(BusProbe.Answer.ACCEPTS::equals);
   }
 
