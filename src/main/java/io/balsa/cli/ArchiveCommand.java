@@ -1,5 +1,6 @@
 package io.balsa.cli;
 
+import io.balsa.data.Directories;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,7 @@ final class ArchiveCommand implements Callable<Integer> {
       throw new CommandException("cannot write " + archive + ": " + e);
     } finally {
       Files.deleteIfExists(part);
-      delete(directory);
+      Directories.delete(directory);
     }
     spec.commandLine().getOut().println("class archive written to " + archive);
     return BalsaCommand.OK;
@@ -259,13 +259,5 @@ final class ArchiveCommand implements Callable<Integer> {
       }
     }
     return List.copyOf(urls);
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 }

@@ -285,10 +285,7 @@ final class HaVerticles {
   private <T> Future<T> inApplication(Supplier<Future<T>> work) {
     Promise<T> done = Promise.promise();
     application.runOnContext(
-        none ->
-            Future.succeededFuture()
-                .compose(same -> work.get())
-                .onComplete(outcome -> loop.run(() -> done.handle(outcome))));
-    return done.future();
+        none -> Future.succeededFuture().compose(same -> work.get()).onComplete(done));
+    return loop.onLoop(done.future());
   }
 }

@@ -78,7 +78,7 @@ final class Node {
     Scheduler.Pending timer = loop.scheduler().after(options.getJoinTimeoutMillis(), this::giveUp);
     ProcessName.get(loop.scheduler())
         .onSuccess(name -> process = name)
-        .compose(name -> onLoop(connect.apply(loop.vertx())))
+        .compose(name -> loop.onLoop(connect.apply(loop.vertx())))
         .onSuccess(this::assemble)
         .compose(none -> reachMajority(Backoff.ofRounds()))
         .compose(none -> register())
@@ -90,12 +90,6 @@ final class Node {
             none ->
                 LOG.info(
                     "joined cluster={} node={} nodes={}", keys.cluster(), id, nodes.ids().size()));
-  }
-
-  private <T> Future<T> onLoop(Future<T> future) {
-    Promise<T> promise = Promise.promise();
-    future.onComplete(outcome -> loop.run(() -> promise.handle(outcome)));
-    return promise.future();
   }
 
   private void giveUp() {

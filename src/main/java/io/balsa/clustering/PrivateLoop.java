@@ -76,6 +76,13 @@ final class PrivateLoop implements Caller {
     }
   }
 
+  /** The same outcome, on the loop. Never completes if that has stopped. */
+  <T> Future<T> onLoop(Future<T> future) {
+    Promise<T> promise = Promise.promise();
+    future.onComplete(outcome -> run(() -> promise.handle(outcome)));
+    return promise.future();
+  }
+
   /** Runs an action in a later turn of the loop; false if that has stopped. */
   boolean run(Runnable action) {
     try {

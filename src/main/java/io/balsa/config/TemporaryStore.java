@@ -1,12 +1,11 @@
 package io.balsa.config;
 
+import io.balsa.data.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The data directory and the defaults of a member for a test. Any thread. */
 public final class TemporaryStore {
@@ -41,13 +40,8 @@ public final class TemporaryStore {
 
   /** Deletes the directory, if it still exists. The member must have stopped. */
   public synchronized void delete() {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
+    try {
+      Directories.delete(directory);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete " + directory + ": " + e, e);
     }

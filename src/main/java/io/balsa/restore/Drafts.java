@@ -1,5 +1,6 @@
 package io.balsa.restore;
 
+import io.balsa.data.Directories;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
@@ -9,7 +10,6 @@ import io.balsa.storage.wal.WalOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** New data of a member, prepared in its data directory before they are moved into place. */
@@ -53,13 +53,8 @@ final class Drafts {
 
   /** Deletes a directory with all that is in it, if it is there. */
   static void delete(Path directory) throws StorageException {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      Directories.delete(directory);
     } catch (IOException e) {
       throw new StorageException("storage: cannot delete " + directory, e);
     }
