@@ -1,11 +1,33 @@
 """Three members of Balsa or of etcd on loopback addresses, for the comparisons in this directory."""
+import contextlib
 import json
 import os
+import signal
 import subprocess
+import sys
+import tempfile
 import time
 import urllib.request
 
 from machine import free_ports
+
+ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", ".."))
+
+
+def add_options(parser):
+    """Which Balsa runs, and where."""
+    parser.add_argument("--launcher", default=os.path.join(ROOT, "target", "balsa"))
+    parser.add_argument("--java-options", default="-Xmx512m")
+    parser.add_argument("--work", default=os.path.join(ROOT, "target", "bench"))
+
+
+@contextlib.contextmanager
+def work_directory(args):
+    """A new directory in --work, which is deleted afterwards, also on SIGTERM."""
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    os.makedirs(args.work, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=args.work) as work:
+        yield work
 
 
 def call(url, body=None, timeout=5):
