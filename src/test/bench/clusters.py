@@ -2,7 +2,9 @@
 import contextlib
 import json
 import os
+import shutil
 import signal
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -19,6 +21,68 @@ def add_options(parser):
     parser.add_argument("--launcher", default=os.path.join(ROOT, "target", "balsa"))
     parser.add_argument("--java-options", default="-Xmx512m")
     parser.add_argument("--work", default=os.path.join(ROOT, "target", "bench"))
+
+
+def add_comparison(parser):
+    """The same, and beside what."""
+    add_options(parser)
+    parser.add_argument("--only", choices=["balsa", "etcd"])
+    parser.add_argument("--beside", metavar="LAUNCHER", help="of another build, to measure too")
+
+
+def require(parser, program, package):
+    if not shutil.which(program):
+        parser.error("no %s: install the package %s" % (program, package))
+
+
+def compared(parser, args, work):
+    """The clusters that the options ask for, not started."""
+    clusters = []
+    if args.only != "etcd":
+        if not os.path.isfile(args.launcher):
+            parser.error("no %s: run mvn package first" % args.launcher)
+        clusters.append(Balsa(work, args.launcher, args.java_options))
+        if args.beside:
+            clusters.append(Balsa(work, args.beside, args.java_options, "beside"))
+    if args.only != "balsa":
+        require(parser, "etcd", "etcd-server")
+        clusters.append(Etcd(work))
+    return clusters
+
+
+def alternating(clusters, number):
+    """The order in this round, so that the machine's drift hits all."""
+    return clusters if number % 2 == 0 else clusters[::-1]
+
+
+def spread(values):
+    return "%.2f (%.2f to %.2f)" % (statistics.median(values), min(values), max(values))
+
+
+def ratios(runs, other, field):
+    """Of Balsa's figure to that of the other in the same round."""
+    return spread([a[field] / b[field] for a, b in zip(runs["balsa"], runs[other])])
+
+
+def fresh_rounds(parser, args, measure):
+    """Calls measure(cluster, work) for new clusters in turn, and prints the figures it returns."""
+    runs = {}
+    for number in range(args.rounds):
+        with work_directory(args) as work:
+            for cluster in alternating(compared(parser, args, work), number):
+                try:
+                    figures = measure(cluster, work)
+                finally:
+                    cluster.stop()
+                shutil.rmtree(cluster.directory)
+                runs.setdefault(cluster.name, []).append(figures)
+                print("%-6s" % cluster.name, *("%.1f" % x for x in figures.values()), flush=True)
+    for field in figures:
+        print(field)
+        for name in runs:
+            ratio = "balsa" in runs and name != "balsa" and ratios(runs, name, field)
+            print("  %-6s %s%s" % (name, spread([run[field] for run in runs[name]]),
+                                   "; balsa / %s %s" % (name, ratio) if ratio else ""))
 
 
 @contextlib.contextmanager
@@ -52,9 +116,16 @@ class Cluster:
     def start(self):
         """Returns the seconds until there is a leader."""
         begun = time.monotonic()
+        self.launch()
+        self.leader()
+        return time.monotonic() - begun
+
+    def launch(self):
+        """Starts the processes, on their data if they have run before."""
+        self.processes = []
         for i in range(3):
             directory = os.path.join(self.directory, "n%d" % (i + 1))
-            os.makedirs(directory)
+            os.makedirs(directory, exist_ok=True)
             client = "http://127.0.0.1:%d" % self.clients[i]
             peer = "http://127.0.0.1:%d" % self.peers[i]
             command = self.command() + [
@@ -62,11 +133,9 @@ class Cluster:
                 "--listen-client-urls", client, "--advertise-client-urls", client,
                 "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
                 "--initial-cluster", self.initial, "--initial-cluster-state", "new"]
-            with open(os.path.join(directory, "output.log"), "w") as log:
+            with open(os.path.join(directory, "output.log"), "a") as log:
                 self.processes.append(subprocess.Popen(
                     command, cwd=directory, stdin=subprocess.DEVNULL, stdout=log, stderr=log))
-        self.leader()
-        return time.monotonic() - begun
 
     def leader(self):
         """Index of the member that says of itself that it leads."""
@@ -94,9 +163,9 @@ class Cluster:
     def revision(self, i):
         return int(self.status(i)["header"]["revision"])
 
-    def stop(self):
+    def stop(self, how=signal.SIGKILL):
         for process in self.processes:
-            process.kill()
+            process.send_signal(how)
         for process in self.processes:
             process.wait()
 
@@ -109,9 +178,8 @@ class Etcd(Cluster):
 
 
 class Balsa(Cluster):
-    name = "balsa"
-
-    def __init__(self, work, launcher, java_options):
+    def __init__(self, work, launcher, java_options, name="balsa"):
+        self.name = name
         super().__init__(work)
         self.launcher, self.java_options = launcher, java_options
 

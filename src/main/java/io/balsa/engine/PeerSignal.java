@@ -37,4 +37,7 @@ public sealed interface PeerSignal extends Message.Signal.Content {
 
   /** Leader to its successor: an operator has requested the transfer that follows. */
   record LeaderMoved() implements PeerSignal {}
+
+  /** Follower to leader: whether it has watchers or lock waiters, who need each commit at once. */
+  record Watched(boolean isWatched) implements PeerSignal {}
 }

@@ -16,6 +16,12 @@ public sealed interface RaftInput {
   /** One tick of the clock has passed. */
   record Tick() implements RaftInput {}
 
+  /** The messages that the raft loop holds back have waited long enough. */
+  record HoldEnded() implements RaftInput {}
+
+  /** Whether this member has watchers or lock waiters; it starts without. */
+  record Watched(boolean isWatched) implements RaftInput {}
+
   /** Messages from one peer, in the order of its stream. */
   record FromPeer(List<Message> messages) implements RaftInput {
     public FromPeer {

@@ -124,4 +124,10 @@ public sealed interface ReplicaInput {
 
   /** The member is stopping: refuse what is pending. */
   record Stop() implements ReplicaInput {}
+
+  /**
+   * A {@link Stop} after which the disk is still there, so that a last snapshot can spare the next
+   * start the replay. The raft loop has ended.
+   */
+  record StopInOrder() implements ReplicaInput {}
 }

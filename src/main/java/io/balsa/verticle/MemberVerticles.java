@@ -42,7 +42,7 @@ import java.util.function.Supplier;
  * way can finish. Any thread, one call at a time.
  */
 public final class MemberVerticles {
-  // With fewer, separate event loops for peers, replica and raft only add thread switches.
+  // With fewer, a separate event loop for the replica only adds thread switches.
   private static final int PROCESSORS_OF_SEPARATE_LOOPS = 4;
 
   private final Vertx vertx;
@@ -53,10 +53,12 @@ public final class MemberVerticles {
   private final BusOutbox bus;
   private final Outbox out;
   private final SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
-  private final Deque<String> deployments = new ArrayDeque<>(); // The last one first.
+  private final Deque<Supplier<Future<Void>>> undeployments = new ArrayDeque<>(); // In order.
   private final List<ApiVerticle> apis = new ArrayList<>();
-  private SharedLoop sharedLoop; // Null if peers, replica and raft have separate event loops.
+  // Raft does nothing that does not pass through the peers' loop, so it has none of its own.
+  private final SharedLoop sharedLoop = new SharedLoop();
   private PeerVerticle peers;
+  private volatile ReplicaVerticle replicaVerticle; // Null before the engine is deployed.
   private volatile boolean closesStore;
 
   /**
@@ -115,7 +117,7 @@ public final class MemberVerticles {
    */
   public Future<Void> deployPeers(PeerOptions options, Optional<JoinGrants> grants) {
     peers = new PeerVerticle(options, addresses, grants, traces);
-    return deployOnLoop(peers);
+    return deploy(sharedLoop).compose(done -> deployShared(peers));
   }
 
   /** Deploys replica and raft, which start with {@code recovery}. */
@@ -123,15 +125,17 @@ public final class MemberVerticles {
       Recovery recovery, ReplicaOptions replica, RaftLoopOptions raft) {
     long firstNumber =
         recovery.firstNumber(raft.memberId(), System.currentTimeMillis(), random.split());
-    return deployOnLoop(
-            new ReplicaVerticle(
-                new Replica(replica, recovery, firstNumber, random.split(), out, System.nanoTime()),
-                addresses,
-                tickMillis,
-                failed))
+    replicaVerticle =
+        new ReplicaVerticle(
+            new Replica(replica, recovery, firstNumber, random.split(), out, System.nanoTime()),
+            addresses,
+            tickMillis,
+            failed);
+    boolean isSeparate = Runtime.getRuntime().availableProcessors() >= PROCESSORS_OF_SEPARATE_LOOPS;
+    return (isSeparate ? deploy(replicaVerticle) : deployShared(replicaVerticle))
         .compose(
             done ->
-                deployOnLoop(
+                deployShared(
                     new RaftVerticle(
                         new RaftLoop(
                             raft, recovery.recovered(), recovery.replayed(), random.split(), out),
@@ -191,16 +195,8 @@ public final class MemberVerticles {
     return peers;
   }
 
-  /** On an event loop of its own, or on the one that peers, replica and raft share. */
-  private Future<Void> deployOnLoop(Deployable verticle) {
-    if (Runtime.getRuntime().availableProcessors() >= PROCESSORS_OF_SEPARATE_LOOPS) {
-      return deploy(verticle);
-    }
-    if (sharedLoop != null) {
-      return sharedLoop.deploy(verticle);
-    }
-    sharedLoop = new SharedLoop();
-    return deploy(sharedLoop).compose(done -> sharedLoop.deploy(verticle));
+  private Future<Void> deployShared(Deployable verticle) {
+    return sharedLoop.deploy(verticle).map(done -> deployed(() -> sharedLoop.undeploy(verticle)));
   }
 
   /** Deploys a verticle on an event loop. */
@@ -211,21 +207,23 @@ public final class MemberVerticles {
   private Future<Void> deploy(Supplier<Deployable> verticle, DeploymentOptions options) {
     return vertx
         .deployVerticle(verticle, options)
-        .map(
-            deployment -> {
-              synchronized (this) {
-                deployments.push(deployment);
-              }
-              return null;
-            });
+        .map(deployment -> deployed(() -> vertx.undeploy(deployment)));
+  }
+
+  private synchronized Void deployed(Supplier<Future<Void>> undeployment) {
+    undeployments.push(undeployment);
+    return null;
   }
 
   /** Undeploys all, one after the other, the last deployed first. */
   public synchronized Future<Void> undeploy() {
     out.toRaft(new RaftInput.Stopping()); // The raft loop stops only after the APIs have drained.
+    if (replicaVerticle != null) {
+      replicaVerticle.stopsInOrder();
+    }
     Future<Void> undeployed = Future.succeededFuture();
-    for (String deployment : deployments) {
-      undeployed = undeployed.eventually(() -> vertx.undeploy(deployment));
+    for (Supplier<Future<Void>> undeployment : undeployments) {
+      undeployed = undeployed.eventually(undeployment);
     }
     return undeployed;
   }

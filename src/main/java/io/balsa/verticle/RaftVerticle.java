@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import java.util.concurrent.ScheduledFuture;
 
 /** Runs the raft loop of one member on an event loop, and sends it ticks. */
 final class RaftVerticle extends VerticleBase {
@@ -19,6 +20,7 @@ final class RaftVerticle extends VerticleBase {
   private final long tickMillis;
   private final Handler<Throwable> failed;
   private Turns turns;
+  private ScheduledFuture<?> holdEnd; // Null unless the loop holds messages back.
 
   RaftVerticle(RaftLoop raft, Addresses addresses, long tickMillis, Handler<Throwable> failed) {
     this.raft = raft;
@@ -29,12 +31,27 @@ final class RaftVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    turns = new Turns(context, raft::flush, failed, System::nanoTime);
+    turns = new Turns(context, this::flush, failed, System::nanoTime);
     QuietConsumer.<RaftInput>of(
         vertx, addresses.raft(), input -> turns.take(() -> raft.handle(input)));
     turns.again();
     tickLater();
     return Future.succeededFuture();
+  }
+
+  private void flush() {
+    raft.flush();
+    if (raft.isHolding() && holdEnd == null) {
+      holdEnd = turns.takeLater(RaftLoop.HOLD_MILLIS, this::endHold);
+    } else if (!raft.isHolding() && holdEnd != null) {
+      holdEnd.cancel(false);
+      holdEnd = null;
+    }
+  }
+
+  private void endHold() {
+    holdEnd = null;
+    raft.handle(new RaftInput.HoldEnded());
   }
 
   // Not periodic: after a pause of the process, the missed ticks would arrive at once and before

@@ -6,6 +6,7 @@ import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.replica.Replica;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 
 /**
@@ -14,12 +15,16 @@ import io.vertx.core.VerticleBase;
  * or to hand in an outcome, never while the application's code runs.
  */
 final class ReplicaVerticle extends VerticleBase {
+  private static final long LAST_SNAPSHOT_MILLIS_MAX = 4_000;
+
   private final Replica replica;
   private final Addresses addresses;
   private final long tickMillis;
   private final Handler<Throwable> failed;
   private Turns turns;
   private MachineExecutor machines;
+  private volatile boolean isStopInOrder;
+  private Promise<Void> stopping; // Null before a stop in order.
 
   ReplicaVerticle(
       Replica replica, Addresses addresses, long tickMillis, Handler<Throwable> failed) {
@@ -45,12 +50,13 @@ final class ReplicaVerticle extends VerticleBase {
   }
 
   private void take(ReplicaInput input) {
-    turns.take(
-        () -> {
-          synchronized (replica) {
-            replica.handle(input, System.nanoTime());
-          }
-        });
+    turns.take(() -> handle(input));
+  }
+
+  private void handle(ReplicaInput input) {
+    synchronized (replica) {
+      replica.handle(input, System.nanoTime());
+    }
   }
 
   private void flush() {
@@ -59,6 +65,9 @@ final class ReplicaVerticle extends VerticleBase {
       machines.flushed();
       if (replica.hasMoreWork()) {
         turns.again();
+      }
+      if (stopping != null && !replica.isStopping()) {
+        stopping.tryComplete();
       }
     }
   }
@@ -75,8 +84,31 @@ final class ReplicaVerticle extends VerticleBase {
     }
   }
 
+  /** The writers of the disk will stop after this verticle; not so when Vert.x closes. */
+  void stopsInOrder() {
+    isStopInOrder = true;
+  }
+
   @Override
   public Future<?> stop() {
+    if (!isStopInOrder || turns.isOver()) {
+      return end();
+    }
+    stopping = Promise.promise();
+    turns.takeNow(() -> handle(new ReplicaInput.StopInOrder()));
+    long deadline = vertx.setTimer(LAST_SNAPSHOT_MILLIS_MAX, timer -> stopping.tryComplete());
+    Promise<Void> ended = Promise.promise();
+    stopping
+        .future()
+        .onComplete(
+            done -> {
+              vertx.cancelTimer(deadline);
+              context.runOnContext(none -> end().onComplete(ended)); // Not within a flush.
+            });
+    return ended.future();
+  }
+
+  private Future<Void> end() {
     take(new ReplicaInput.Stop());
     turns.end();
     closeThreads();

@@ -9,7 +9,7 @@ import java.util.Deque;
 
 /**
  * Runs several verticles on one event loop, so that a message between them wakes no other thread.
- * Stops them in the opposite order of their start.
+ * Stops those that are left in the opposite order of their start.
  */
 final class SharedLoop extends VerticleBase {
   private final Deque<Deployable> verticles = new ArrayDeque<>();
@@ -19,6 +19,17 @@ final class SharedLoop extends VerticleBase {
     Promise<Void> deployed = Promise.promise();
     context.runOnContext(none -> start(verticle).<Void>mapEmpty().onComplete(deployed));
     return deployed.future();
+  }
+
+  /** Undeploys one of them. Any thread. */
+  Future<Void> undeploy(Deployable verticle) {
+    Promise<Void> stopped = Promise.promise();
+    context.runOnContext(
+        none ->
+            (verticles.remove(verticle) ? stop(verticle) : Future.succeededFuture())
+                .<Void>mapEmpty()
+                .onComplete(stopped));
+    return stopped.future();
   }
 
   private Future<?> start(Deployable verticle) {

@@ -13,6 +13,7 @@ import io.balsa.raft.message.Message;
 import io.balsa.wire.proto.DiskSignal;
 import io.balsa.wire.proto.LeaderMovedSignal;
 import io.balsa.wire.proto.PrioritySignal;
+import io.balsa.wire.proto.WatchedSignal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class SignalCodec {
   private static final int PRIORITY = 1;
   private static final int DISK = 2;
   private static final int LEADER_MOVED = 3;
+  private static final int WATCHED = 4;
   // Each value is at the index of its number in the schema.
   private static final List<Readiness> READINESS =
       List.of(Readiness.BEHIND, Readiness.READY, Readiness.UNFIT);
@@ -40,6 +42,9 @@ final class SignalCodec {
       out.message(DISK, end);
     } else if (content instanceof PeerSignal.LeaderMoved) {
       out.message(LEADER_MOVED, end);
+    } else if (content instanceof PeerSignal.Watched report) {
+      out.number(1, report.isWatched() ? 1 : 0);
+      out.message(WATCHED, end);
     } else {
       throw new InvariantException("wire: not a signal of the peer protocol: " + content);
     }
@@ -62,6 +67,10 @@ final class SignalCodec {
         case LEADER_MOVED -> {
           MessageReader.parse(LeaderMovedSignal.parser(), in);
           signal = Optional.of(new PeerSignal.LeaderMoved());
+        }
+        case WATCHED -> {
+          boolean isWatched = MessageReader.parse(WatchedSignal.parser(), in).getWatched();
+          signal = Optional.of(new PeerSignal.Watched(isWatched));
         }
         default -> in.skipRawBytes(in.getBytesUntilLimit());
       }

@@ -25,7 +25,7 @@ class EventLoopsTest {
   @RegisterExtension final Servers servers = new Servers();
 
   @ParameterizedTest
-  @CsvSource({Processors.OF_SHARED_LOOP + ", 1", Processors.OF_SEPARATE_LOOPS + ", 3"})
+  @CsvSource({Processors.OF_SHARED_LOOP + ", 1", Processors.OF_SEPARATE_LOOPS + ", 2"})
   void peersRaftAndReplicaRunOnSoManyEventLoops(int processors, int loops) throws IOException {
     Path logging = Files.createDirectories(servers.directory()).resolve("log4j2.xml");
     Files.writeString(logging, LOG_WITH_THREADS);

@@ -1,10 +1,10 @@
 package io.balsa.cluster;
 
 /**
- * How many processors the servers of the running test see, whatever the machine has. With four,
- * peers, replica and raft each have their own event loop; with two, they share one. About half of
- * the tests get each number, and the next seed swaps the halves. {@code -Dprocessors=N} gives all
- * tests the same.
+ * How many processors the servers of the running test see, whatever the machine has. With four, the
+ * replica has its own event loop; with two, it shares that of peers and raft. About half of the
+ * tests get each number, and the next seed swaps the halves. {@code -Dprocessors=N} gives all tests
+ * the same.
  */
 final class Processors {
   static final int OF_SHARED_LOOP = 2;

@@ -137,7 +137,10 @@ class LeaderPriorityTest {
 
     assertThat(sent)
         .isNotEmpty()
-        .noneMatch(Message.Signal.class::isInstance)
+        .noneMatch(
+            message ->
+                message instanceof Message.Signal signal
+                    && signal.content() instanceof PeerSignal.Priority)
         .noneMatch(Message.VoteRequest.class::isInstance);
   }
 

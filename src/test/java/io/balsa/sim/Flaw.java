@@ -366,6 +366,59 @@ enum Flaw {
     }
   },
 
+  /** A member that was spared the heartbeat of a read has not confirmed it. */
+  SPARED_MEMBERS_COUNT_AS_ASKED {
+    @Override
+    Message sent(SimMember member, Message message) {
+      if (message instanceof Message.Heartbeat beat && beat.readPosition() > 0) {
+        long spared = beat.to() % 3 + 1;
+        Message forged =
+            new Message.HeartbeatResponse(spared, member.id, beat.term(), beat.readPosition());
+        if (spared != member.id) {
+          member.toRaft(new RaftInput.FromPeer(List.of(forged)));
+        }
+      }
+      return message;
+    }
+  },
+
+  /** A reader and the leader are a quorum only among three voters at most. */
+  ANY_READER_MAKES_A_QUORUM {
+    @Override
+    Message delivered(SimMember member, Message message) {
+      RaftLog log = RawNodeAccess.log(member.node());
+      long commit = member.node().commit();
+      if (log.knowsTerm(commit) && log.term(commit) == member.node().term()) {
+        answerRead(member, message);
+      }
+      return message;
+    }
+  },
+
+  /** Raft thesis §6.4: a new leader knows the commit index only after its own first commit. */
+  ANSWERS_READERS_BEFORE_ITS_FIRST_COMMIT {
+    @Override
+    Message delivered(SimMember member, Message message) {
+      RaftLog log = RawNodeAccess.log(member.node());
+      long commit = member.node().commit();
+      if (log.knowsTerm(commit) && log.term(commit) < member.node().term()) {
+        answerRead(member, message);
+      }
+      return message;
+    }
+  },
+
+  /** The commit index of a follower lags, even on a perfect network. */
+  FOLLOWER_READS_AT_ITS_OWN_COMMIT {
+    @Override
+    Message delivered(SimMember member, Message message) {
+      return message instanceof Message.ReadIndexResponse read
+          ? new Message.ReadIndexResponse(
+              read.from(), read.to(), read.term(), member.node().commit(), read.context())
+          : message;
+    }
+  },
+
   /** A read waits until its index is applied. */
   READS_BEFORE_APPLYING {
     @Override
@@ -580,6 +633,20 @@ enum Flaw {
 
   /** A thread begins a run of the application's code. */
   void run(SimMember member, MachineRun run) {}
+
+  /** A leader answers a forwarded read at once. */
+  private static void answerRead(SimMember member, Message message) {
+    if (message instanceof Message.ReadIndexRequest read && member.node().isLeader()) {
+      member.send(
+          List.of(
+              new Message.ReadIndexResponse(
+                  member.id,
+                  read.from(),
+                  member.node().term(),
+                  member.node().commit(),
+                  read.context())));
+    }
+  }
 
   /** The same proposal with another payload. */
   private static Entry with(Entry proposal, MachineEntry payload) {

@@ -124,6 +124,7 @@ final class SimMember implements Outbox {
   private PeerInput.Members told;
   private final Set<Long> guests = new HashSet<>();
   private boolean hasRunReturned; // Since the replica's last turn.
+  private RaftInput.HoldEnded hold; // Identifies the timer that is set; null for none.
   private long storedAt;
   private List<StorageAppend> storing = List.of(); // As the raft loop knows them.
 
@@ -209,6 +210,7 @@ final class SimMember implements Outbox {
     queues.values().forEach(Deque::clear);
     planned.clear();
     guests.clear();
+    hold = null;
     state = State.RECOVERING;
     try {
       open();
@@ -451,6 +453,24 @@ final class SimMember implements Outbox {
         });
   }
 
+  private void endHoldLater() {
+    if (!raft.isHolding()) {
+      hold = null;
+    } else if (hold == null) {
+      RaftInput.HoldEnded end = new RaftInput.HoldEnded();
+      hold = end;
+      later(
+          clock.really(RaftLoop.HOLD_MILLIS * Timeline.MILLIS),
+          incarnation,
+          () -> {
+            if (hold == end) {
+              hold = null;
+              toRaft(end);
+            }
+          });
+    }
+  }
+
   private void tickReplicaLater(long of) {
     later(
         clock.really(TICK_NANOS),
@@ -582,6 +602,7 @@ final class SimMember implements Outbox {
             world.flaw.raft(this, (RaftInput) queue.remove(), raft);
           }
           raft.flush();
+          endHoldLater();
         }
         case REPLICA -> {
           int inputs = some(queue.size());

@@ -84,9 +84,10 @@ final class Samples {
   }
 
   private PeerSignal signal() {
-    return switch (random.nextInt(3)) {
+    return switch (random.nextInt(4)) {
       case 0 -> new PeerSignal.Priority(random.nextInt(101), oneOf(PeerSignal.Readiness.values()));
       case 1 -> oneOf(PeerSignal.Disk.values());
+      case 2 -> new PeerSignal.Watched(random.nextBoolean());
       default -> new PeerSignal.LeaderMoved();
     };
   }

@@ -15,6 +15,7 @@ import io.balsa.wire.proto.LeaderMovedSignal;
 import io.balsa.wire.proto.PrioritySignal;
 import io.balsa.wire.proto.RaftMessage;
 import io.balsa.wire.proto.Signal;
+import io.balsa.wire.proto.WatchedSignal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,12 @@ class SignalCodecTest {
         arguments(PeerSignal.Disk.FULL, disk(DiskSignal.State.FULL_VALUE)),
         arguments(PeerSignal.Disk.EXHAUSTED, disk(DiskSignal.State.EXHAUSTED_VALUE)),
         arguments(
+            new PeerSignal.Watched(true),
+            Signal.newBuilder().setWatched(WatchedSignal.newBuilder().setWatched(true))),
+        arguments(
+            new PeerSignal.Watched(false),
+            Signal.newBuilder().setWatched(WatchedSignal.getDefaultInstance())),
+        arguments(
             new PeerSignal.LeaderMoved(),
             Signal.newBuilder().setLeaderMoved(LeaderMovedSignal.getDefaultInstance())));
   }
@@ -57,6 +64,7 @@ class SignalCodecTest {
     switch (schema.getKindCase()) {
       case PRIORITY -> schema.getPriorityBuilder().setUnknownFields(LaterRelease.FIELD);
       case DISK -> schema.getDiskBuilder().setUnknownFields(LaterRelease.FIELD);
+      case WATCHED -> schema.getWatchedBuilder().setUnknownFields(LaterRelease.FIELD);
       default -> schema.getLeaderMovedBuilder().setUnknownFields(LaterRelease.FIELD);
     }
 

@@ -31,8 +31,7 @@ public final class Launch {
 
   private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
-  // Vert.x warns if an event loop is blocked for longer, because that delays heartbeats.
-  private static final long EVENT_LOOP_MILLIS_MAX = 100;
+  private static final long BLOCKED_CHECK_MILLIS = 100;
 
   private final Starter starter;
   private final Vertx vertx;
@@ -106,7 +105,9 @@ public final class Launch {
     TraceExport traces =
         TraceExport.start(
             configs.get(0).process().tracing(), configs.size() == 1 ? configs.get(0).name() : null);
-    Vertx vertx = Vertx.vertx(traces.applyTo(vertxOptions())).exceptionHandler(lostThread::caught);
+    Vertx vertx =
+        Vertx.vertx(traces.applyTo(vertxOptions(configs.get(0))))
+            .exceptionHandler(lostThread::caught);
 
     Launch launch = new Launch((own, config) -> member(own, config, traces), vertx, log);
     Thread hook =
@@ -214,7 +215,7 @@ public final class Launch {
   private static Future<Running> clusteredMember(
       Vertx vertx, MemberConfig config, HazelcastDiscovery discovery, TraceExport traces) {
     return discovery
-        .clusteredVertx(traces.applyTo(vertxOptions()))
+        .clusteredVertx(traces.applyTo(vertxOptions(config)))
         .map(clustered -> clustered.exceptionHandler(vertx.exceptionHandler()))
         .compose(
             clustered ->
@@ -237,15 +238,17 @@ public final class Launch {
         .recover(failure -> close.get().transform(closed -> Future.failedFuture(failure)));
   }
 
-  private static VertxOptions vertxOptions() {
+  private static VertxOptions vertxOptions(MemberConfig config) {
+    // A shorter stall endangers no leader, and cold code on a busy machine causes some.
+    long blockedMillis = Math.max(BLOCKED_CHECK_MILLIS, config.timing().electionMillis() / 2);
     return new VertxOptions()
         // Otherwise Vert.x makes a directory for files of the class path, which are not used.
         .setFileSystemOptions(
             new FileSystemOptions()
                 .setClassPathResolvingEnabled(false)
                 .setFileCachingEnabled(false))
-        .setBlockedThreadCheckInterval(EVENT_LOOP_MILLIS_MAX)
-        .setMaxEventLoopExecuteTime(EVENT_LOOP_MILLIS_MAX)
+        .setBlockedThreadCheckInterval(BLOCKED_CHECK_MILLIS)
+        .setMaxEventLoopExecuteTime(blockedMillis)
         .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS);
   }
 

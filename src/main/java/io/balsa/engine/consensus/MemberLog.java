@@ -42,7 +42,7 @@ final class MemberLog extends MemoryStorage {
     keepBytes = options.memory().catchUpBytes();
     heldBytesMax = options.memory().heldBytes();
     snapshot = recovered.snapshot();
-    fallbackIndex = snapshot.last().index();
+    fallbackIndex = replayed.fallbackIndex();
     configuration = replayed.state().confState();
     bytesSinceSnapshot = replayed.logBytes();
     if (!replayed.state().isEmpty()) {
@@ -54,6 +54,10 @@ final class MemberLog extends MemoryStorage {
 
   void configuration(ConfState inForce) {
     configuration = inForce;
+  }
+
+  ConfState configuration() {
+    return configuration;
   }
 
   void stored(StorageAppend batch) {

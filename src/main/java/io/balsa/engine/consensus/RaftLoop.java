@@ -4,7 +4,6 @@ import io.balsa.data.InvariantException;
 import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
 import io.balsa.engine.Outbox;
-import io.balsa.engine.PeerInput;
 import io.balsa.engine.PeerSignal;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
@@ -44,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * <p>One thread only. {@link #flush} must follow each call of {@link #handle}, or several of them.
  */
 public final class RaftLoop {
+  /** How long a message may be held back: see {@link #isHolding}. */
+  public static final long HOLD_MILLIS = 5;
+
   private static final Logger LOG = LoggerFactory.getLogger(RaftLoop.class);
   private static final int BATCHES_MAX = 10_000;
 
@@ -62,6 +64,7 @@ public final class RaftLoop {
   private final CatchUp catchUp;
   private final Activity activity;
   private final FullDisks disks;
+  private final Shortcuts shortcuts;
 
   private final CommitNotices commitNotices = new CommitNotices();
   private final List<Message> outgoing = new ArrayList<>();
@@ -124,6 +127,7 @@ public final class RaftLoop {
     this.intake =
         new ProposalIntake(
             options, node, handover, disks, activity::isActive, out, outgoing::add, logger);
+    this.shortcuts = new Shortcuts(options, node, log::configuration, out);
     this.commitAtStart = new CommitAtStart(random.nextLong(), options.electionTicks());
   }
 
@@ -141,10 +145,15 @@ public final class RaftLoop {
       tick();
     } else if (input instanceof RaftInput.ReadIndex read) {
       node.readIndex(read.context());
+    } else if (input instanceof RaftInput.HoldEnded) {
+      shortcuts.release();
+    } else if (input instanceof RaftInput.Watched watched) {
+      shortcuts.watched(watched.isWatched());
     } else if (input instanceof RaftInput.Refuse refuse) {
       intake.refuse(refuse);
     } else if (input instanceof RaftInput.Unreachable unreachable) {
       node.reportUnreachable(unreachable.member());
+      shortcuts.unreachable(unreachable.member());
     } else if (input instanceof RaftInput.Gone gone) {
       gone(gone.member());
     } else if (input instanceof RaftInput.SnapshotSent sent) {
@@ -171,6 +180,7 @@ public final class RaftLoop {
       handover.request(transfer.member());
     } else if (input instanceof RaftInput.Stopping) {
       handover.stopping();
+      shortcuts.stopping();
     } else if (input instanceof RaftInput.DiskSpace space) {
       diskSpace(space);
     } else if (input instanceof RaftInput.Diverged) {
@@ -198,6 +208,7 @@ public final class RaftLoop {
     activity.tick();
     node.tick();
     disks.tick();
+    shortcuts.tick();
     catchUp.tick(member -> node.isLeader() && needsLog(member), diskUse);
     if (ticks == 1 || ticks % options.ticksPerSecond() == 0) { // The disk may be full at the start.
       out.toDisk(new DiskInput.Report());
@@ -262,6 +273,9 @@ public final class RaftLoop {
       return; // No sign of activity: the sender may not hear this member.
     }
     activity.heard(message.from());
+    if (shortcuts.take(message)) {
+      return;
+    }
     if (message instanceof Message.VoteRequest request) {
       precedence.requested(request);
     }
@@ -430,10 +444,8 @@ public final class RaftLoop {
     if (disks.hasFullFollowers()) {
       disks.withhold(outgoing, diverged ? Optional.empty() : log.snapshot());
     }
-    if (!outgoing.isEmpty()) {
-      out.toPeers(new PeerInput.Send(outgoing));
-      outgoing.clear();
-    }
+    shortcuts.send(outgoing);
+    outgoing.clear();
     // After the messages: when the replica applies the removal of a member, the stream to that
     // member ends, and the member must first learn from it that the removal is committed.
     forReplica.forEach(out::toReplica);
@@ -463,6 +475,7 @@ public final class RaftLoop {
         forReplica.add(new ReplicaInput.Committed(apply));
         if (apply.entries().stream().anyMatch(entry -> entry.type() != EntryType.NORMAL)) {
           storage.forceCommit();
+          shortcuts.release();
         }
       } else if (message instanceof Message.VoteRequest vote && !vote.preVote()) {
         // A vote request names a term and a log position that must survive a crash.
@@ -503,6 +516,14 @@ public final class RaftLoop {
     }
     Progress progress = node.status().progress().get(member);
     return progress != null && progress.state() == ProgressState.SNAPSHOT;
+  }
+
+  /**
+   * Whether the last flush has held back messages that the next ones may make needless. If that
+   * lasts for {@link #HOLD_MILLIS}, {@link RaftInput.HoldEnded} is due.
+   */
+  public boolean isHolding() {
+    return shortcuts.isHolding();
   }
 
   /** Whether this member leads, and is handing leadership over. */
@@ -549,6 +570,7 @@ public final class RaftLoop {
         leading = leads;
         if (leads) {
           handover.elected();
+          shortcuts.elected();
         }
         String event = leads ? "became leader" : "no longer leader";
         logger.info("{} member={} term={}", event, hex(options.memberId()), term);

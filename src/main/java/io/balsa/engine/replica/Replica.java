@@ -56,6 +56,7 @@ public final class Replica {
 
   private boolean diverged;
   private boolean sweeping;
+  private boolean isWatched; // As the raft loop was told.
   private long authJudged; // The hash of the auth state by which the open watches were judged.
 
   /**
@@ -117,6 +118,12 @@ public final class Replica {
       parts.clientGone(gone.answerTo());
     } else if (input instanceof ReplicaInput.Stop) {
       stop();
+    } else if (input instanceof ReplicaInput.StopInOrder) {
+      boolean hasFailed = state.isStopped();
+      stop();
+      if (!hasFailed && !diverged) {
+        parts.files.oweLastSnapshot();
+      }
     } else {
       parts.files.handle(input);
     }
@@ -142,13 +149,16 @@ public final class Replica {
     }
     boolean keepsLog = parts.checks.isReplayWrong() && !state.view().diskFull();
     if (!applier.isWithinBatch() && !state.cluster().awaitsHistory() && !keepsLog) {
-      parts.files.maybeTakeSnapshot();
+      parts.files.maybeTakeSnapshot(!canApply());
     }
     sweeping = state.store().compactStep(SWEEP_VERSIONS);
     followAuth();
     parts.lockWaits.step();
     parts.hashes.step();
 
+    if (!isWatched) { // The end is noticed at a tick: lock waiters come and go all the time.
+      reportWatched();
+    }
     parts.watches.poll(state.store().revision());
     if (parts.proposals.defer(parts.watches.isBehind(), state.nowNanos())) {
       propose();
@@ -159,6 +169,13 @@ public final class Replica {
     parts.files.reclaim(this::oldestRevisionRead);
     fetchValues();
     applier.tellRemoved(); // Last: who asked for it has been answered.
+  }
+
+  private void reportWatched() {
+    if (isWatched != (parts.watches.size() > 0 || parts.lockWaits.size() > 0)) {
+      isWatched = !isWatched;
+      out.toRaft(new RaftInput.Watched(isWatched));
+    }
   }
 
   /** Releases the values that were fetched for this turn, and fetches those that are missing. */
@@ -222,6 +239,11 @@ public final class Replica {
   /** Whether {@link #flush} should be called again without a new input. */
   public boolean hasMoreWork() {
     return sweeping || parts.hasWork(!values.isFetching()) || canApply();
+  }
+
+  /** Whether a {@link ReplicaInput.StopInOrder} is still at work. */
+  public boolean isStopping() {
+    return parts.files.isTakingSnapshot() || (parts.files.owesLastSnapshot() && canApply());
   }
 
   /**
@@ -332,6 +354,7 @@ public final class Replica {
 
   private void tick() {
     parts.tick();
+    reportWatched();
     if (!state.isStopped()) {
       for (Command command : parts.duties.due(state.store(), state.nowNanos())) {
         proposeOwn(new Envelope.KeyValueCommand(command));

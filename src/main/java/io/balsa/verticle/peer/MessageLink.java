@@ -194,7 +194,11 @@ final class MessageLink implements OutboundStream.Listener {
       boolean hasTraces =
           traces != null && batchBytes + Frame.Batch.TRACES_BYTES_MAX <= options.messageBytesMax();
       Frame.Batch typed = new Frame.Batch(batch, hasTraces ? traces.of(batch) : List.of());
-      Buffer frame = Frames.encode(DisguisedSignals.to(stream.peer(), typed));
+      Frame.Batch readable = DisguisedSignals.to(stream.peer(), typed);
+      if (readable.messages().isEmpty()) {
+        continue;
+      }
+      Buffer frame = Frames.encode(readable);
       counters.messagesSent.addAndGet(batch.size());
       counters.bytesSent.addAndGet(frame.length());
       stream.write(frame);

@@ -59,7 +59,7 @@ class RaftLoopTest {
         new RaftLoop(
             new RaftLoopOptions(member, ELECTION_TICKS, 10, 1 << 20, 100, 1 << 20, true),
             recovered,
-            new Replayed(recovered.snapshot(), 0),
+            new Replayed(recovered.snapshot(), 0, recovered.snapshot().last().index()),
             new Random(7),
             out);
     loop.flush();

@@ -119,7 +119,11 @@ public final class SoloReplica implements Outbox {
         new Replica(
             options,
             new Recovery(
-                recovered, new Replayed(recovered.snapshot(), 0), state, LeaseNote.none(), kept),
+                recovered,
+                new Replayed(recovered.snapshot(), 0, recovered.snapshot().last().index()),
+                state,
+                LeaseNote.none(),
+                kept),
             firstNumber,
             new Random(5),
             this,

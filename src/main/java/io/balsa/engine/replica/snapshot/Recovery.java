@@ -124,7 +124,8 @@ public record Recovery(
     rest.addAll(found.entries());
     Recovered recovered = new Recovered(found.hardState(), found.snapshot(), rest, found.report());
     keeper.values().cacheAdded(true);
-    return new Recovery(recovered, replayer.replayed(), state, LeaseNote.none(), keeper.values());
+    Replayed replayed = replayer.replayed(store.oldestStart());
+    return new Recovery(recovered, replayed, state, LeaseNote.none(), keeper.values());
   }
 
   /**
@@ -251,7 +252,7 @@ public record Recovery(
     HardState hardState = new HardState(GENESIS.term(), Message.NOBODY, GENESIS.index());
     return new Recovery(
         new Recovered(hardState, genesis, List.of(), report),
-        new Replayed(genesis, 0),
+        new Replayed(genesis, 0, GENESIS.index()),
         StateMachine.genesis(genesis, sorted, keys, users),
         LeaseNote.none(),
         values);

@@ -73,7 +73,7 @@ public final class Replayer implements Host {
     bytes += entry.encodedBytes();
   }
 
-  Replayed replayed() {
-    return new Replayed(state.snapshotName(), bytes);
+  Replayed replayed(long fallbackIndex) {
+    return new Replayed(state.snapshotName(), bytes, fallbackIndex);
   }
 }

@@ -39,6 +39,11 @@ final class Snapshots {
   // Below the replay limits, what snapshots cost the disk stays a part of what the log does.
   private static final int LOG_TO_SNAPSHOT = 3;
 
+  // A stop takes no snapshot of less log: the next start replays it in the time of a few fsyncs.
+  private static final long SHORT_ENTRIES = 1_000;
+  // Nor one that takes longer than the replay: so many of its bytes cost as much as one of log.
+  private static final int SNAPSHOT_TO_REPLAY = 20;
+
   // After a start, the clients that have waited for a leader go before a large snapshot.
   private static final int START_TICKS = 20;
 
@@ -117,6 +122,19 @@ final class Snapshots {
     }
   }
 
+  /** The member stops in order: begins a snapshot if that shortens the restart. */
+  void maybeTakeLast() {
+    RaftView view = state.view();
+    long entries = state.applied().index() - view.lastSnapshot();
+    long bytes = logBytesWhileTaken + view.logBytesSinceSnapshot();
+    if (entries > 0
+        && (entries >= SHORT_ENTRIES || bytes >= SMALL_BYTES)
+        && state.store().indexBytes() <= SNAPSHOT_TO_REPLAY * Math.max(bytes, SMALL_BYTES)
+        && !view.diskFull()) {
+      begin(state.machine());
+    }
+  }
+
   private void takeAgain(StateMachine machine) {
     if (!newest.equals(new Taken(machine.applied().index(), values.segments()))) {
       begin(machine);
@@ -156,9 +174,9 @@ final class Snapshots {
         || bytes >= times * state.options().replayBytes;
   }
 
-  /** Not if a member waits for the snapshot, or if the log outgrows it. */
+  /** Not if a member or a stop waits for the snapshot, or if the log outgrows it. */
   private boolean mayPause() {
-    return !state.view().snapshotNeeded() && !hasReachedReplayLimits(2);
+    return !state.isStopped() && !state.view().snapshotNeeded() && !hasReachedReplayLimits(2);
   }
 
   /** The newest snapshot is damaged: another is taken, even of the same state. */
@@ -272,7 +290,11 @@ final class Snapshots {
     newestLost &= isCopy;
     newest = taking;
     indexWanted = 0;
-    state.out().toRaft(new RaftInput.SnapshotTaken(snapshot));
+    if (state.isStopped()) {
+      state.out().toDisk(new DiskInput.Release(snapshot, 0)); // Only marks it in the log.
+    } else {
+      state.out().toRaft(new RaftInput.SnapshotTaken(snapshot));
+    }
     end();
   }
 

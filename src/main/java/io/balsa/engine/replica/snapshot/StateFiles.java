@@ -32,6 +32,7 @@ public final class StateFiles implements ReplicaPart {
   private final SortedMap<Long, List<Long>> received = new TreeMap<>();
   private Installation installation; // Null unless a snapshot of the leader is being restored.
   private boolean stopped;
+  private boolean owesLast; // Snapshot.
 
   /**
    * Begins with the files of the present state.
@@ -103,10 +104,29 @@ public final class StateFiles implements ReplicaPart {
   }
 
   /** Begins a snapshot if one is due. Only between two batches of entries. */
-  public void maybeTakeSnapshot() {
-    if (!stopped && !isInstalling()) {
-      snapshots.maybeTake(sweep.wantsSnapshot(state.applied().index()) || hasLegacyLog());
+  public void maybeTakeSnapshot(boolean hasAppliedAll) {
+    if (isInstalling()) {
+      return;
     }
+    if (!stopped) {
+      snapshots.maybeTake(sweep.wantsSnapshot(state.applied().index()) || hasLegacyLog());
+    } else if (owesLast && hasAppliedAll) {
+      owesLast = false;
+      snapshots.maybeTakeLast();
+    }
+  }
+
+  /** After {@link #stop}: one more snapshot may be taken. */
+  public void oweLastSnapshot() {
+    owesLast = true;
+  }
+
+  public boolean owesLastSnapshot() {
+    return owesLast;
+  }
+
+  public boolean isTakingSnapshot() {
+    return snapshots.isTaking();
   }
 
   /** A start runs the commands of cluster version 3 again, and holds their log in memory. */
@@ -161,6 +181,7 @@ public final class StateFiles implements ReplicaPart {
   @Override
   public void stop() {
     stopped = true;
+    owesLast = false;
     snapshots.abandon();
     sweep.abandon();
   }
