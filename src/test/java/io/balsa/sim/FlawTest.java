@@ -52,32 +52,42 @@ class FlawTest {
   private static long firstSeed(Flaw flaw) {
     return switch (flaw) {
       case VALUE_SEGMENTS_ARE_FORCED_ONCE -> 3;
-      case EMPTIED_MEMBER_KEEPS_ITS_ID, SNAPSHOT_DOES_NOT_WAIT_FOR_VALUES -> 4;
+      case EMPTIED_MEMBER_KEEPS_ITS_ID,
+          SNAPSHOT_DOES_NOT_WAIT_FOR_VALUES,
+          ANSWERS_READERS_BEFORE_ITS_FIRST_COMMIT ->
+          4;
       case DOES_NOT_CHECK_THE_PREVIOUS_ENTRY,
           VOTES_FOR_SHORTER_LOGS,
           NEVER_HEARS_THE_END_OF_A_SNAPSHOT ->
           5;
-      case FAILED_SYNC_IS_TRIED_AGAIN -> 7;
-      case TWO_CHANGES_AT_A_TIME -> 8;
-      case VOTES_TWICE, DISK_STAYS_FULL -> 9;
-      case RESPONSES_DO_NOT_WAIT, FORGETS_WHEN_LEASES_WERE_RENEWED -> 10;
+      case VOTES_TWICE, DISK_STAYS_FULL, SPARED_MEMBERS_COUNT_AS_ASKED -> 9;
+      case RESPONSES_DO_NOT_WAIT -> 10;
+      case FORGETS_WHEN_LEASES_WERE_RENEWED -> 12;
       case LEADER_READS_WITHOUT_ASKING, SERVES_ROTTEN_VALUES -> 19;
-      case TRUNCATES_ON_EVERY_APPEND -> 21;
-      case COUNTS_PRE_VOTES_AS_VOTES -> 33;
+      case TWO_CHANGES_AT_A_TIME -> 22;
+      case ANY_READER_MAKES_A_QUORUM -> 28;
+      case FAILED_SYNC_IS_TRIED_AGAIN -> 33;
+      case COUNTS_PRE_VOTES_AS_VOTES -> 39;
+      case TRUNCATES_ON_EVERY_APPEND -> 113;
       default -> 1;
     };
   }
 
-  /** Null for the faults of the seed. Those too rarely split a cluster during two changes. */
+  /** Null for the faults of the seed. Those too rarely split a cluster as two flaws need it. */
   private static List<Fault> plan(Flaw flaw, long seed) {
-    if (flaw != Flaw.TWO_CHANGES_AT_A_TIME) {
-      return null;
-    }
+    return switch (flaw) {
+      case TWO_CHANGES_AT_A_TIME -> only(Fault.Kind.CHANGE_WHILE_SPLIT, flaw, seed);
+      case ANY_READER_MAKES_A_QUORUM -> only(Fault.Kind.SPLIT, flaw, seed);
+      default -> null;
+    };
+  }
+
+  private static List<Fault> only(Fault.Kind kind, Flaw flaw, long seed) {
     long end = new Simulation(seed, flaw, List.of()).options.faultNanos();
     Random random = new Random(seed);
     List<Fault> plan = new ArrayList<>();
     for (long time = 2 * Timeline.SECONDS; time < end; time += 3 * Timeline.SECONDS) {
-      plan.add(new Fault(Fault.Kind.CHANGE_WHILE_SPLIT, time, random.nextLong()));
+      plan.add(new Fault(kind, time, random.nextLong()));
     }
     return plan;
   }
