@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the replica of one member on an event loop, and sends it ticks with the time. The
@@ -15,7 +16,8 @@ import io.vertx.core.VerticleBase;
  * or to hand in an outcome, never while the application's code runs.
  */
 final class ReplicaVerticle extends VerticleBase {
-  private static final long LAST_SNAPSHOT_MILLIS_MAX = 4_000;
+  // From the start of a member's stop, for which a server has 10 s.
+  private static final long LAST_SNAPSHOT_NANOS_MAX = TimeUnit.SECONDS.toNanos(7);
 
   private final Replica replica;
   private final Addresses addresses;
@@ -23,7 +25,7 @@ final class ReplicaVerticle extends VerticleBase {
   private final Handler<Throwable> failed;
   private Turns turns;
   private MachineExecutor machines;
-  private volatile boolean isStopInOrder;
+  private volatile Long stopBegunNanos; // Null unless the member stops in order.
   private Promise<Void> stopping; // Null before a stop in order.
 
   ReplicaVerticle(
@@ -86,17 +88,19 @@ final class ReplicaVerticle extends VerticleBase {
 
   /** The writers of the disk will stop after this verticle; not so when Vert.x closes. */
   void stopsInOrder() {
-    isStopInOrder = true;
+    stopBegunNanos = System.nanoTime();
   }
 
   @Override
   public Future<?> stop() {
-    if (!isStopInOrder || turns.isOver()) {
+    if (stopBegunNanos == null || turns.isOver()) {
       return end();
     }
     stopping = Promise.promise();
     turns.takeNow(() -> handle(new ReplicaInput.StopInOrder()));
-    long deadline = vertx.setTimer(LAST_SNAPSHOT_MILLIS_MAX, timer -> stopping.tryComplete());
+    long nanosLeft = stopBegunNanos + LAST_SNAPSHOT_NANOS_MAX - System.nanoTime();
+    long millisLeft = Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanosLeft));
+    long deadline = vertx.setTimer(millisLeft, timer -> stopping.tryComplete());
     Promise<Void> ended = Promise.promise();
     stopping
         .future()

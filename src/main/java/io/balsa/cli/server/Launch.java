@@ -240,7 +240,8 @@ public final class Launch {
 
   private static VertxOptions vertxOptions(MemberConfig config) {
     // A shorter stall endangers no leader, and cold code on a busy machine causes some.
-    long blockedMillis = Math.max(BLOCKED_CHECK_MILLIS, config.timing().electionMillis() / 2);
+    long chosenMillis = Long.getLong("balsa.blockedMillis", config.timing().electionMillis() / 2);
+    long blockedMillis = Math.max(BLOCKED_CHECK_MILLIS, chosenMillis);
     return new VertxOptions()
         // Otherwise Vert.x makes a directory for files of the class path, which are not used.
         .setFileSystemOptions(

@@ -119,9 +119,9 @@ public final class Replica {
     } else if (input instanceof ReplicaInput.Stop) {
       stop();
     } else if (input instanceof ReplicaInput.StopInOrder) {
-      boolean hasFailed = state.isStopped();
+      boolean wasStopped = state.isStopped(); // By a failure or a removal.
       stop();
-      if (!hasFailed && !diverged) {
+      if (!wasStopped && !diverged) {
         parts.files.oweLastSnapshot();
       }
     } else {
