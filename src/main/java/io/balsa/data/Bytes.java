@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * An immutable byte string with content equality and unsigned lexicographic order, the order of
- * keys in etcd. Safe to share between threads.
+ * keys in etcd. Thread-safe. Arguments must not be null.
  */
 public final class Bytes implements Comparable<Bytes> {
   /** The empty byte string. */
@@ -32,29 +32,32 @@ public final class Bytes implements Comparable<Bytes> {
     this.length = length;
   }
 
-  /** Takes over {@code array}, which the caller must not change afterwards. */
+  /** Wraps {@code array} without copying it. The caller must not modify it afterwards. */
   public static Bytes wrap(byte[] array) {
     return array.length == 0 ? EMPTY : new Bytes(array, 0, array.length);
   }
 
-  /** A copy of {@code array}. */
+  /** Returns a copy of {@code array}. */
   public static Bytes copyOf(byte[] array) {
     return wrap(array.clone());
   }
 
-  /** A copy of {@code length} bytes of {@code array} from {@code offset} on. */
+  /**
+   * Returns a copy of {@code length} bytes of {@code array} starting at {@code offset}. The range
+   * must be within the array.
+   */
   public static Bytes copyOf(byte[] array, int offset, int length) {
     return wrap(Arrays.copyOfRange(array, offset, offset + length));
   }
 
-  /** The UTF-8 form of {@code text}. */
+  /** Returns the UTF-8 encoding of {@code text}. */
   public static Bytes utf8(String text) {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
-   * The {@code count} bytes starting at {@code from}. The result shares the backing array only if
-   * it covers at least half of it, so a small slice never keeps a large array alive.
+   * Returns the {@code count} bytes starting at {@code from}. The result shares the backing array
+   * only if it covers at least half of it, so a small slice never keeps a large array alive.
    *
    * @throws IndexOutOfBoundsException if the range is not within these bytes
    */
@@ -68,46 +71,58 @@ public final class Bytes implements Comparable<Bytes> {
         : copyOf(array, offset + from, count);
   }
 
-  /** The number of bytes. */
+  /** Returns the number of bytes. */
   public int length() {
     return length;
   }
 
-  /** Whether there are no bytes. */
+  /** Returns whether there are no bytes. */
   public boolean isEmpty() {
     return length == 0;
   }
 
-  /** The byte at {@code index}, counted from 0, as 0 to 255. */
+  /**
+   * Returns the byte at the zero-based {@code index}, as an unsigned value from 0 to 255.
+   *
+   * @throws IndexOutOfBoundsException if the index is out of range
+   */
   public int at(int index) {
     return array[offset + Objects.checkIndex(index, length)] & 0xff;
   }
 
-  /** The eight bytes starting at {@code index}, as a little-endian number. */
+  /**
+   * Returns the eight bytes starting at {@code index}, as a little-endian number.
+   *
+   * @throws IndexOutOfBoundsException if the index is negative, or fewer than eight bytes remain
+   */
   public long longAt(int index) {
     Objects.checkFromIndexSize(index, Long.BYTES, length);
     return (long) LONGS.get(array, offset + index);
   }
 
-  /** A fresh array of the bytes, the caller's to keep. */
+  /** Returns a copy of the bytes in a new array. */
   public byte[] toArray() {
     return Arrays.copyOfRange(array, offset, offset + length);
   }
 
-  /** Puts the bytes into {@code target}, from {@code at} on. */
+  /**
+   * Copies the bytes into {@code target}, starting at its index {@code at}.
+   *
+   * @throws IndexOutOfBoundsException if they do not fit
+   */
   public void copyTo(byte[] target, int at) {
     System.arraycopy(array, offset, target, at, length);
   }
 
   /**
-   * The bytes without a copy, for handing to IO: a fresh buffer with an array, whose content the
-   * caller must not change.
+   * Returns a new heap buffer that shares the backing array, for I/O without a copy. The caller
+   * must not modify its content.
    */
   public ByteBuffer unsafeBuffer() {
     return ByteBuffer.wrap(array, offset, length);
   }
 
-  /** Whether the first bytes are those of {@code prefix}. */
+  /** Returns whether these bytes start with {@code prefix}. */
   public boolean startsWith(Bytes prefix) {
     return length >= prefix.length
         && Arrays.equals(
@@ -119,7 +134,7 @@ public final class Bytes implements Comparable<Bytes> {
             prefix.offset + prefix.length);
   }
 
-  /** These bytes followed by one more. */
+  /** Returns these bytes followed by the low eight bits of {@code value}. */
   public Bytes append(int value) {
     byte[] longer = new byte[length + 1];
     copyTo(longer, 0);
@@ -127,7 +142,7 @@ public final class Bytes implements Comparable<Bytes> {
     return wrap(longer);
   }
 
-  /** These bytes followed by others. */
+  /** Returns these bytes followed by {@code others}. */
   public Bytes append(Bytes others) {
     if (isEmpty()) {
       return others;
@@ -138,13 +153,13 @@ public final class Bytes implements Comparable<Bytes> {
     return wrap(longer);
   }
 
-  /** The length of the common prefix of these bytes and {@code other[from, to)}. */
+  /** Returns the length of the common prefix of these bytes and {@code other[from, to)}. */
   public int commonLength(byte[] other, int from, int to) {
     int different = Arrays.mismatch(array, offset, offset + length, other, from, to);
     return different < 0 ? length : different;
   }
 
-  /** The length of the common prefix of these bytes and {@code other}. */
+  /** Returns the length of the common prefix of these bytes and {@code other}. */
   public int commonLength(Bytes other) {
     return commonLength(other.array, other.offset, other.offset + other.length);
   }
@@ -167,7 +182,7 @@ public final class Bytes implements Comparable<Bytes> {
     return length - index - (to - from);
   }
 
-  /** The text where the bytes are well-formed UTF-8, otherwise empty. */
+  /** Decodes the bytes as UTF-8; the result is empty if they are malformed. */
   public Optional<String> asUtf8() {
     // Binary values are ordinary: this form of decode reports them without an exception.
     CharBuffer text = CharBuffer.allocate(length);
@@ -198,7 +213,10 @@ public final class Bytes implements Comparable<Bytes> {
     return result;
   }
 
-  /** Text where it is printable UTF-8, else {@code 0x} and hexadecimal digits: for messages. */
+  /**
+   * Returns the text if it is printable UTF-8, and otherwise {@code 0x} and hexadecimal digits. For
+   * logs and error messages.
+   */
   @Override
   public String toString() {
     return asUtf8()

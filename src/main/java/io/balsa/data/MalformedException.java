@@ -1,6 +1,6 @@
 package io.balsa.data;
 
-/** Bytes from a file or a peer do not match their format. */
+/** Thrown when bytes from a file or a peer do not match their format. */
 public class MalformedException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A member of a Balsa cluster in this JVM, and a client that uses it without a network. The member
- * also serves other clients, metrics and the live page on its client URLs. It keeps the JVM alive
- * until it is closed or has {@link #ended}.
+ * A member of a Balsa cluster in this JVM, and an in-process client of it. The member also serves
+ * other clients, metrics and the live page on its client URLs. It keeps the JVM alive until it is
+ * closed or has {@link #ended}.
  *
  * <p>{@link #close} also transfers leadership, and releases the ports and the data directory. No
  * acknowledged write is lost if the JVM exits without it.
@@ -29,8 +29,8 @@ public class BalsaMember extends BalsaStore {
   }
 
   /**
-   * Creates a member that has never started, and refuses all calls as {@code client-closed}. The
-   * proxies of a container such as Quarkus need this constructor.
+   * Creates a member that has never started, and refuses all calls as {@code client-closed}. For
+   * the proxies of a container such as Quarkus.
    */
   protected BalsaMember() {
     this(Loop.ofClient());
@@ -42,7 +42,11 @@ public class BalsaMember extends BalsaStore {
     this.clientPorts = List.of();
   }
 
-  /** Starts a single-member cluster in {@code ./balsa-data}, on loopback ports 2379 and 2380. */
+  /**
+   * Starts a single-member cluster in {@code ./balsa-data}, on loopback ports 2379 and 2380.
+   *
+   * @throws IllegalStateException if the member cannot start, as when a port is in use
+   */
   public static BalsaMember start() {
     return start(new MemberSettings());
   }
@@ -73,8 +77,8 @@ public class BalsaMember extends BalsaStore {
   }
 
   /**
-   * As {@link #startTemporary()}, with machines or other settings. For clients over the network,
-   * set the client URL {@code http://127.0.0.1:0}, and ask {@link #clientPorts} for the port.
+   * Like {@link #startTemporary()}, with machines or other settings. For clients over the network,
+   * set the client URL {@code http://127.0.0.1:0}, and read the port from {@link #clientPorts}.
    *
    * @throws IllegalArgumentException if a setting is invalid, or names a data directory
    * @throws IllegalStateException if the member cannot start
@@ -100,7 +104,7 @@ public class BalsaMember extends BalsaStore {
     }
   }
 
-  /** The non-blocking twin of {@link #start(MemberSettings)}. */
+  /** Asynchronous variant of {@link #start(MemberSettings)}. */
   public static CompletionStage<BalsaMember> startAsync(MemberSettings settings) {
     BalsaOptions options = settings.options();
     Loop loop = Loop.ofMember(() -> {});
@@ -146,15 +150,16 @@ public class BalsaMember extends BalsaStore {
             });
   }
 
-  /** The ports on which the member serves clients, in the order of its client URLs. */
+  /** Returns the ports on which the member serves clients, in the order of its client URLs. */
   public List<Integer> clientPorts() {
     return clientPorts;
   }
 
   /**
-   * Completes when the member has stopped on its own: normally if it was removed from its cluster,
-   * and exceptionally after a fatal error such as a disk failure. It is closed then, and calls are
-   * refused with the reason. {@link #close} does not complete this stage.
+   * Returns a stage that completes when the member has stopped on its own: normally if it was
+   * removed from its cluster, and exceptionally after a fatal error such as a disk failure. It is
+   * closed then, and calls are refused with the reason. {@link #close} does not complete this
+   * stage.
    */
   public CompletionStage<Void> ended() {
     return loop.threads().stage(ended);

@@ -35,13 +35,16 @@ import java.util.stream.Stream;
  * <p>Reads are linearizable, and a write returns when a quorum has it on disk. The client fails
  * over between members, and retries whatever is safe to retry; see also {@link #exactlyOnce}.
  *
- * <p>Inside a machine's command or query, every call fails at once with an {@link
- * IllegalStateException}.
+ * <p>The {@linkplain io.balsa.jdk package description} specifies threading, exceptions and null
+ * handling.
  *
  * <p>Keys have 1 to 4,096 bytes, and the prefix {@code balsa/} is reserved. Names of locks,
  * semaphores, elections, latches and counters have 1 to 128 characters without spaces, control
- * characters, commas, slashes and equals signs. A time to live (TTL) is rounded up to whole
- * seconds.
+ * characters, commas, slashes and equals signs. An invalid name is refused as {@code invalid}: for
+ * a lock or semaphore when it is acquired, otherwise when the object is obtained.
+ *
+ * <p>A time to live (TTL) is rounded up to whole seconds. A TTL that is not positive causes an
+ * {@link IllegalArgumentException}.
  */
 public class BalsaStore implements AutoCloseable {
   static final String CLOSE_REASON = "the client is closed";
@@ -57,10 +60,7 @@ public class BalsaStore implements AutoCloseable {
     this.closer = closer;
   }
 
-  /**
-   * Creates a client that is closed from the start. The proxies of a container such as Quarkus need
-   * this constructor.
-   */
+  /** Creates a closed client, for the proxies of a container such as Quarkus. */
   protected BalsaStore() {
     this(Loop.ofClient());
   }
@@ -86,7 +86,8 @@ public class BalsaStore implements AutoCloseable {
   }
 
   /**
-   * Creates a client with TLS, a user or another timeout. It connects when it is first used.
+   * Creates a client with the given settings, such as TLS, credentials or a request timeout. It
+   * connects when it is first used.
    *
    * @throws IllegalArgumentException if a setting is invalid
    */
@@ -104,22 +105,22 @@ public class BalsaStore implements AutoCloseable {
 
   // ---- Keys
 
-  /** Reads a key. */
+  /** Reads a key; the result is empty if the key does not exist. */
   public Optional<Item> get(String key) {
     return read(Buffer.buffer(key)).get();
   }
 
-  /** The non-blocking twin of {@link #get(String)}. */
+  /** Asynchronous variant of {@link #get(String)}. */
   public CompletionStage<Optional<Item>> getAsync(String key) {
     return read(Buffer.buffer(key)).stage();
   }
 
-  /** Reads a binary key. */
+  /** Reads a binary key; the result is empty if the key does not exist. */
   public Optional<Item> get(byte[] key) {
     return read(Buffer.buffer(key)).get();
   }
 
-  /** The non-blocking twin of {@link #get(byte[])}. */
+  /** Asynchronous variant of {@link #get(byte[])}. */
   public CompletionStage<Optional<Item>> getAsync(byte[] key) {
     return read(Buffer.buffer(key)).stage();
   }
@@ -132,22 +133,22 @@ public class BalsaStore implements AutoCloseable {
                 .map(item -> Optional.ofNullable(item).map(Item::new)));
   }
 
-  /** Writes text, and returns the revision of the write. */
+  /** Writes a string value, and returns the revision of the write. */
   public long put(String key, String value) {
     return write(Buffer.buffer(key), Buffer.buffer(value), null).get();
   }
 
-  /** The non-blocking twin of {@link #put(String, String)}. */
+  /** Asynchronous variant of {@link #put(String, String)}. */
   public CompletionStage<Long> putAsync(String key, String value) {
     return write(Buffer.buffer(key), Buffer.buffer(value), null).stage();
   }
 
-  /** Writes bytes, and returns the revision of the write. */
+  /** Writes a binary value, and returns the revision of the write. */
   public long put(String key, byte[] value) {
     return write(Buffer.buffer(key), Buffer.buffer(value), null).get();
   }
 
-  /** The non-blocking twin of {@link #put(String, byte[])}. */
+  /** Asynchronous variant of {@link #put(String, byte[])}. */
   public CompletionStage<Long> putAsync(String key, byte[] value) {
     return write(Buffer.buffer(key), Buffer.buffer(value), null).stage();
   }
@@ -157,27 +158,33 @@ public class BalsaStore implements AutoCloseable {
     return write(Buffer.buffer(key), Buffer.buffer(value), null).get();
   }
 
-  /** The non-blocking twin of {@link #put(byte[], byte[])}. */
+  /** Asynchronous variant of {@link #put(byte[], byte[])}. */
   public CompletionStage<Long> putAsync(byte[] key, byte[] value) {
     return write(Buffer.buffer(key), Buffer.buffer(value), null).stage();
   }
 
-  /** Writes text that is deleted when the lease ends, and returns the revision of the write. */
+  /**
+   * Writes a string value, attaches the key to a lease, and returns the revision of the write.
+   * Refused as {@code lease-not-found} if the lease has ended.
+   */
   public long put(String key, String value, Lease lease) {
     return write(Buffer.buffer(key), Buffer.buffer(value), lease.id()).get();
   }
 
-  /** The non-blocking twin of {@link #put(String, String, Lease)}. */
+  /** Asynchronous variant of {@link #put(String, String, Lease)}. */
   public CompletionStage<Long> putAsync(String key, String value, Lease lease) {
     return write(Buffer.buffer(key), Buffer.buffer(value), lease.id()).stage();
   }
 
-  /** Writes bytes that are deleted when the lease ends, and returns the revision of the write. */
+  /**
+   * Writes a binary value, attaches the key to a lease, and returns the revision of the write.
+   * Refused as {@code lease-not-found} if the lease has ended.
+   */
   public long put(String key, byte[] value, Lease lease) {
     return write(Buffer.buffer(key), Buffer.buffer(value), lease.id()).get();
   }
 
-  /** The non-blocking twin of {@link #put(String, byte[], Lease)}. */
+  /** Asynchronous variant of {@link #put(String, byte[], Lease)}. */
   public CompletionStage<Long> putAsync(String key, byte[] value, Lease lease) {
     return write(Buffer.buffer(key), Buffer.buffer(value), lease.id()).stage();
   }
@@ -192,7 +199,7 @@ public class BalsaStore implements AutoCloseable {
     return remove(Buffer.buffer(key)).get();
   }
 
-  /** The non-blocking twin of {@link #delete(String)}. */
+  /** Asynchronous variant of {@link #delete(String)}. */
   public CompletionStage<Boolean> deleteAsync(String key) {
     return remove(Buffer.buffer(key)).stage();
   }
@@ -202,7 +209,7 @@ public class BalsaStore implements AutoCloseable {
     return remove(Buffer.buffer(key)).get();
   }
 
-  /** The non-blocking twin of {@link #delete(byte[])}. */
+  /** Asynchronous variant of {@link #delete(byte[])}. */
   public CompletionStage<Boolean> deleteAsync(byte[] key) {
     return remove(Buffer.buffer(key)).stage();
   }
@@ -217,7 +224,7 @@ public class BalsaStore implements AutoCloseable {
     return removeAll(Buffer.buffer(prefix)).get();
   }
 
-  /** The non-blocking twin of {@link #deletePrefix(String)}. */
+  /** Asynchronous variant of {@link #deletePrefix(String)}. */
   public CompletionStage<Long> deletePrefixAsync(String prefix) {
     return removeAll(Buffer.buffer(prefix)).stage();
   }
@@ -231,26 +238,30 @@ public class BalsaStore implements AutoCloseable {
     return Scan.all(loop, client, prefix).get();
   }
 
-  /** The non-blocking twin of {@link #list(String)}. */
+  /** Asynchronous variant of {@link #list(String)}. */
   public CompletionStage<List<Item>> listAsync(String prefix) {
     return Scan.all(loop, client, prefix).stage();
   }
 
   /**
    * Reads all keys with a prefix, in key order and at one revision. The stream blocks while it
-   * fetches the next page, so the range may exceed the heap. It need not be closed. It fails as
-   * {@code compacted} if its revision is compacted before it is consumed.
+   * fetches the next page, so the range may exceed the heap. It need not be closed. Its terminal
+   * operation throws any failure: of the kind {@code compacted} if the revision is compacted before
+   * the stream is consumed.
    */
   public Stream<Item> scan(String prefix) {
     return Scan.lazy(loop, client, prefix);
   }
 
-  /** Executes a transaction atomically. */
+  /**
+   * Executes a transaction atomically. A failed condition is not an exception: see {@link
+   * TxnResult#succeeded()}.
+   */
   public TxnResult txn(Txn txn) {
     return execute(txn.toClient()).get();
   }
 
-  /** The non-blocking twin of {@link #txn(Txn)}. */
+  /** Asynchronous variant of {@link #txn(Txn)}. */
   public CompletionStage<TxnResult> txnAsync(Txn txn) {
     return execute(txn.toClient()).stage();
   }
@@ -263,15 +274,16 @@ public class BalsaStore implements AutoCloseable {
   // ---- Watches
 
   /**
-   * Delivers each revision that changes the watched keys, in order and without gaps or duplicates,
-   * across failovers and outages. No change after this method returns is missed. The subscription
-   * fails as {@code compacted} if changes are compacted before they are delivered.
+   * Watches a key or a prefix. The listener receives each revision that changes the watched keys,
+   * in order and without gaps or duplicates, across failovers and outages. No change after this
+   * method returns is missed. {@link Subscription#ended} fails with the kind {@code compacted} if
+   * changes are compacted before they are delivered.
    */
   public Subscription watch(Watch watch, Consumer<Event> listener) {
     return subscribe(watch, listener).get();
   }
 
-  /** The non-blocking twin of {@link #watch(Watch, Consumer)}. */
+  /** Asynchronous variant of {@link #watch(Watch, Consumer)}. */
   public CompletionStage<Subscription> watchAsync(Watch watch, Consumer<Event> listener) {
     return subscribe(watch, listener).stage();
   }
@@ -296,20 +308,20 @@ public class BalsaStore implements AutoCloseable {
     return Mirror.open(loop, client, prefix, event -> {}).get();
   }
 
-  /** The non-blocking twin of {@link #mirror(String)}. */
+  /** Asynchronous variant of {@link #mirror(String)}. */
   public CompletionStage<Mirror> mirrorAsync(String prefix) {
     return Mirror.open(loop, client, prefix, event -> {}).stage();
   }
 
   /**
-   * As {@link #mirror(String)}, with a listener that gets each event after it is applied to the
-   * copy. It gets the initial items as puts, before this method returns.
+   * Like {@link #mirror(String)}, with a listener that receives each event after it is applied to
+   * the copy. It receives the initial items as puts, before this method returns.
    */
   public Mirror mirror(String prefix, Consumer<Event> listener) {
     return Mirror.open(loop, client, prefix, listener).get();
   }
 
-  /** The non-blocking twin of {@link #mirror(String, Consumer)}. */
+  /** Asynchronous variant of {@link #mirror(String, Consumer)}. */
   public CompletionStage<Mirror> mirrorAsync(String prefix, Consumer<Event> listener) {
     return Mirror.open(loop, client, prefix, listener).stage();
   }
@@ -321,7 +333,7 @@ public class BalsaStore implements AutoCloseable {
     return grant(Ttl.seconds(ttl)).get();
   }
 
-  /** The non-blocking twin of {@link #lease(Duration)}. */
+  /** Asynchronous variant of {@link #lease(Duration)}. */
   public CompletionStage<Lease> leaseAsync(Duration ttl) {
     return grant(Ttl.seconds(ttl)).stage();
   }
@@ -361,7 +373,11 @@ public class BalsaStore implements AutoCloseable {
     return readWriteLock(name, Ttl.DEFAULT);
   }
 
-  /** Returns the read-write lock with this name, and the TTL of {@link #lock(String, Duration)}. */
+  /**
+   * Returns the read-write lock with this name, without acquiring it.
+   *
+   * @param ttl as for {@link #lock(String, Duration)}
+   */
   public FencedReadWriteLock readWriteLock(String name, Duration ttl) {
     return new FencedReadWriteLock(lock(new ThreadHolds.Name(name, true), ttl), lock(name, ttl));
   }
@@ -404,20 +420,22 @@ public class BalsaStore implements AutoCloseable {
     return new Counter(loop, client.counter(name));
   }
 
-  /** Returns the application's state machine of this type, which the members must have. */
+  /**
+   * Returns a client of the state machine of this type, which must be installed on every member.
+   */
   public <C, R> MachineClient<C, R> machine(MachineType<C, R> type) {
     return new MachineClient<>(loop, client.machine(type));
   }
 
   /**
-   * Returns the active version of each state machine by its name, as the member that responds knows
-   * it. The version is 0 until every member has reported the machine.
+   * Returns the active version of each state machine by name, as known to the responding member.
+   * The version is 0 until every member has reported the machine.
    */
   public Map<String, Integer> machineVersions() {
     return readMachineVersions().get();
   }
 
-  /** The non-blocking twin of {@link #machineVersions()}. */
+  /** Asynchronous variant of {@link #machineVersions()}. */
   public CompletionStage<Map<String, Integer>> machineVersionsAsync() {
     return readMachineVersions().stage();
   }
@@ -437,15 +455,16 @@ public class BalsaStore implements AutoCloseable {
   }
 
   /**
-   * Opens a session: a client whose writes take effect once, however often they are retried. It
-   * retries a write with an unknown outcome for up to the TTL. After the session's lease is lost,
-   * its writes are refused as {@code lease-not-found}. Closing the session leaves this client open.
+   * Opens a session: a client whose writes are idempotent, so each takes effect once despite
+   * retries. It retries a write with an unknown outcome for up to the TTL. After the session's
+   * lease is lost, its writes are refused as {@code lease-not-found}. Closing the session leaves
+   * this client open.
    */
   public BalsaStore exactlyOnce(Duration ttl) {
     return session(Ttl.seconds(ttl)).get();
   }
 
-  /** The non-blocking twin of {@link #exactlyOnce(Duration)}. */
+  /** Asynchronous variant of {@link #exactlyOnce(Duration)}. */
   public CompletionStage<BalsaStore> exactlyOnceAsync(Duration ttl) {
     return session(Ttl.seconds(ttl)).stage();
   }
@@ -461,17 +480,17 @@ public class BalsaStore implements AutoCloseable {
 
   // ---- The cluster
 
-  /** Returns the administration of the cluster's members. */
+  /** Returns the API for cluster membership. */
   public Members members() {
     return new Members(loop, client.admin());
   }
 
-  /** Returns the status of the member that responds. Needs no quorum, so it may be stale. */
+  /** Returns the status of the responding member. Needs no quorum, so it may be stale. */
   public Status status() {
     return readStatus().get();
   }
 
-  /** The non-blocking twin of {@link #status()}. */
+  /** Asynchronous variant of {@link #status()}. */
   public CompletionStage<Status> statusAsync() {
     return readStatus().stage();
   }
@@ -491,7 +510,7 @@ public class BalsaStore implements AutoCloseable {
     OpenLoops.awaitThreads();
   }
 
-  /** The non-blocking twin of {@link #close}. */
+  /** Asynchronous variant of {@link #close}. */
   public CompletionStage<Void> closeAsync() {
     if (MachineThreads.isCurrent()) {
       return CompletableFuture.failedFuture(MachineThreads.callRefused());

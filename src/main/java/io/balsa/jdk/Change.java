@@ -7,7 +7,8 @@ import java.util.Optional;
  *
  * @param isDelete whether the key was deleted
  * @param item the key after the change; a deletion has only the key and its mod revision
- * @param previous the key before the change, if {@link Watch#withPrevious} asked for it
+ * @param previous the key before the change, if it existed and the watch uses {@link
+ *     Watch#withPrevious}; otherwise empty
  */
 public record Change(boolean isDelete, Item item, Optional<Item> previous) {
   static Change of(io.balsa.client.Change change) {

@@ -7,12 +7,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** The settings of a client that connects over the network. */
+/**
+ * The settings of a remote client. Values are validated by {@link
+ * BalsaStore#connect(ClientSettings)}.
+ */
 public final class ClientSettings {
   private final BalsaClientOptions options;
 
   /**
-   * The defaults: an anonymous client of {@code http://127.0.0.1:2379}.
+   * Creates the default settings: an anonymous client of {@code http://127.0.0.1:2379}.
    *
    * @throws IllegalStateException if the application has a Vert.x or Netty that is too old; never
    *     with {@code balsa-shaded}
@@ -22,31 +25,31 @@ public final class ClientSettings {
     options = new BalsaClientOptions();
   }
 
-  /** The client URLs of members, {@code http} or {@code https}; tried in this order. */
+  /** Sets the members' client URLs, {@code http} or {@code https}; tried in this order. */
   public ClientSettings endpoints(String... urls) {
     options.setEndpoints(List.of(urls));
     return this;
   }
 
-  /** How long a call waits for its outcome, including retries; 7 s by default. */
+  /** Sets the request timeout, which includes retries; 7 s by default. */
   public ClientSettings requestTimeout(Duration timeout) {
     options.setRequestTimeoutMillis(timeout.toMillis());
     return this;
   }
 
-  /** The CA certificates (PEM) for verifying members; by default those that the JVM trusts. */
+  /** Sets the CA certificates (PEM) for verifying members; by default those that the JVM trusts. */
   public ClientSettings trustedCaFile(Path file) {
     options.setTrustedCaFile(file.toString());
     return this;
   }
 
-  /** The client certificate and its private key (PEM), for mutual TLS. */
+  /** Sets the client certificate and its private key (PEM), for mutual TLS. */
   public ClientSettings certificate(Path certFile, Path keyFile) {
     options.setCertFile(certFile.toString()).setKeyFile(keyFile.toString());
     return this;
   }
 
-  /** The credentials, if the cluster has authentication enabled. */
+  /** Sets the credentials, for a cluster with authentication enabled. */
   public ClientSettings user(String name, String password) {
     options
         .setUser(Objects.requireNonNull(name, "name"))

@@ -10,37 +10,37 @@ public final class Condition {
     this.condition = condition;
   }
 
-  /** The key exists. */
+  /** Tests that the key exists. */
   public static Condition exists(String key) {
     return new Condition(io.balsa.client.Condition.exists(key));
   }
 
-  /** The key does not exist. */
+  /** Tests that the key does not exist. */
   public static Condition missing(String key) {
     return new Condition(io.balsa.client.Condition.missing(key));
   }
 
-  /** The key exists and has this text. */
+  /** Tests that the key exists and has this string value. */
   public static Condition valueIs(String key, String value) {
     return new Condition(io.balsa.client.Condition.valueIs(key, value));
   }
 
-  /** The key exists and has these bytes. */
+  /** Tests that the key exists and has this binary value. */
   public static Condition valueIs(String key, byte[] value) {
     return new Condition(io.balsa.client.Condition.valueIs(key, Buffer.buffer(value)));
   }
 
-  /** The key was last changed at this revision: the condition for compare-and-swap. */
+  /** Tests that the key was last changed at this revision: the condition for compare-and-swap. */
   public static Condition modRevisionIs(String key, long revision) {
     return new Condition(io.balsa.client.Condition.modRevisionIs(key, revision));
   }
 
-  /** The key was created at this revision, and has not been deleted since. */
+  /** Tests that the key was created at this revision, and has not been deleted since. */
   public static Condition createRevisionIs(String key, long revision) {
     return new Condition(io.balsa.client.Condition.createRevisionIs(key, revision));
   }
 
-  /** The key has this {@link Item#version}. */
+  /** Tests that the key has this {@link Item#version}. */
   public static Condition versionIs(String key, long version) {
     return new Condition(io.balsa.client.Condition.versionIs(key, version));
   }

@@ -26,17 +26,17 @@ public class Election {
   }
 
   /**
-   * Waits until this candidate leads. Fails as {@link FencedLock} does if the cluster is
-   * unavailable.
+   * Campaigns, and waits until this candidate is the leader.
    *
    * @param value what observers see while this candidate leads, such as its address
-   * @throws InterruptedException after withdrawing the candidate
+   * @throws InterruptedException if interrupted while waiting; the candidate is withdrawn
+   * @throws io.balsa.client.BalsaException if the cluster is unavailable
    */
   public Leadership campaign(String value) throws InterruptedException {
     return candidate(Buffer.buffer(value)).getInterruptibly();
   }
 
-  /** The non-blocking twin of {@link #campaign}. Cancelling the stage withdraws the candidate. */
+  /** Asynchronous variant of {@link #campaign}. Cancelling the stage withdraws the candidate. */
   public CompletionStage<Leadership> campaignAsync(String value) {
     return candidate(Buffer.buffer(value)).stage();
   }
@@ -50,12 +50,12 @@ public class Election {
         .acquire();
   }
 
-  /** Returns the current leader's key and value, if there is a leader. */
+  /** Returns the current leader's key and value, or empty if there is no leader. */
   public Optional<Item> leader() {
     return readLeader().get();
   }
 
-  /** The non-blocking twin of {@link #leader()}. */
+  /** Asynchronous variant of {@link #leader()}. */
   public CompletionStage<Optional<Item>> leaderAsync() {
     return readLeader().stage();
   }
@@ -72,7 +72,7 @@ public class Election {
     return subscribe(listener).get();
   }
 
-  /** The non-blocking twin of {@link #observe(Consumer)}. */
+  /** Asynchronous variant of {@link #observe(Consumer)}. */
   public CompletionStage<Subscription> observeAsync(Consumer<Item> listener) {
     return subscribe(listener).stage();
   }

@@ -6,8 +6,9 @@ import java.util.List;
 /**
  * The changes of the watched keys in one revision.
  *
- * @param revision a watch that resumes after this event starts {@link Watch#from} the next one
- * @param changes in the order in which they were made
+ * @param revision the revision of the changes; to resume after this event, pass {@code revision +
+ *     1} to {@link Watch#from}
+ * @param changes the changes, in the order in which they were made
  */
 public record Event(long revision, List<Change> changes) {
   /** Copies the list. */

@@ -19,7 +19,9 @@ import java.util.function.Function;
  * read locks} do not exclude each other. Reentrancy spans all objects that one {@link BalsaStore}
  * has returned for that name, so they need not be kept.
  *
- * <p>The threads of one store get the lock in the order of their requests, and stores take turns.
+ * <p>The threads of one store acquire the lock in FIFO order, and stores take turns. Only the next
+ * thread of each store queues in the cluster, so thousands of virtual threads can wait for one
+ * lock.
  *
  * <pre>{@code
  * FencedLock lock = balsa.lock("report");
@@ -32,11 +34,12 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>Unlike a local lock, it can be lost: see {@link Hold} for how to guard against that, and
- * {@link #lost} for the notice. Once the loss is known, reentering and the last {@link #unlock}
+ * {@link #lost} to be notified. Once the loss is known, reentering and the last {@link #unlock}
  * throw {@link LockLostException}; after that unlock, the thread can lock again.
  *
  * <p>If the cluster is unavailable, acquiring throws a {@link BalsaException}, and the lock is not
- * held. {@code tryLock} ends within its waiting time plus the request timeout.
+ * held. {@code tryLock} returns false only if another holder or waiter is ahead, and returns or
+ * throws within its waiting time plus the request timeout.
  *
  * <p>If a thread ends while it holds the lock, the client logs where it was taken, and releases it.
  */
@@ -61,11 +64,16 @@ public class FencedLock implements Lock {
             loop, text, giveUp -> request.apply(giveUp).map(lock -> Hold.of(loop, lock)));
   }
 
-  /** The lock's name. */
+  /** Returns the lock's name. */
   public String name() {
     return name.text();
   }
 
+  /**
+   * Acquires the lock, waiting as long as necessary. Not interruptible.
+   *
+   * @throws LockLostException if the current thread reenters a lock that it has lost
+   */
   @Override
   public void lock() {
     if (!reenter()) {
@@ -73,6 +81,11 @@ public class FencedLock implements Lock {
     }
   }
 
+  /**
+   * Acquires the lock, waiting until it is available or the thread is interrupted.
+   *
+   * @throws LockLostException if the current thread reenters a lock that it has lost
+   */
   @Override
   public void lockInterruptibly() throws InterruptedException {
     checkInterrupt();
@@ -81,12 +94,22 @@ public class FencedLock implements Lock {
     }
   }
 
-  /** Acquires the lock if nobody holds it or waits for it. Blocks while it asks the cluster. */
+  /**
+   * Acquires the lock if it has no other holder or waiter, and returns whether it did. Blocks for
+   * the request to the cluster.
+   *
+   * @throws LockLostException if the current thread reenters a lock that it has lost
+   */
   @Override
   public boolean tryLock() {
     return reenter() || contender.tryAcquire(0).getUninterruptibly().map(this::enter).isPresent();
   }
 
+  /**
+   * Acquires the lock if it becomes available within the waiting time, and returns whether it did.
+   *
+   * @throws LockLostException if the current thread reenters a lock that it has lost
+   */
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     checkInterrupt();
@@ -94,7 +117,7 @@ public class FencedLock implements Lock {
         || contender.tryAcquire(unit.toNanos(time)).getInterruptibly().map(this::enter).isPresent();
   }
 
-  /** The same as {@link #tryLock(long, TimeUnit)}. */
+  /** Equivalent to {@link #tryLock(long, TimeUnit)}. */
   public boolean tryLock(Duration wait) throws InterruptedException {
     return tryLock(TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS);
   }
@@ -127,7 +150,8 @@ public class FencedLock implements Lock {
   }
 
   /**
-   * The {@link Hold#fencingToken} of the current thread's hold, which reentering does not change.
+   * Returns the {@link Hold#fencingToken} of the current thread's hold, which reentering does not
+   * change.
    *
    * @throws IllegalMonitorStateException if the current thread has not locked it
    */
@@ -136,7 +160,7 @@ public class FencedLock implements Lock {
   }
 
   /**
-   * A condition that lets a transaction succeed only during the current thread's hold.
+   * Returns a condition that lets a transaction succeed only during the current thread's hold.
    *
    * @throws IllegalMonitorStateException if the current thread has not locked it
    */
@@ -145,8 +169,8 @@ public class FencedLock implements Lock {
   }
 
   /**
-   * Completes with the reason, on another thread, when the current thread's hold is lost or may be.
-   * It does not complete if the lock is released in time.
+   * Returns a stage that completes with the cause, on another thread, when the current thread's
+   * hold is lost or may have been. It does not complete if the lock is released in time.
    *
    * @throws IllegalMonitorStateException if the current thread has not locked it
    */
@@ -154,27 +178,32 @@ public class FencedLock implements Lock {
     return current().hold().lost();
   }
 
-  /** Whether the current thread has locked it, and no loss is known. Does not ask the cluster. */
+  /** Returns whether the current thread has locked it, and no loss is known. Sends no request. */
   public boolean isHeldByCurrentThread() {
     ThreadHolds.Counted current = holds.get(name);
     return current != null && current.hold().isHeld();
   }
 
-  /** The number of {@link #unlock} calls that the current thread owes, also after a loss. */
+  /**
+   * Returns the current thread's hold count, or 0 if it has not locked. A loss does not reset it.
+   */
   public int holdCount() {
     ThreadHolds.Counted current = holds.get(name);
     return current == null ? 0 : current.count();
   }
 
   /**
-   * Acquires the lock without blocking, for a hold that belongs to no thread. Cancelling the stage
-   * gives up the place in the queue.
+   * Acquires the lock asynchronously. The hold belongs to no thread, and is released by closing it.
+   * Cancelling the stage gives up the place in the queue.
    */
   public CompletionStage<Hold> lockAsync() {
     return contender.acquire().stage();
   }
 
-  /** As {@link #lockAsync}, but empty if another holder is still ahead after the waiting time. */
+  /**
+   * Like {@link #lockAsync}, but the result is empty if another holder or waiter is still ahead
+   * after the waiting time.
+   */
   public CompletionStage<Optional<Hold>> tryLockAsync(Duration wait) {
     return contender.tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).stage();
   }

@@ -22,13 +22,18 @@ public class FencedReadWriteLock implements ReadWriteLock {
     this.write = write;
   }
 
-  /** The lock of readers. Its {@code tryLock()} succeeds unless a writer holds or waits. */
+  /**
+   * Returns the read lock. Its {@code tryLock()} succeeds unless a writer holds the lock or is
+   * waiting.
+   */
   @Override
   public FencedLock readLock() {
     return read;
   }
 
-  /** The lock of writers, which is the same as {@link BalsaStore#lock(String)} with this name. */
+  /**
+   * Returns the write lock, which is the same as {@link BalsaStore#lock(String)} with this name.
+   */
   @Override
   public FencedLock writeLock() {
     return write;

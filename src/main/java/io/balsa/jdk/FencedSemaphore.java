@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A fair semaphore across processes. Each permit is a {@link Hold} of its own: it is returned by
- * closing it, or after the TTL if its holder crashes. It belongs to no thread.
+ * closing it, or after the TTL if its holder crashes. It belongs to no thread, and can be lost like
+ * a lock. Concurrent holders have different fencing tokens, so fence a permit with {@link
+ * Hold#held()}.
  *
  * <pre>{@code
  * try (Hold permit = balsa.semaphore("exports", 3).acquire()) {
@@ -40,37 +42,40 @@ public class FencedSemaphore {
                 client.permit(name, permits, options, giveUp).map(lock -> Hold.of(loop, lock)));
   }
 
-  /** The semaphore's name. */
+  /** Returns the semaphore's name. */
   public String name() {
     return name;
   }
 
-  /** The number of permits that this object was created with. */
+  /** Returns the number of permits that this object was created with. */
   public int permits() {
     return permits;
   }
 
-  /** Waits for a permit. */
+  /** Acquires a permit, waiting until one is available. */
   public Hold acquire() throws InterruptedException {
     return contender.acquire().getInterruptibly();
   }
 
-  /** The non-blocking twin of {@link #acquire}. Cancelling it gives up the place in the queue. */
+  /** Asynchronous variant of {@link #acquire}. Cancelling it gives up the place in the queue. */
   public CompletionStage<Hold> acquireAsync() {
     return contender.acquire().stage();
   }
 
-  /** Takes a permit if one is free and nobody waits. Blocks while it asks the cluster. */
+  /**
+   * Acquires a permit if one is free and there are no waiters; otherwise returns empty. Blocks for
+   * the request to the cluster.
+   */
   public Optional<Hold> tryAcquire() {
     return contender.tryAcquire(0).getUninterruptibly();
   }
 
-  /** Waits for a permit; empty if there is none within this time. */
+  /** Acquires a permit, or returns empty if none becomes available within the waiting time. */
   public Optional<Hold> tryAcquire(Duration wait) throws InterruptedException {
     return contender.tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).getInterruptibly();
   }
 
-  /** The non-blocking twin of {@link #tryAcquire(Duration)}. */
+  /** Asynchronous variant of {@link #tryAcquire(Duration)}. */
   public CompletionStage<Optional<Hold>> tryAcquireAsync(Duration wait) {
     return contender.tryAcquire(TimeUnit.NANOSECONDS.convert(wait)).stage();
   }

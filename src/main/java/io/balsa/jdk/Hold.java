@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
  * <p>A holder that pauses for longer than the TTL loses its hold before it can notice. So guard the
  * protected resource: with {@link #held} in a transaction, or with the {@link #fencingToken}.
  *
- * <p>Keep a reference to it. Nobody can release an unreachable hold, so the client logs where it
- * was taken.
+ * <p>Keep a reference to it. If a hold becomes unreachable, the client logs where it was acquired.
+ * It keeps the hold until the client is closed, because the guarded code may still be running.
  */
 public class Hold implements AutoCloseable {
   private final long fencingToken;
@@ -35,25 +35,28 @@ public class Hold implements AutoCloseable {
   }
 
   /**
-   * A number that is larger for each later holder. An external resource should reject a token that
-   * is lower than the highest it has seen. Readers, and the holders of a semaphore's permits, have
-   * different tokens at the same time, in the order of their requests.
+   * Returns the fencing token, which increases with each acquisition. An external resource should
+   * reject a token that is lower than the highest it has seen. Readers, and the holders of a
+   * semaphore's permits, have different tokens at the same time, in the order of their requests.
    */
   public long fencingToken() {
     return fencingToken;
   }
 
-  /** A condition that lets a transaction succeed only during this hold. */
+  /** Returns a condition that lets a transaction succeed only during this hold. */
   public Condition held() {
     return held;
   }
 
-  /** False after a release, or once a loss is known. Does not ask the cluster. */
+  /** Returns whether this hold is neither released nor known to be lost. Sends no request. */
   public boolean isHeld() {
     return tenure.isActive();
   }
 
-  /** Completes with the reason when the hold is lost or may be, as {@link Lease#lost} does. */
+  /**
+   * Returns a stage that completes with the cause when the hold is lost or may have been, like
+   * {@link Lease#lost}. It does not complete if the hold is released in time.
+   */
   public CompletionStage<BalsaException> lost() {
     return tenure.lost();
   }
@@ -64,7 +67,7 @@ public class Hold implements AutoCloseable {
     tenure.release();
   }
 
-  /** The non-blocking twin of {@link #close}. */
+  /** Asynchronous variant of {@link #close}. */
   public CompletionStage<Void> closeAsync() {
     return tenure.releaseAsync();
   }

@@ -11,42 +11,42 @@ public final class Item {
     this.item = item;
   }
 
-  /** The key as text. */
+  /** Returns the key, decoded as UTF-8. */
   public String key() {
     return item.keyText();
   }
 
-  /** A copy of the key. */
+  /** Returns a copy of the key. */
   public byte[] keyBytes() {
     return item.key().getBytes();
   }
 
-  /** The value as text. */
+  /** Returns the value, decoded as UTF-8. */
   public String text() {
     return item.text();
   }
 
-  /** A copy of the value. */
+  /** Returns a copy of the value. */
   public byte[] bytes() {
     return item.value().getBytes();
   }
 
-  /** The revision that created the key. */
+  /** Returns the revision that created the key. */
   public long createRevision() {
     return item.createRevision();
   }
 
-  /** The revision that last changed the key. */
+  /** Returns the revision that last changed the key. */
   public long modRevision() {
     return item.modRevision();
   }
 
-  /** The number of writes since the key was created, from 1. */
+  /** Returns the key's version: 1 when it is created, and incremented by each write. */
   public long version() {
     return item.version();
   }
 
-  /** The {@link Lease#id} of the key's lease, if it has one. */
+  /** Returns the {@link Lease#id} of the key's lease, or empty if it has none. */
   public Optional<String> leaseId() {
     return Optional.ofNullable(item.leaseId());
   }
@@ -61,7 +61,7 @@ public final class Item {
     return item.hashCode();
   }
 
-  /** Omits the value, which may be large or secret. */
+  /** Returns a description without the value, which may be large or secret. */
   @Override
   public String toString() {
     return "Item[key=" + key() + ", modRevision=" + modRevision() + "]";

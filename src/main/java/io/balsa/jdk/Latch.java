@@ -24,7 +24,7 @@ public class Latch {
     return loop.write(() -> latch.trySet(count)).get();
   }
 
-  /** The non-blocking twin of {@link #trySet}. */
+  /** Asynchronous variant of {@link #trySet}. */
   public CompletionStage<Boolean> trySetAsync(long count) {
     return loop.write(() -> latch.trySet(count)).stage();
   }
@@ -34,7 +34,7 @@ public class Latch {
     return loop.read(latch::count).get();
   }
 
-  /** The non-blocking twin of {@link #count}. */
+  /** Asynchronous variant of {@link #count}. */
   public CompletionStage<Long> countAsync() {
     return loop.read(latch::count).stage();
   }
@@ -44,7 +44,7 @@ public class Latch {
     return loop.write(latch::countDown).get();
   }
 
-  /** The non-blocking twin of {@link #countDown}. */
+  /** Asynchronous variant of {@link #countDown}. */
   public CompletionStage<Long> countDownAsync() {
     return loop.write(latch::countDown).stage();
   }
@@ -54,7 +54,7 @@ public class Latch {
     opening().getInterruptibly();
   }
 
-  /** The non-blocking twin of {@link #await()}. Cancelling the stage ends the wait. */
+  /** Asynchronous variant of {@link #await()}. Cancelling the stage ends the wait. */
   public CompletionStage<Void> awaitAsync() {
     return opening().stage();
   }
@@ -68,7 +68,7 @@ public class Latch {
     return opening(wait).getInterruptibly();
   }
 
-  /** The non-blocking twin of {@link #await(Duration)}. */
+  /** Asynchronous variant of {@link #await(Duration)}. */
   public CompletionStage<Boolean> awaitAsync(Duration wait) {
     return opening(wait).stage();
   }

@@ -17,12 +17,15 @@ public class Leadership extends Hold {
     this.leadership = leadership;
   }
 
-  /** Changes the value that observers see; refused as {@code precondition-failed} after a loss. */
+  /**
+   * Publishes a new value to observers. Refused as {@code precondition-failed} if leadership was
+   * lost.
+   */
   public void proclaim(String value) {
     write(Buffer.buffer(value)).get();
   }
 
-  /** The non-blocking twin of {@link #proclaim(String)}. */
+  /** Asynchronous variant of {@link #proclaim(String)}. */
   public CompletionStage<Void> proclaimAsync(String value) {
     return write(Buffer.buffer(value)).stage();
   }

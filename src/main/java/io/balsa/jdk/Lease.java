@@ -14,32 +14,32 @@ public class Lease implements AutoCloseable {
     this.tenure = tenure;
   }
 
-  /** The ID, in lower-case hexadecimal. */
+  /** Returns the ID, in lower-case hexadecimal. */
   public String id() {
     return lease.id();
   }
 
-  /** The granted TTL, which is at least one and a half election timeouts. */
+  /** Returns the granted TTL, which is at least one and a half election timeouts. */
   public Duration ttl() {
     return Duration.ofSeconds(lease.ttlSeconds());
   }
 
   /**
-   * Completes with the reason when the lease has ended or may have: no renewal succeeded within the
-   * TTL, it was revoked by someone else, or its client was closed. It does not complete if the
-   * lease is closed in time.
+   * Returns a stage that completes with the cause when the lease has ended or may have: no renewal
+   * succeeded within the TTL, it was revoked by someone else, or its client was closed. It does not
+   * complete if the lease is closed in time.
    */
   public CompletionStage<BalsaException> lost() {
     return tenure.lost();
   }
 
-  /** Revokes the lease, with retries until it has expired. Succeeds if it has ended already. */
+  /** Revokes the lease, retrying until it expires. Succeeds if it has ended already. */
   @Override
   public void close() {
     tenure.release();
   }
 
-  /** The non-blocking twin of {@link #close}. */
+  /** Asynchronous variant of {@link #close}. */
   public CompletionStage<Void> closeAsync() {
     return tenure.releaseAsync();
   }

@@ -3,8 +3,8 @@ package io.balsa.jdk;
 import io.balsa.client.BalsaException;
 
 /**
- * The current thread lost its lock while it believed to hold it, so another holder may have run at
- * the same time. The cause tells why.
+ * Thrown when a thread reenters or unlocks a lock that it has lost. Another holder may have run
+ * concurrently. The cause is the reason for the loss.
  */
 public final class LockLostException extends IllegalMonitorStateException {
   private static final long serialVersionUID = 1L;

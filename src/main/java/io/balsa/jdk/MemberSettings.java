@@ -27,7 +27,8 @@ public final class MemberSettings {
   private final List<Machine<?, ?>> machines = new ArrayList<>();
 
   /**
-   * The defaults: a single-member cluster in {@code ./balsa-data}, on ports 2379 and 2380.
+   * Creates the default settings: a single-member cluster in {@code ./balsa-data}, on ports 2379
+   * and 2380.
    *
    * @throws IllegalStateException if the application has a Vert.x or Netty that is too old; never
    *     with {@code balsa-shaded}
@@ -37,30 +38,36 @@ public final class MemberSettings {
     values = new JsonObject();
   }
 
-  /** The member's name, unique in its cluster. */
+  /** Sets the member's name, unique in its cluster. */
   public MemberSettings name(String name) {
     return set("name", name);
   }
 
-  /** The directory for the member's data; created if it does not exist. */
+  /** Sets the directory for the member's data; created if it does not exist. */
   public MemberSettings dataDir(Path directory) {
     return set("dataDir", directory);
   }
 
   /**
-   * The URLs on which the member serves clients, metrics and the live page. A single member may
-   * have port 0 for a free one, or {@code none} in place of the URLs.
+   * Sets the URLs on which the member serves clients, metrics and the live page. A single member
+   * may use port 0 for an ephemeral port, or {@code none} in place of the URLs.
    */
   public MemberSettings listenClientUrls(String... urls) {
     return set("listenClientUrls", List.of(urls));
   }
 
-  /** The URL on which the member serves the other members; port 0 and {@code none} as above. */
+  /**
+   * Sets the URL on which the member listens for peers. A single member may use port 0 or {@code
+   * none}.
+   */
   public MemberSettings listenPeerUrl(String url) {
     return set("listenPeerUrls", url);
   }
 
-  /** The founders and their peer URLs, the same on all: {@code n1=http://...,n2=http://...}. */
+  /**
+   * Sets the founding members and their peer URLs, which must be the same on all of them: {@code
+   * n1=http://...,n2=http://...}.
+   */
   public MemberSettings initialCluster(String founders) {
     return set("initialCluster", founders);
   }
@@ -72,7 +79,7 @@ public final class MemberSettings {
   }
 
   /**
-   * Sets any setting.
+   * Sets a setting by the name of its flag.
    *
    * @param name such as {@code election-timeout} or {@code electionTimeout}
    * @param value text as on the command line, or a number, boolean, {@link Duration}, {@link Path}

@@ -24,35 +24,35 @@ public class Members {
     this.admin = admin;
   }
 
-  /** The members as the one that responds knows them. Needs no quorum, so it may be stale. */
+  /** Lists the members, as known to the responding member. Needs no quorum, so it may be stale. */
   public List<ClusterMember> list() {
     return loop.read(() -> admin.members().map(Members::of)).get();
   }
 
-  /** The non-blocking twin of {@link #list}. */
+  /** Asynchronous variant of {@link #list}. */
   public CompletionStage<List<ClusterMember>> listAsync() {
     return loop.read(() -> admin.members().map(Members::of)).stage();
   }
 
   /**
-   * Adds a member that does not vote until it is {@linkplain #promote promoted}. Then start it with
-   * {@code initial-cluster-state} set to {@code existing}.
+   * Adds a learner, which does not vote until it is {@linkplain #promote promoted}. Then start it
+   * with {@code initial-cluster-state} set to {@code existing}.
    */
   public List<ClusterMember> addLearner(String name, String peerUrl) {
     return change(() -> admin.addMember(name, List.of(peerUrl), true)).get();
   }
 
-  /** The non-blocking twin of {@link #addLearner}. */
+  /** Asynchronous variant of {@link #addLearner}. */
   public CompletionStage<List<ClusterMember>> addLearnerAsync(String name, String peerUrl) {
     return change(() -> admin.addMember(name, List.of(peerUrl), true)).stage();
   }
 
-  /** Makes a learner a voter. Refused as {@code conflict} until it has caught up. */
+  /** Promotes a learner to a voter. Refused as {@code conflict} until it has caught up. */
   public List<ClusterMember> promote(String member) {
     return change(() -> admin.promoteMember(member)).get();
   }
 
-  /** The non-blocking twin of {@link #promote}. */
+  /** Asynchronous variant of {@link #promote}. */
   public CompletionStage<List<ClusterMember>> promoteAsync(String member) {
     return change(() -> admin.promoteMember(member)).stage();
   }
@@ -62,7 +62,7 @@ public class Members {
     return change(() -> admin.updateMember(member, List.of(peerUrl))).get();
   }
 
-  /** The non-blocking twin of {@link #updatePeerUrl}. */
+  /** Asynchronous variant of {@link #updatePeerUrl}. */
   public CompletionStage<List<ClusterMember>> updatePeerUrlAsync(String member, String peerUrl) {
     return change(() -> admin.updateMember(member, List.of(peerUrl))).stage();
   }
@@ -72,17 +72,17 @@ public class Members {
     return change(() -> admin.removeMember(member, false)).get();
   }
 
-  /** The non-blocking twin of {@link #remove}. */
+  /** Asynchronous variant of {@link #remove}. */
   public CompletionStage<List<ClusterMember>> removeAsync(String member) {
     return change(() -> admin.removeMember(member, false)).stage();
   }
 
-  /** Transfers leadership to a voter, and returns when that is the leader. */
+  /** Transfers leadership to a voter, and returns when it is the leader. */
   public List<ClusterMember> moveLeader(String member) {
     return change(() -> admin.moveLeader(member)).get();
   }
 
-  /** The non-blocking twin of {@link #moveLeader}. */
+  /** Asynchronous variant of {@link #moveLeader}. */
   public CompletionStage<List<ClusterMember>> moveLeaderAsync(String member) {
     return change(() -> admin.moveLeader(member)).stage();
   }

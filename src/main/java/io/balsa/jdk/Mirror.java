@@ -76,7 +76,7 @@ public class Mirror extends Subscription {
     return event;
   }
 
-  /** Looks up a key, including its prefix. */
+  /** Looks up a key by its full name, including the prefix; the result is empty if it is absent. */
   public Optional<Item> get(String key) {
     byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
     synchronized (items) {

@@ -10,22 +10,22 @@ public final class Operation {
     this.operation = operation;
   }
 
-  /** Writes text. */
+  /** Writes a string value. */
   public static Operation put(String key, String value) {
     return new Operation(io.balsa.client.Operation.put(key, value));
   }
 
-  /** Writes bytes. */
+  /** Writes a binary value. */
   public static Operation put(String key, byte[] value) {
     return new Operation(io.balsa.client.Operation.put(key, Buffer.buffer(value)));
   }
 
-  /** Writes text that is deleted when the lease ends. */
+  /** Writes a string value, and attaches the key to a lease. */
   public static Operation put(String key, String value, Lease lease) {
     return new Operation(io.balsa.client.Operation.put(key, Buffer.buffer(value), lease.id()));
   }
 
-  /** Writes bytes that are deleted when the lease ends. */
+  /** Writes a binary value, and attaches the key to a lease. */
   public static Operation put(String key, byte[] value, Lease lease) {
     return new Operation(io.balsa.client.Operation.put(key, Buffer.buffer(value), lease.id()));
   }

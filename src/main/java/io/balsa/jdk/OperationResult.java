@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param count the number of keys that a deletion removed, or that a read matched regardless of its
  *     limit; 0 for a put
- * @param items the items of a read, in key order
+ * @param items the items of a read, in key order; empty for a write
  */
 public record OperationResult(long count, List<Item> items) {
   /** Copies the list. */

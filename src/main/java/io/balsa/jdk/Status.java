@@ -4,7 +4,7 @@ import io.balsa.client.MemberStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** What a member reports about itself. IDs are in lower-case hexadecimal. Immutable. */
+/** The status of one member. IDs are in lower-case hexadecimal. Immutable. */
 public final class Status {
   private final MemberStatus status;
   private final String json;
@@ -15,47 +15,49 @@ public final class Status {
     this.json = status.toString();
   }
 
-  /** The member's ID. */
+  /** Returns the member's ID. */
   public String id() {
     return status.id();
   }
 
-  /** The member's name. */
+  /** Returns the member's name. */
   public String name() {
     return status.name();
   }
 
-  /** The leader's ID, if the member knows a leader. */
+  /** Returns the leader's ID, or empty if the member knows no leader. */
   public Optional<String> leaderId() {
     return Optional.ofNullable(status.leaderId());
   }
 
-  /** Whether the member is the Raft leader. */
+  /** Returns whether the member is the Raft leader. */
   public boolean isLeader() {
     return status.id().equals(status.leaderId());
   }
 
-  /** The member's Raft term. */
+  /** Returns the member's Raft term. */
   public long term() {
     return status.term();
   }
 
-  /** The revision of the member's store. */
+  /** Returns the revision of the member's store. */
   public long revision() {
     return status.revision();
   }
 
-  /** The number of keys in the member's store. */
+  /** Returns the number of keys in the member's store. */
   public long keys() {
     return store("keys");
   }
 
-  /** The bytes of keys, latest values and leases, which count against {@link #quotaBytes}. */
+  /**
+   * Returns the bytes of keys, latest values and leases, which count against {@link #quotaBytes}.
+   */
   public long liveBytes() {
     return store("liveBytes");
   }
 
-  /** The quota, above which the cluster refuses writes that add data. */
+  /** Returns the quota, above which the cluster refuses writes that add data. */
   public long quotaBytes() {
     return store("quotaBytes");
   }
@@ -64,17 +66,17 @@ public final class Status {
     return status.toJson().getJsonObject("store").getLong(field);
   }
 
-  /** The member's release of Balsa, such as {@code 0.3.0}. */
+  /** Returns the member's release of Balsa, such as {@code 0.3.0}. */
   public String version() {
     return status.version();
   }
 
-  /** Problems that need an operator. The member may still serve. */
+  /** Returns problems that need an operator. The member may still serve. */
   public List<String> warnings() {
     return status.warnings();
   }
 
-  /** The whole JSON document of {@code GET /v1/status}. */
+  /** Returns the whole JSON document of {@code GET /v1/status}. */
   @Override
   public String toString() {
     return json;

@@ -3,9 +3,10 @@ package io.balsa.jdk;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A listener that receives events until it is closed. It is called for one event at a time, in
- * order, and may block: a slow listener applies backpressure. An exception that it throws is
- * logged, and the next event is delivered.
+ * The registration of a listener, which receives events until the subscription is closed, across
+ * any outage of the cluster. The listener is called for one event at a time, in order, and may
+ * block: a slow listener applies backpressure. An exception that it throws is logged, and the next
+ * event is delivered.
  */
 public class Subscription implements AutoCloseable {
   private final Delivery<?> delivery;
@@ -15,14 +16,15 @@ public class Subscription implements AutoCloseable {
   }
 
   /**
-   * Completes after the last call of the listener: normally if this subscription or its client was
-   * closed, and exceptionally if it cannot continue. A failure is also logged.
+   * Returns a stage that completes after the last call of the listener: normally if this
+   * subscription or its client was closed, and exceptionally if it cannot continue, as when a watch
+   * falls behind a compaction. A {@link Mirror} reloads instead. A failure is also logged.
    */
   public CompletionStage<Void> ended() {
     return delivery.ended();
   }
 
-  /** Stops the delivery without blocking. A call of the listener that has begun is not awaited. */
+  /** Stops the delivery without blocking. Does not wait for a listener call in progress. */
   @Override
   public void close() {
     delivery.close();

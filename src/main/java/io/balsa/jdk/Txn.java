@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class Txn {
   private final io.balsa.client.Txn txn = new io.balsa.client.Txn();
 
-  /** A transaction without conditions and operations. */
+  /** Creates a transaction without conditions or operations. */
   public Txn() {}
 
   /** Adds conditions. */
@@ -22,13 +22,13 @@ public final class Txn {
     return this;
   }
 
-  /** Adds operations for when all conditions hold. */
+  /** Adds operations to execute if all conditions hold. */
   public Txn then(Operation... operations) {
     Stream.of(operations).map(Operation::toClient).forEach(txn::then);
     return this;
   }
 
-  /** Adds operations for when a condition does not hold. */
+  /** Adds operations to execute if any condition fails. */
   public Txn otherwise(Operation... operations) {
     Stream.of(operations).map(Operation::toClient).forEach(txn::otherwise);
     return this;

@@ -2,7 +2,9 @@ package io.balsa.jdk;
 
 import io.balsa.client.WatchOptions;
 
-/** The keys to watch, and the revision to start from; by default from now on. Immutable. */
+/**
+ * The keys to watch, and the revision to start from; by default, only future changes. Immutable.
+ */
 public final class Watch {
   private final WatchOptions options;
 
@@ -20,12 +22,12 @@ public final class Watch {
     return new Watch(WatchOptions.ofPrefix(prefix));
   }
 
-  /** Starts with the changes of this revision, which must not be compacted. */
+  /** Returns a copy that starts at this revision, inclusive. The revision must not be compacted. */
   public Watch from(long revision) {
     return new Watch(options().setFrom(revision));
   }
 
-  /** Includes the {@link Change#previous} item in each change. */
+  /** Returns a copy that includes the {@link Change#previous} item in each change. */
   public Watch withPrevious() {
     return new Watch(options().setPrevious(true));
   }

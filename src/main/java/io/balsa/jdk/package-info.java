@@ -1,26 +1,63 @@
 /**
- * Balsa for applications without Vert.x: every type in this API is from the JDK or from Balsa.
- * Start with {@link io.balsa.jdk.BalsaMember#start()} to embed a member, or with {@link
- * io.balsa.jdk.BalsaStore#connect(String...)} to use a cluster that runs elsewhere, and close the
- * result. This package is a thin layer over the Vert.x client, and runs a private Vert.x instance.
+ * The API for applications that do not use Vert.x; it exposes only JDK and Balsa types. Start with
+ * {@link io.balsa.jdk.BalsaMember#start()} to embed a member, or with {@link
+ * io.balsa.jdk.BalsaStore#connect(String...)} to connect to a cluster, and close the result. This
+ * package wraps the Vert.x client, and runs a private Vert.x instance.
  *
- * <p><b>Blocking calls</b> park their thread, so they suit virtual threads. They throw {@link
- * java.lang.IllegalStateException} on an event loop of Vert.x, Netty or Reactor. Each has a twin
- * whose name ends in {@code Async}, which never blocks and returns a {@link
- * java.util.concurrent.CompletionStage}. Stages complete and listeners run on threads that may
- * block, never on an event loop.
+ * <p>Unless stated otherwise, arguments must not be null, and results and record components are
+ * never null. Text is stored as UTF-8. Arrays are copied. All objects are thread-safe, except for
+ * {@link io.balsa.jdk.Txn} and the settings.
  *
- * <p><b>Failures</b> are unchecked and carry the caller's stack trace. {@link
- * io.balsa.client.RefusedException} means that the call had no effect, and {@link
- * io.balsa.client.OutcomeUnknownException} that a write may have been applied, or may still be.
+ * <h2>Threads</h2>
  *
- * <p><b>Interrupts.</b> A method that waits for another holder declares {@link
- * java.lang.InterruptedException}. Any other call throws one of the two exceptions above with the
- * kind {@code interrupted}, and keeps the thread's interrupt status. Calls that release something,
- * and {@link io.balsa.jdk.FencedLock#lock()}, are not interruptible. A lease, watch or lock that
- * arrives after its call was interrupted, or after its stage was cancelled, is released.
+ * <p>Blocking methods park their thread, so they suit virtual threads. They throw {@link
+ * java.lang.IllegalStateException} on an event loop of Vert.x, Quarkus, Netty or Reactor.
  *
- * <p>Text is stored as UTF-8. Arrays are copied. Null is never a valid argument. All objects are
- * thread-safe, except for {@link io.balsa.jdk.Txn} and the settings.
+ * <p>Their asynchronous variants, whose names end in {@code Async}, return a {@link
+ * java.util.concurrent.CompletionStage}. Stages complete and listeners run on Balsa's daemon
+ * threads, never on an event loop. Callbacks may block: the client adds threads for them, up to
+ * 4,096.
+ *
+ * <p>Inside a machine's command or query, both variants fail with {@code IllegalStateException}.
+ *
+ * <h2>Failures</h2>
+ *
+ * <p>Any method that sends a request may throw one of two unchecked exceptions, whose kind is one
+ * of the {@link io.balsa.client.ErrorKinds}:
+ *
+ * <ul>
+ *   <li>{@link io.balsa.client.RefusedException}: the call had no effect. "Refused as {@code
+ *       conflict}" means this exception with that kind. A key, name or count outside its limits is
+ *       refused too.
+ *   <li>{@link io.balsa.client.OutcomeUnknownException}: the write may have been applied, or may
+ *       still be.
+ * </ul>
+ *
+ * <p>A stage completes exceptionally with the exception that the blocking method would throw. A
+ * {@code NullPointerException}, or an {@code IllegalArgumentException} for a TTL, may be thrown
+ * directly instead. Exceptions carry the caller's stack trace, unless the call was made on an event
+ * loop.
+ *
+ * <h2>Interrupts and cancellation</h2>
+ *
+ * <p>A method that declares {@link java.lang.InterruptedException} leaves the wait queue before it
+ * throws. Other calls fail with the kind {@code interrupted}, and keep the thread's interrupt
+ * status. {@code lock()}, {@code tryLock()}, {@code tryAcquire()}, {@code unlock()} and {@code
+ * close()} are not interruptible.
+ *
+ * <p>Cancelling a stage gives up its place in a wait queue, but does not undo a write. A lock,
+ * lease or subscription that arrives after an interrupt or a cancellation is released.
+ *
+ * <p>Do not put a timeout on a <em>dependent</em> stage of a call that returns a hold, lease,
+ * session or subscription. The JDK then skips that stage's function, so nothing closes the result,
+ * and the client releases it only after a garbage collection. For a lock, use {@link
+ * io.balsa.jdk.FencedLock#tryLockAsync}.
+ *
+ * <h2>Servlet containers</h2>
+ *
+ * <p>Close the store in {@code destroy}. With {@code balsa-shaded}, nothing then retains the
+ * application's class loader: a Netty thread ends a second later, and a cleaner thread when the
+ * loader is collected. To that end, the shaded jar disables the JFR events of its own Netty, unless
+ * the system property {@code io.balsa.shaded.io.netty.jfr.enabled} is set.
  */
 package io.balsa.jdk;

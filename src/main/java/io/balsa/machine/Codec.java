@@ -3,10 +3,10 @@ package io.balsa.machine;
 /** Converts commands, results and values to bytes. Called from several threads at once. */
 public interface Codec {
   /**
-   * JSON for records, enums, sealed interfaces of these, arrays, strings, characters, numbers,
-   * booleans, {@code UUID}, {@code URI}, {@code Currency}, {@code Locale} and the value types of
-   * {@code java.time}. Components of a record may also be optionals, generic records, and the usual
-   * lists, queues, sets and maps of {@code java.util}.
+   * Returns the JSON codec. It supports records, enums, sealed interfaces of these, arrays,
+   * strings, characters, numbers, booleans, {@code UUID}, {@code URI}, {@code Currency}, {@code
+   * Locale} and the value types of {@code java.time}. Components of a record may also be optionals,
+   * generic records, and the usual lists, queues, sets and maps of {@code java.util}.
    *
    * <ul>
    *   <li>A record that implements a sealed interface is wrapped in an object with its simple name:
@@ -57,8 +57,9 @@ public interface Codec {
 
   /**
    * Decodes a value, a timer's command or a result, which an older or newer version of the machine
-   * may have encoded. The bytes must not choose the classes that are loaded.
+   * may have encoded. The bytes must not determine which classes are loaded.
    *
+   * @return the value; null for a null result
    * @throws IllegalArgumentException if the bytes are not a value of this class
    */
   <T> T decode(byte[] bytes, Class<T> type);

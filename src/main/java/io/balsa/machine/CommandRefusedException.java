@@ -20,10 +20,10 @@ public class CommandRefusedException extends RuntimeException {
   /**
    * Creates a refusal.
    *
-   * @param code for programs, such as {@code out-of-stock}: 1 to 128 ASCII letters, digits, dots,
-   *     hyphens and underscores
-   * @param message for people
-   * @throws IllegalArgumentException if the code breaks the rule
+   * @param code a machine-readable code, such as {@code out-of-stock}: 1 to 128 ASCII letters,
+   *     digits, dots, hyphens and underscores
+   * @param message a human-readable description
+   * @throws IllegalArgumentException if the code is invalid
    */
   public CommandRefusedException(String code, String message) {
     super(Objects.requireNonNull(message, "message"), null, false, false);
@@ -34,7 +34,7 @@ public class CommandRefusedException extends RuntimeException {
     this.code = code;
   }
 
-  /** The code for programs; never null. */
+  /** Returns the machine-readable code; never null. */
   public final String code() {
     return code;
   }

@@ -9,13 +9,13 @@ package io.balsa.machine;
  * machine's keys.
  *
  * <p>Commands and queries run on Balsa's own threads, never on an event loop, and queries run
- * beside commands. They must not call the store through a client.
+ * concurrently with commands. They must not call the store through a client.
  *
- * @param <C> commands and queries, usually a sealed interface of records
- * @param <R> results
+ * @param <C> the type of commands and queries, usually a sealed interface of records
+ * @param <R> the type of results
  */
 public interface Machine<C, R> {
-  /** The name and the types that clients use. */
+  /** Returns the name and the types that clients use. */
   MachineType<C, R> type();
 
   /**
@@ -25,7 +25,7 @@ public interface Machine<C, R> {
    * message. A command that does not return within {@code machine-timeout} is refused too, and its
    * thread is interrupted.
    *
-   * @return may be null
+   * @return the result, which may be null
    */
   R apply(C command, State state);
 
@@ -33,17 +33,17 @@ public interface Machine<C, R> {
    * Answers a query on one member, without a log entry. The view includes every command that was
    * acknowledged before the query was sent. By default all queries are refused.
    *
-   * @return may be null
+   * @return the result, which may be null
    */
   default R query(C query, View view) {
     throw new UnsupportedOperationException("machine " + type().name() + " has no queries");
   }
 
   /**
-   * The version of this code, from 1. An ordinary upgrade need not change it: deploy the new code
-   * in place of the old.
+   * Returns the version of this code, from 1. An ordinary upgrade need not change it: deploy the
+   * new code in place of the old.
    *
-   * <p>If old and new code must not take turns during a deployment, install a higher version beside
+   * <p>If old and new code must not alternate during a deployment, install a higher version beside
    * the old one. The cluster runs the old version until every member has the new one, and then
    * switches at one log entry.
    */

@@ -7,21 +7,22 @@ import io.balsa.mvcc.command.MachineKeys;
 import java.util.Objects;
 
 /**
- * What a machine and its clients share.
+ * The name, types and codec that a machine and its clients share.
  *
  * @param name 1 to 128 characters without spaces, control characters, commas, slashes and equals
  *     signs
  * @param commands the class of commands and queries
  * @param results the class of results
  * @param codec encodes commands, results and the values of the machine's keys
- * @param <C> commands and queries
- * @param <R> results
+ * @param <C> the type of commands and queries
+ * @param <R> the type of results
  */
 public record MachineType<C, R>(String name, Class<C> commands, Class<R> results, Codec codec) {
   /**
-   * Checks the name.
+   * Creates a machine type.
    *
-   * @throws IllegalArgumentException if it breaks the rule
+   * @throws IllegalArgumentException if the name is invalid
+   * @throws NullPointerException if a component is null
    */
   public MachineType {
     Checks.argument(Names.isName(name), "machine name: found '%s', expected %s", name, Names.RULE);
@@ -30,12 +31,16 @@ public record MachineType<C, R>(String name, Class<C> commands, Class<R> results
     Objects.requireNonNull(codec, "codec");
   }
 
-  /** A type that encodes everything as {@linkplain Codec#json JSON}. */
+  /**
+   * Returns a type that encodes everything as {@linkplain Codec#json JSON}.
+   *
+   * @throws IllegalArgumentException if the name is invalid
+   */
   public static <C, R> MachineType<C, R> of(String name, Class<C> commands, Class<R> results) {
     return new MachineType<>(name, commands, results, Codec.json());
   }
 
-  /** The prefix of the machine's keys in the store. Clients may read and watch them. */
+  /** Returns the prefix of the machine's keys in the store. Clients may read and watch them. */
   public String keyPrefix() {
     return new MachineKeys(name).data(Bytes.EMPTY).toString();
   }

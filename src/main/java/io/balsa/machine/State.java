@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * What a command may read and change. It sees its own writes; others see them when it has returned.
+ * Read and write access to a machine's keys and timers during one command. The command reads its
+ * own writes; others see them atomically once they are committed.
  *
  * <p>A command is refused if it writes more than 512 keys or 1 MiB. A timer counts as two keys.
  */
@@ -22,30 +23,38 @@ public interface State extends View {
   void delete(String key);
 
   /**
-   * The time of this command in milliseconds: the leader's clock, but never earlier than the time
-   * of a previous command.
+   * Returns the time of this command, with millisecond precision: the leader's clock, but never
+   * earlier than the time of a previous command. A leader whose clock is ahead therefore advances
+   * it permanently.
    */
   Instant now();
 
-  /** Random numbers that the test kit can repeat. They are not suitable for secrets. */
+  /**
+   * Returns a random generator that the test kit can reproduce. It is not cryptographically secure.
+   */
   Random random();
 
   /**
    * Sets a timer, and replaces any timer of the same name. When the leader's clock has passed
    * {@link #now} plus the delay, the machine applies the command once, also after an election, a
-   * restart or a restore. The result is discarded. If the command is refused, the timer is parked
-   * until an operator retries or drops it.
+   * restart or a restore. The timer fires within about one heartbeat interval of that time, and the
+   * result is discarded.
+   *
+   * <p>If the command is refused, the timer is parked until an operator retries or drops it, or the
+   * machine cancels or replaces it. A timer whose command would exceed the quota stays due instead.
    *
    * @param name follows the rule for keys
    * @param delay from zero to 100 years
    * @param command one of this machine's commands
+   * @throws IllegalArgumentException if the name or the delay is invalid, or the command is null,
+   *     of another type, or could not be read back by the codec
    */
   void schedule(String name, Duration delay, Object command);
 
-  /** Cancels a timer if it has not fired, or is parked. */
+  /** Cancels a pending or parked timer. Does nothing if there is none with this name. */
   void cancel(String name);
 
-  /** The name of the timer that sent this command; empty if a client sent it. */
+  /** Returns the name of the timer that sent this command; empty if a client sent it. */
   default Optional<String> timer() {
     return Optional.empty();
   }

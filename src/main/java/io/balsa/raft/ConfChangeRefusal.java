@@ -1,6 +1,6 @@
 package io.balsa.raft;
 
-/** Why a leader put an empty entry in the place of a proposed configuration change. */
+/** Why a leader replaced a proposed configuration change with an empty entry. */
 public enum ConfChangeRefusal {
   /** An earlier change may not be applied yet. */
   PENDING,
@@ -8,6 +8,9 @@ public enum ConfChangeRefusal {
   JOINT,
   /** The change leaves a joint configuration, but the configuration is not joint. */
   NOT_JOINT,
-  /** The change does not fit the configuration, for example because it removes all voters. */
+  /**
+   * The change is malformed or invalid for the configuration, for example because it removes all
+   * voters.
+   */
   INVALID
 }

@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
 /**
- * A proposal was refused and is in no log, so it is safe to retry, here or on another member. Has
- * no stack trace.
+ * Thrown when a proposal is refused. It is in no log, so it is safe to retry, here or on another
+ * member. Has no stack trace.
  */
 public final class ProposalDroppedException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -29,7 +29,7 @@ public final class ProposalDroppedException extends Exception {
     this.reason = reason;
   }
 
-  /** Why the proposal was refused. */
+  /** Returns why the proposal was refused. */
   public Reason reason() {
     return reason;
   }

@@ -9,8 +9,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * The settings of a {@link RawNode}; create them with {@link #builder}. Sizes are sums of {@link
- * io.balsa.raft.message.Entry#encodedBytes} unless stated otherwise, and {@link #UNLIMITED} lifts a
- * limit in bytes.
+ * io.balsa.raft.message.Entry#encodedBytes} unless stated otherwise, and {@link #UNLIMITED}
+ * disables a byte limit.
  *
  * @param id this member's id: any value except 0, −1 and −2. Never reuse the id of a member that
  *     was removed or has lost its storage.
@@ -19,22 +19,25 @@ import java.util.random.RandomGenerator;
  * @param heartbeatTicks the interval between a leader's heartbeats; at least 1
  * @param storage the durable log, which the core reads and the application writes
  * @param applied the last index that the application's state includes at the start; committed
- *     entries after it are handed out. 0 means the index before the storage's first entry, so set
- *     it if the log keeps entries from before the snapshot.
+ *     entries after it are returned in Readys. 0 means the index before the storage's first entry,
+ *     so set it if the log keeps entries from before the snapshot.
  * @param asyncStorageWrites whether storing and applying are requested by messages: see the
  *     {@linkplain io.balsa.raft package description}
- * @param maxMessageBytes the limit on entries in one append; a larger entry is sent alone
- * @param maxCommittedBytesPerReady the limit on committed entries that are handed out and not yet
- *     acknowledged as applied; positive
- * @param maxUncommittedBytes the limit on the data of entries that a leader has appended and not
- *     yet applied; positive. A proposal that would exceed it is dropped, unless no such data is
+ * @param maxMessageBytes the maximum size of the entries in one append request; a larger entry is
+ *     sent alone
+ * @param maxCommittedBytesPerReady the maximum size of committed entries that were returned in a
+ *     Ready and not yet acknowledged as applied; positive
+ * @param maxUncommittedBytes the maximum data size of the entries that a leader has appended and
+ *     not yet applied; positive. A proposal that would exceed it is dropped, unless no such data is
  *     pending.
- * @param maxInflightMessages the limit on unacknowledged appends to one member; at least 1
- * @param maxInflightBytes the limit on unacknowledged entries to one member; at least 1, and at
- *     least maxMessageBytes
+ * @param maxInflightMessages the maximum number of unacknowledged append requests to one member; at
+ *     least 1
+ * @param maxInflightBytes the maximum size of unacknowledged entries sent to one member; at least
+ *     1, and at least maxMessageBytes
  * @param checkQuorum whether a leader steps down after an election timeout without hearing from a
  *     quorum, and members ignore vote requests while they hear from a leader
- * @param preVote whether a member asks if it would win before it raises its term
+ * @param preVote whether a member runs a pre-vote round before it increments its term (Raft thesis
+ *     §9.6)
  * @param readOnlyOption how reads are confirmed; {@code LEASE_BASED} needs checkQuorum
  * @param disableProposalForwarding whether a follower drops proposals instead of forwarding them to
  *     the leader
@@ -42,7 +45,7 @@ import java.util.random.RandomGenerator;
  *     change, even while another is pending; for applications that check changes themselves
  * @param stepDownOnRemoval whether a leader becomes a follower when it applies its own removal or
  *     demotion
- * @param random draws the election timeouts; seed it differently on each member
+ * @param random the source of the randomized election timeouts; seed it differently on each member
  * @param observer receives the core's events
  */
 public record RaftConfig(
@@ -68,6 +71,12 @@ public record RaftConfig(
   /** No limit. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
+  /**
+   * Validates the settings.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   * @throws NullPointerException if a setting is null
+   */
   public RaftConfig {
     Checks.argument(
         id != Message.NOBODY && id != Message.APPEND_THREAD && id != Message.APPLY_THREAD,

@@ -8,9 +8,9 @@ import io.balsa.raft.message.Snapshot;
 import io.balsa.raft.tracker.Progress;
 
 /**
- * Receives the core's changes of state and its refusals, for logs, metrics and answers to clients.
- * Methods are called on the core's thread in the middle of an input, so they must not block, throw
- * or call the {@link RawNode}. What they report may not be durable yet.
+ * Receives the core's state changes and refusals, for logs, metrics and client responses. Methods
+ * are called on the core's thread in the middle of an input, so they must not block, throw or call
+ * the {@link RawNode}. What they report may not be durable yet.
  *
  * <p>Together with a member's initial state, these events determine its {@link Status}, except for
  * its peers' log positions.
@@ -20,29 +20,36 @@ public interface RaftObserver {
   RaftObserver NONE = new RaftObserver() {};
 
   /**
-   * Term, role or known leader changed.
+   * Called when the term, the role or the known leader has changed.
    *
    * @param leader 0 if none is known
    */
   default void stateChanged(long term, Role role, long leader) {}
 
-  /** This member voted for {@code member}, possibly itself. The vote is not yet stored. */
+  /**
+   * Called when this member has voted for {@code member}, possibly itself. The vote is not yet
+   * stored.
+   */
   default void voted(long term, long member) {}
 
-  /** This leader has not heard from a quorum for an election timeout, and is about to step down. */
+  /**
+   * Called when this leader has not heard from a quorum for an election timeout, and is about to
+   * step down.
+   */
   default void quorumLost(long term) {}
 
-  /** Everything up to {@code index} is committed. */
+  /** Called when the commit index has advanced to {@code index}. */
   default void commitAdvanced(long index) {}
 
-  /** Everything up to {@code index} is applied, by entries or by a snapshot. */
+  /** Called when the applied index has advanced to {@code index}, by entries or by a snapshot. */
   default void appliedAdvanced(long index) {}
 
-  /** A configuration change was applied. */
+  /** Called when a configuration change was applied. */
   default void configurationApplied(ConfState configuration) {}
 
   /**
-   * This leader refused a proposed configuration change and appended an empty entry instead.
+   * Called when this leader refused a proposed configuration change and appended an empty entry
+   * instead.
    *
    * @param proposal the entry as it was proposed
    * @param place the term and index of the empty entry
@@ -52,28 +59,31 @@ public interface RaftObserver {
       Entry proposal, EntryId place, ConfChangeRefusal reason, String detail) {}
 
   /**
-   * This member refused a proposal.
+   * Called when this member refused a proposal.
    *
    * @param count the number of entries in it
    */
   default void proposalDropped(ProposalDroppedException.Reason reason, int count) {}
 
-  /** A leader's snapshot replaced log and configuration; it is still to be stored. */
+  /**
+   * Called when a leader's snapshot has replaced the log and the configuration; it is still to be
+   * stored.
+   */
   default void snapshotRestored(Snapshot snapshot) {}
 
-  /** A leader's snapshot is durable. */
+  /** Called when a leader's snapshot is durable. */
   default void snapshotStored(Snapshot snapshot) {}
 
   /**
-   * The {@linkplain Progress#state() replication state} of {@code member} changed on this leader.
-   * At the start of a term every other member is in the probe state, without a call.
+   * Called when the {@linkplain Progress#state() replication state} of {@code member} changed on
+   * this leader. At the start of a term every other member is in the probe state, without a call.
    *
    * @param progress the core's own object: read it during this call only, and do not change it
    */
   default void progressChanged(long member, Progress progress) {}
 
   /**
-   * A leadership transfer started or ended on this leader.
+   * Called when a leadership transfer started or ended on this leader.
    *
    * @param transferee the target, or 0 if the transfer timed out, was cancelled, or this member is
    *     no longer the leader
@@ -81,21 +91,24 @@ public interface RaftObserver {
   default void transferChanged(long transferee) {}
 
   /**
-   * This leader sent heartbeats to confirm its leadership for a read.
+   * Called when this leader sent heartbeats to confirm its leadership for a read.
    *
    * @param position the read's sequence number in this term
-   * @param index the read index that it will get
+   * @param index its read index
    */
   default void readRoundStarted(long position, long index) {}
 
-  /** A quorum confirmed this leader, and {@code reads} reads are answered. */
+  /** Called when a quorum confirmed this leader, and {@code reads} reads are answered. */
   default void readRoundConfirmed(int reads) {}
 
-  /** This member is no longer the leader, and {@code reads} pending reads will not be answered. */
+  /**
+   * Called when this member is no longer the leader, and {@code reads} pending reads will not be
+   * answered.
+   */
   default void readsLost(int reads) {}
 
   /**
-   * A message had no effect.
+   * Called when a message is ignored.
    *
    * @param reason an explanation for logs
    */

@@ -33,8 +33,9 @@ public final class RawNode {
   private List<Message> stepsOnAdvance = List.of();
 
   /**
-   * Starts as a follower, from the state in the configured storage. With an empty storage, either
-   * call {@link #bootstrap} or wait for the leader of an existing cluster to add this member.
+   * Creates a node that starts as a follower, from the state in the configured storage. With an
+   * empty storage, either call {@link #bootstrap} or wait for the leader of an existing cluster to
+   * add this member.
    *
    * @throws IllegalStateException if the commit or applied index is beyond the storage's last entry
    * @throws IllegalArgumentException if the applied index is not 0 and entries after it are
@@ -50,7 +51,7 @@ public final class RawNode {
   /**
    * Creates a new cluster. Call it on every founder, with the same list in the same order, before
    * any other input. It appends one committed configuration change for each founder, which the next
-   * Readys hand out to be stored and applied like any others.
+   * Readys return to be stored and applied like any others.
    *
    * <p>Do not call it after a restart, or on a member that joins an existing cluster.
    *
@@ -84,7 +85,9 @@ public final class RawNode {
 
   /**
    * Advances the logical clock by one tick. Call it at a fixed interval: election timeouts and
-   * heartbeats are measured in ticks.
+   * heartbeats are measured in ticks. By default, a leader sends heartbeats on every tick, and a
+   * follower campaigns after 10 to 19 ticks without hearing from it: after 1 to 2 seconds with a
+   * tick every 100 ms.
    */
   public void tick() {
     raft.tick();
@@ -125,9 +128,15 @@ public final class RawNode {
   }
 
   /**
-   * Proposes a change of members. It takes effect when its committed entry is passed to {@link
+   * Proposes a membership change. It takes effect when its committed entry is passed to {@link
    * #applyConfChange}. Like any proposal it can be lost. The leader replaces it with an empty entry
    * if it is invalid or an earlier change is pending: see {@link RaftObserver#confChangeReplaced}.
+   *
+   * <p>Make one change at a time; a change with several operations uses joint consensus. Add a
+   * member with {@link ConfChange.OperationType#ADD_LEARNER}, and promote it with {@link
+   * ConfChange.OperationType#ADD_VOTER} when it has caught up. A removed leader steps down, unless
+   * {@link RaftConfig#stepDownOnRemoval()} is false. A removed follower may never learn of its
+   * removal, so the application must stop it.
    *
    * @throws ProposalDroppedException if this member refuses the proposal
    */
@@ -151,16 +160,17 @@ public final class RawNode {
   }
 
   /**
-   * Puts a committed configuration change into effect. Call it for every committed entry whose type
-   * is not {@link EntryType#NORMAL}, in log order, before acknowledging the entry as applied. To
-   * reject an operation, pass it with member 0; all members must decide alike.
+   * Applies a committed configuration change on this member. Call it for every committed entry
+   * whose type is not {@link EntryType#NORMAL}, in log order, before acknowledging the entry as
+   * applied. To reject an operation, pass it with member 0; all members must make the same
+   * decision.
    *
    * @param index the entry's index. If a leader's snapshot has overtaken the entry, the change does
    *     not affect the current configuration.
    * @param change the entry's data, from {@link ConfChange#decode}
    * @return the configuration as of {@code index}, for the application's snapshots
-   * @throws IllegalArgumentException if the change does not fit the configuration, which then stays
-   *     unchanged on every member
+   * @throws IllegalArgumentException if the change is invalid for the configuration, which then
+   *     stays unchanged on every member
    */
   public ConfState applyConfChange(long index, ConfChange change) {
     return raft.applyConfChange(index, change);
@@ -168,7 +178,7 @@ public final class RawNode {
 
   /**
    * Processes a message from another member, or a response from a local storage thread. The node
-   * remains usable after either checked exception.
+   * remains usable after either checked exception, and the caller can treat the message as lost.
    *
    * @throws StepException if the message is refused, such as a response from a removed member
    * @throws ProposalDroppedException if the message is a forwarded proposal that this member
@@ -189,9 +199,13 @@ public final class RawNode {
   }
 
   /**
-   * Starts a linearizable read, on the leader or a follower. A later Ready has a {@link ReadState}
-   * with the same context. The request can be lost without notice, for example when there is no
-   * leader, so the caller needs a timeout.
+   * Starts a linearizable read, on the leader or a follower, without writing to the log. Local
+   * state alone may be stale, even on a member that considers itself the leader.
+   *
+   * <p>The leader confirms its leadership, by default with a round of heartbeats. A later Ready
+   * then has a {@link ReadState} with the same context; serve the read once its index is applied.
+   * The request can be lost without notice, for example when there is no leader, so the caller
+   * needs a timeout.
    *
    * @param context identifies the read. Do not reuse it for a later read, even after a restart: a
    *     delayed response would make that read stale.
@@ -242,13 +256,14 @@ public final class RawNode {
   }
 
   /**
-   * Supplies the entries that {@link io.balsa.raft.log.LogStorage#load} asked for. A leader holds
-   * one such list for each member, and asks for the next when the member has acknowledged all of
-   * it. The call may come late, even in another term.
+   * Supplies the entries requested by {@link io.balsa.raft.log.LogStorage#load}. A leader holds one
+   * such list for each member, and asks for the next when the member has acknowledged all of it.
+   * The call may come late, even in another term.
    *
    * @param entries the entry at the requested index, of which only the term is used, and one or
    *     more after it
-   * @throws IllegalArgumentException unless there are two or more, consecutive and committed
+   * @throws IllegalArgumentException if there are fewer than two entries, or they are not
+   *     consecutive and committed
    */
   public void entriesLoaded(long member, List<Entry> entries) {
     Checks.argument(entries.size() >= 2, "raft: fewer than 2 entries loaded: %d", entries.size());
@@ -268,7 +283,7 @@ public final class RawNode {
 
   // ---- Ready
 
-  /** Whether {@link #ready} would return any work. */
+  /** Returns whether {@link #ready} would return any work. */
   public boolean hasReady() {
     return softStateChanged()
         || hardStateChanged()
@@ -281,8 +296,8 @@ public final class RawNode {
   }
 
   /**
-   * Takes the work that the inputs so far have caused. It is returned only once, so the caller must
-   * handle all of it.
+   * Returns the work that the inputs so far have caused. It is returned only once, so the caller
+   * must handle all of it.
    *
    * @throws IllegalStateException if the previous Ready still needs its {@link #advance}
    */
@@ -402,47 +417,47 @@ public final class RawNode {
 
   // ---- State
 
-  /** The current term. */
+  /** Returns the current term. */
   public long term() {
     return raft.term();
   }
 
-  /** The highest index known to be committed. */
+  /** Returns the highest index known to be committed. */
   public long commit() {
     return raft.log.committed();
   }
 
-  /** The highest index that was acknowledged as applied. */
+  /** Returns the highest index that was acknowledged as applied. */
   public long applied() {
     return raft.log.applied();
   }
 
-  /** The index of the last entry, durable or not. */
+  /** Returns the index of the last entry, durable or not. */
   public long lastIndex() {
     return raft.log.lastIndex();
   }
 
-  /** The leader of this term, 0 if none is known. */
+  /** Returns the id of this term's leader, or 0 if none is known. */
   public long leader() {
     return raft.leader();
   }
 
   /**
-   * Whether this member considers itself the leader. A newer leader may exist, so reads need {@link
-   * #readIndex}.
+   * Returns whether this member considers itself the leader. A newer leader may exist, so reads
+   * need {@link #readIndex}.
    */
   public boolean isLeader() {
     return raft.role() instanceof Leader;
   }
 
-  /** This member's current role. */
+  /** Returns this member's current role. */
   public Role role() {
     return raft.role().role();
   }
 
   /**
-   * A copy of this member's state. On a leader it copies every member's progress, so it costs more
-   * than the single accessors.
+   * Returns a copy of this member's state. On a leader it copies every member's progress, so it
+   * costs more than the single accessors.
    */
   public Status status() {
     SortedMap<Long, Progress> progress =

@@ -19,7 +19,7 @@ import java.util.List;
  *     it
  * @param snapshot a leader's snapshot, which replaces the log and the application's state, or
  *     {@link Snapshot#EMPTY}
- * @param committedEntries entries to apply, in order
+ * @param committedEntries entries to apply, in order; skip {@code NORMAL} entries without data
  * @param messages messages to send, each to {@link Message#to}
  * @param mustSync whether there are entries, or the term or vote changed. A new commit index alone
  *     needs no sync. A snapshot must be made durable even if this is false.
@@ -33,6 +33,7 @@ public record Ready(
     List<Entry> committedEntries,
     List<Message> messages,
     boolean mustSync) {
+  /** Copies the lists. */
   public Ready {
     readStates = List.copyOf(readStates);
     entries = Entries.copyOf(entries);

@@ -4,9 +4,9 @@ package io.balsa.raft;
 public enum Role {
   /** Replicates the leader's log and answers vote requests. */
   FOLLOWER,
-  /** Asks whether it would win, without raising its term (Raft thesis §9.6). */
+  /** Requests pre-votes, without incrementing its term (Raft thesis §9.6). */
   PRE_CANDIDATE,
-  /** Asks for votes in its term. */
+  /** Requests votes in its term. */
   CANDIDATE,
   /** Appends proposals to the log and replicates them. */
   LEADER

@@ -56,18 +56,18 @@ public record Status(
             .collect(Collectors.joining());
   }
 
-  /** Whether the configuration is {@linkplain ConfState#isJoint joint}. */
+  /** Returns whether the configuration is {@linkplain ConfState#isJoint joint}. */
   public boolean isJoint() {
     return configuration.isJoint();
   }
 
-  /** Whether {@code member} is a voter, incoming or outgoing. */
+  /** Returns whether {@code member} is a voter, incoming or outgoing. */
   public boolean isVoter(long member) {
     return configuration.voters().contains(member)
         || configuration.votersOutgoing().contains(member);
   }
 
-  /** Whether {@code member} is a learner: it receives the log, but counts for no quorum. */
+  /** Returns whether {@code member} is a learner: it receives the log, but counts for no quorum. */
   public boolean isLearner(long member) {
     return configuration.learners().contains(member);
   }

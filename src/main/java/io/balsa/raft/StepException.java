@@ -1,6 +1,8 @@
 package io.balsa.raft;
 
-/** {@link RawNode#step} refused a message and changed nothing. Has no stack trace. */
+/**
+ * Thrown when {@link RawNode#step} refuses a message. The node is unchanged. Has no stack trace.
+ */
 public final class StepException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -26,7 +28,7 @@ public final class StepException extends Exception {
     this.reason = reason;
   }
 
-  /** Why it was refused. */
+  /** Returns why the message was refused. */
   public Reason reason() {
     return reason;
   }

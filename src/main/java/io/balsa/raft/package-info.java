@@ -4,8 +4,11 @@
  * do. Start with {@link io.balsa.raft.RawNode}.
  *
  * <p>The core is deterministic and single-threaded. It has no clock, I/O, thread or logger, and no
- * randomness except the generator it is given. {@link io.balsa.raft.RaftObserver} reports its
- * changes of state.
+ * randomness except the generator it is given. {@link io.balsa.raft.RaftObserver} reports its state
+ * changes.
+ *
+ * <p>Unless stated otherwise, arguments must not be null, and results and record components are
+ * never null. The member id 0 means "none".
  *
  * <h2>Handling a Ready</h2>
  *
@@ -24,6 +27,10 @@
  *       io.balsa.raft.RawNode#applyConfChange}.
  *   <li>Call {@link io.balsa.raft.RawNode#advance}.
  * </ol>
+ *
+ * <p>Every new leader commits an entry without data, and a refused configuration change also
+ * becomes one. The application must skip these empty {@link io.balsa.raft.message.EntryType#NORMAL
+ * NORMAL} entries.
  *
  * <h2>Asynchronous storage writes</h2>
  *
@@ -49,11 +56,32 @@
  * <h2>Transport</h2>
  *
  * <p>Messages may be lost, delayed, reordered or duplicated, but not altered. A duplicate of a
- * {@link io.balsa.raft.message.Message.Propose} is appended again. {@link
- * io.balsa.wire.MessageCodec} converts messages to bytes and back.
+ * {@link io.balsa.raft.message.Message.Propose} is appended again; other duplicates are harmless.
+ * The core trusts every message, so the transport must authenticate members and detect corruption.
+ * {@link io.balsa.wire.MessageCodec} converts messages to bytes and back.
  *
- * <p>A member that needs entries from before the storage's first index is sent a snapshot, unless
- * the storage can {@link io.balsa.raft.log.LogStorage#load} them.
+ * <h2>Snapshots</h2>
+ *
+ * <p>The application decides when to take a snapshot. It serializes its state as of {@link
+ * io.balsa.raft.RawNode#applied}, makes it durable, and calls {@link
+ * io.balsa.raft.log.MemoryStorage#createSnapshot} and {@link
+ * io.balsa.raft.log.MemoryStorage#compact}.
+ *
+ * <p>When a follower needs compacted entries, the leader sends an {@link
+ * io.balsa.raft.message.Message.InstallSnapshot}, unless the storage can {@link
+ * io.balsa.raft.log.LogStorage#load} them. That message has only the index, term and configuration;
+ * the application transfers the content:
+ *
+ * <ol>
+ *   <li>The sender transfers the content of exactly that snapshot, and then calls {@link
+ *       io.balsa.raft.RawNode#reportSnapshot}, also after a failure.
+ *   <li>The receiver steps the message once it has the whole content.
+ *   <li>If its next Ready has the snapshot, the receiver stores it and replaces its state.
+ *       Otherwise it discards the content.
+ * </ol>
+ *
+ * <p><b>Take a snapshot after adding a member</b> if the log has been compacted. A member ignores a
+ * snapshot whose configuration does not include it, so it cannot catch up from an older one.
  *
  * <h2>Failures</h2>
  *

@@ -30,10 +30,11 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.util.ClassUtils;
 
 /**
- * With {@code balsa.autoconfigure=member}, provides a {@link BalsaMember} from {@code
- * balsa.member.*}; with {@code client}, a {@link BalsaStore} from {@code balsa.client.*}; with
- * {@code temporary}, a {@link BalsaMember#startTemporary member for tests}. A bean of the
- * application takes precedence. Every {@link Machine} bean is installed in the member.
+ * Auto-configures a member or a client. With {@code balsa.autoconfigure=member}, it provides a
+ * {@link BalsaMember} from {@code balsa.member.*}; with {@code client}, a {@link BalsaStore} from
+ * {@code balsa.client.*}; with {@code temporary}, a {@link BalsaMember#startTemporary member for
+ * tests}. The {@linkplain io.balsa.spring package description} lists the properties. Every {@link
+ * Machine} bean is installed in the member.
  *
  * <p>The bean starts when it is created and stops when it is destroyed. It is deliberately not a
  * {@code Lifecycle}: other beans may use it in their constructors and destroy methods.

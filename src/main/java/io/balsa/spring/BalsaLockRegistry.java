@@ -8,11 +8,19 @@ import java.util.function.Function;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Balsa's locks for Spring Integration 6.5 and 7, also for its {@code LockRegistryLeaderInitiator}.
- * The registry caches nothing, and a held lock is renewed in the background. Thread-safe.
+ * A {@code LockRegistry} of Balsa's locks, for Spring Integration 6.5 and 7. It is auto-configured
+ * if {@code spring-integration-core} is on the class path. The registry caches nothing, and a held
+ * lock is renewed in the background. Thread-safe.
  *
  * <p>With Spring Integration 7, inject it as {@code LockRegistry<FencedLock>} to call {@code
  * executeLocked} with its generic signature.
+ *
+ * <p>It also provides leader election through {@code LockRegistryLeaderInitiator}, which publishes
+ * {@code OnGrantedEvent}, and {@code OnRevokedEvent} when the lock is lost. In a synchronous
+ * listener of the former, {@code obtain(role).fencingToken()} is the token of that leadership. A
+ * partitioned leader loses its lock a tenth of the TTL before its successor can acquire it. Spring
+ * notices that at its next heartbeat, so keep {@code heartBeatMillis} (500 ms by default) below
+ * that margin.
  */
 // In 6.5 the interface has no type parameter, and reflection fails on a class that supplies one.
 @SuppressWarnings("rawtypes")
@@ -29,10 +37,11 @@ public final class BalsaLockRegistry implements LockRegistry {
   }
 
   /**
-   * Creates a registry whose locks have another TTL.
+   * Creates a registry whose locks have the given TTL.
    *
    * @param balsa the member or client, which the registry does not close
-   * @param ttl how long a lock outlives a holder that crashes or pauses
+   * @param ttl how long a lock outlives a holder that crashes or pauses; must be positive, or
+   *     {@link #obtain} throws {@link IllegalArgumentException}
    */
   public BalsaLockRegistry(BalsaStore balsa, Duration ttl) {
     Objects.requireNonNull(balsa, "balsa");
@@ -41,14 +50,14 @@ public final class BalsaLockRegistry implements LockRegistry {
   }
 
   /**
-   * Returns the lock for a key, without acquiring it. Keys are compared by their text, so {@code
-   * 42L} and {@code "42"} are one lock, and a key's {@code toString} must be the same in every
-   * process. Keys whose class does not override {@code toString} are compared by their serialized
-   * form.
+   * Returns the lock for a key, without acquiring it. Keys are compared by their string form, so
+   * {@code 42L} and {@code "42"} are one lock, and a key's {@code toString} must be the same in
+   * every process. Keys whose class does not override {@code toString} are compared by their
+   * serialized form.
    *
-   * <p>The lock's name is that text, with percent signs and the characters that names may not have
-   * escaped: {@code orders/7} is {@code orders%2F7}. A name that would be empty or too long ends in
-   * a SHA-256 digest.
+   * <p>The lock's name is that string, with percent signs and the characters that names may not
+   * have escaped: {@code orders/7} is {@code orders%2F7}. A name that would be empty or too long
+   * ends in a SHA-256 digest.
    *
    * @param lockKey any key
    * @return a reentrant lock with a fencing token

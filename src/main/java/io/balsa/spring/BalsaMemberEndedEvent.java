@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.springframework.context.ApplicationEvent;
 
 /**
- * The embedded member, which is the source of this event, has stopped on its own: it was removed
- * from its cluster, or met a fatal error such as a disk failure. All its calls are refused from now
- * on. A listener may close the application context. Not published on a normal shutdown.
+ * Published when the embedded member, which is the event's source, has stopped on its own: it was
+ * removed from its cluster, or met a fatal error such as a disk failure. All its calls are refused
+ * from now on. A listener may close the application context. Not published on a normal shutdown.
  */
 public final class BalsaMemberEndedEvent extends ApplicationEvent {
   private static final long serialVersionUID = 1L;
@@ -21,20 +21,12 @@ public final class BalsaMemberEndedEvent extends ApplicationEvent {
     this.failure = failure;
   }
 
-  /**
-   * Returns the fatal error.
-   *
-   * @return empty if the member was removed from its cluster
-   */
+  /** Returns the fatal error, or empty if the member was removed from its cluster. */
   public Optional<Throwable> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /**
-   * Returns why the member has stopped.
-   *
-   * @return a text for people
-   */
+  /** Returns a human-readable reason why the member has stopped. */
   public String reason() {
     return failure == null
         ? "the member was removed from its cluster"

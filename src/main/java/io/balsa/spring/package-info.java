@@ -1,10 +1,54 @@
+// These classes are the same in the shaded artifact, and work with the application's Spring and
+// Micrometer. So of Balsa they may use only io.balsa.jdk, io.balsa.machine and the client's
+// exceptions, and of Spring only what both versions have.
+
 /**
  * Balsa in Spring Boot 3.5 and 4: a member or a client as a bean, a health indicator, metrics, and
- * a {@link io.balsa.spring.BalsaLockRegistry} for Spring Integration. Nothing is active without the
- * property {@code balsa.autoconfigure}. Start with {@link io.balsa.spring.BalsaAutoConfiguration}.
+ * a {@link io.balsa.spring.BalsaLockRegistry} for Spring Integration. Start with {@link
+ * io.balsa.spring.BalsaAutoConfiguration}. Arguments must not be null, and results are never null.
  *
- * <p>These classes are the same in the shaded artifact, and work with the application's Spring and
- * Micrometer. So of Balsa they may use only {@link io.balsa.jdk} and the client's exceptions, and
- * of Spring only what both versions have.
+ * <h2>Properties</h2>
+ *
+ * <ul>
+ *   <li>{@code balsa.autoconfigure}: {@code member}, {@code client} or {@code temporary}. Without
+ *       it, Balsa adds no bean and reads no property.
+ *   <li>{@code balsa.member.*}: every flag of {@code balsa server}, except {@code config-file} and
+ *       those for logging and tracing.
+ *   <li>{@code balsa.client.*}: {@code endpoints}, {@code request-timeout} (7 s by default), {@code
+ *       trusted-ca-file}, {@code cert-file}, {@code key-file}, {@code user} and {@code password}.
+ *   <li>{@code balsa.lock.ttl}: the TTL of the lock registry's locks; 10 s by default.
+ *   <li>{@code balsa.health.timeout}: how long the health indicator waits for a quorum; 2 s by
+ *       default.
+ * </ul>
+ *
+ * <p>Relaxed binding applies: {@code BALSA_MEMBER_DATA_DIR}, YAML lists, {@code PT2S} and {@code
+ * 64MB} all work. An empty value means the default. Startup fails on an unknown member or client
+ * property, on a client property for a member, and on a member property for a client. The
+ * application's own {@code BalsaStore} or {@code LockRegistry} bean takes precedence.
+ *
+ * <h2>Tests</h2>
+ *
+ * <p>{@code balsa.autoconfigure=temporary} gives each test context its own empty member. It keeps
+ * the application's machines, timeouts and request limits. It ignores {@code balsa.client.*} and
+ * the settings of a deployment: name, data directory, URLs, cluster, discovery, leader priority,
+ * TLS, {@code auth-token}, quota, memory budget and {@code skip-commands}. It opens a port only for
+ * a URL with port 0, as in {@code balsa.member.listen-client-urls=http://127.0.0.1:0}.
+ *
+ * <h2>Life cycle</h2>
+ *
+ * <p>Other beans can use Balsa from their constructors to their destroy methods; a call waits for a
+ * quorum for up to the request timeout, 7 s by default. On shutdown, the member stops after the web
+ * server's graceful shutdown and after the tasks that Spring waits for.
+ *
+ * <p>A member stops on its own if it is removed from the cluster or its disk fails. The application
+ * keeps running, its health turns {@code DOWN} with the reason, and a {@link
+ * io.balsa.spring.BalsaMemberEndedEvent} is published.
+ *
+ * <p>AOT processing and a CDS training run ({@code -Dspring.context.exit=onRefresh}) start no
+ * member. In a training run, beans can obtain locks and counters, but requests are refused as
+ * {@code client-closed}.
+ *
+ * <p>In WebFlux, call the {@code Async} methods: blocking methods throw {@code
+ * IllegalStateException} on an event loop.
  */
 package io.balsa.spring;

@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * Converts Raft messages to bytes and back, for applications that run a {@link
- * io.balsa.raft.RawNode} over their own transport. Thread-safe. Needs {@code protobuf-java} at run
- * time.
+ * io.balsa.raft.RawNode} over their own transport. Thread-safe. Arguments must not be null. Needs
+ * {@code protobuf-java} at run time.
  *
  * <p>The format is the one that Balsa's members use, so later releases can decode it. It has no
  * length prefix, checksum or authentication: those are the transport's job.
@@ -43,8 +43,8 @@ public final class MessageCodec {
    * Decodes the result of one call of {@link #encode}. The message does not share memory with
    * {@code bytes}.
    *
-   * @throws MalformedException if the bytes are not an encoded message, or one of a kind that only
-   *     a later release knows. The caller can treat it as lost.
+   * @throws MalformedException if the bytes are not an encoded message, or are of a message type
+   *     that only a later release knows. The caller can treat the message as lost.
    */
   public static Message decode(byte[] bytes) throws MalformedException {
     if (Wire.decode(ByteBuffer.wrap(bytes)) instanceof Frame.Batch batch

@@ -1,6 +1,6 @@
 package io.balsa.raft.log;
 
-/** The requested index is compacted, or beyond the end of the log. */
+/** Thrown when a requested index is compacted, or beyond the end of the log. */
 public final class EntryUnavailableException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
@@ -23,7 +23,7 @@ public final class EntryUnavailableException extends IllegalArgumentException {
         "log: entry is beyond the last: " + index + " > " + lastIndex, false);
   }
 
-  /** Whether the entry is compacted, rather than beyond the end of the log. */
+  /** Returns whether the entry is compacted, rather than beyond the end of the log. */
   public boolean isCompacted() {
     return compacted;
   }

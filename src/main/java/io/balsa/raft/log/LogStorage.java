@@ -22,46 +22,48 @@ public interface LogStorage {
    */
   record InitialState(HardState hardState, ConfState confState) {}
 
-  /** The state to start from. Called once, when the node is created. */
+  /** Returns the state to start from. Called once, when the node is created. */
   InitialState initialState();
 
   /**
-   * The entries from {@code low} inclusive to {@code high} exclusive. If their {@link
-   * Entry#encodedBytes} exceed {@code bytesMax}, the longest prefix that fits, but at least one
-   * entry. The list must not change afterwards.
+   * Returns the entries from {@code low} inclusive to {@code high} exclusive. If their {@link
+   * Entry#encodedBytes} exceed {@code bytesMax}, returns the longest prefix that fits, but at least
+   * one entry. The list must not change afterwards.
    *
-   * @throws EntryUnavailableException unless firstIndex ≤ low ≤ high ≤ lastIndex + 1
+   * @throws EntryUnavailableException if {@code low} is less than firstIndex, or {@code high} is
+   *     greater than lastIndex + 1
    */
   List<Entry> entries(long low, long high, long bytesMax);
 
   /**
-   * The term of the entry at {@code index}.
+   * Returns the term of the entry at {@code index}.
    *
    * @throws EntryUnavailableException unless firstIndex − 1 ≤ index ≤ lastIndex; the term just
-   *     before the first entry stays known for the check of the previous entry
+   *     before the first entry is retained for the log matching check
    */
   long term(long index);
 
-  /** The index after the last compacted entry; 1 if nothing is compacted. */
+  /** Returns the index after the last compacted entry; 1 if nothing is compacted. */
   long firstIndex();
 
-  /** The index of the last entry, firstIndex − 1 if there is none. */
+  /** Returns the index of the last entry, or firstIndex − 1 if there is none. */
   long lastIndex();
 
   /**
-   * The newest snapshot, for a member that needs compacted entries. It must cover all of them. If
-   * this is empty, the core asks again later.
+   * Returns the newest snapshot, for a member that needs compacted entries. It must cover all of
+   * them. If this is empty, the core asks again later.
    */
   Optional<Snapshot> snapshot();
 
   /**
-   * Asks for entries from before {@link #firstIndex} for a lagging member, starting with the one at
-   * {@code index}. A storage that still has them, on a disk for example, starts to load as many as
-   * it likes; the application then gives them to {@link io.balsa.raft.RawNode#entriesLoaded}. Until
+   * Requests entries from before {@link #firstIndex} for a lagging member, starting with the one at
+   * {@code index}. A storage that still has them, on a disk for example, starts loading any number
+   * of them; the application then passes them to {@link io.balsa.raft.RawNode#entriesLoaded}. Until
    * then the leader asks again whenever it would send to that member: a repeated call need not
    * start another load, and a failed load need not be reported.
    *
-   * @return false if the member must get a snapshot
+   * @return true if the entries are being loaded; false, the default, if the member needs a
+   *     snapshot
    */
   default boolean load(long member, long index) {
     return false;

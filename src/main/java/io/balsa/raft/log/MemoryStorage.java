@@ -21,7 +21,7 @@ public class MemoryStorage implements LogStorage {
   private EntryId before = EntryId.ZERO;
   private final EntryQueue entries = new EntryQueue();
 
-  /** An empty log without a configuration. */
+  /** Creates an empty log without a configuration. */
   public MemoryStorage() {}
 
   @Override

@@ -30,7 +30,8 @@ public final class RaftLog {
   private boolean applyingPaused;
 
   /**
-   * Starts with everything in {@code storage} stable and nothing beyond its snapshot committed.
+   * Creates a log in which all entries of {@code storage} are stable, and only the compacted ones
+   * are committed.
    *
    * @param appliesUnstable whether committed entries may be handed out before they are durable,
    *     because the caller stores a Ready before applying it
@@ -48,13 +49,13 @@ public final class RaftLog {
 
   // ---- Positions
 
-  /** The index of the first entry that is not compacted. */
+  /** Returns the index of the first entry that is not compacted. */
   public long firstIndex() {
     Snapshot snapshot = unstable.snapshot();
     return snapshot.isEmpty() ? storage.firstIndex() : snapshot.last().index() + 1;
   }
 
-  /** The index of the last entry. */
+  /** Returns the index of the last entry. */
   public long lastIndex() {
     if (!unstable.isEmpty()) {
       return unstable.end() - 1;
@@ -63,24 +64,24 @@ public final class RaftLog {
     return snapshot.isEmpty() ? storage.lastIndex() : snapshot.last().index();
   }
 
-  /** The term and index of the last entry. */
+  /** Returns the term and index of the last entry. */
   public EntryId last() {
     long index = lastIndex();
     return new EntryId(term(index), index);
   }
 
-  /** The highest index known to be committed. */
+  /** Returns the highest index known to be committed. */
   public long committed() {
     return committed;
   }
 
-  /** The highest index that the application has applied. */
+  /** Returns the highest index that the application has applied. */
   public long applied() {
     return applied;
   }
 
   /**
-   * The term of the entry at {@code index}.
+   * Returns the term of the entry at {@code index}.
    *
    * @throws EntryUnavailableException unless firstIndex − 1 ≤ index ≤ lastIndex
    */
@@ -100,12 +101,12 @@ public final class RaftLog {
         : storage.term(index);
   }
 
-  /** Whether the log still knows the term at {@code index}. */
+  /** Returns whether the term at {@code index} is available. */
   public boolean knowsTerm(long index) {
     return index >= firstIndex() - 1 && index <= lastIndex();
   }
 
-  /** Whether the log has an entry with this term and index. */
+  /** Returns whether the log has an entry with this term and index. */
   public boolean matches(EntryId id) {
     return hasTerm(id.index(), id.term());
   }
@@ -116,8 +117,8 @@ public final class RaftLog {
   }
 
   /**
-   * Whether a log that ends with {@code other} is at least as up to date as this one (Raft paper
-   * §5.4.1).
+   * Returns whether a log that ends with {@code other} is at least as up to date as this one (Raft
+   * paper §5.4.1).
    */
   public boolean isUpToDate(EntryId other) {
     EntryId own = last();
@@ -125,9 +126,9 @@ public final class RaftLog {
   }
 
   /**
-   * The last entry at or before {@code index} whose term is at most {@code term}. A log with an
-   * entry of that term at {@code index} cannot match this one beyond it. The result's term is 0 if
-   * it is unknown.
+   * Returns the last entry at or before {@code index} whose term is at most {@code term}. A log
+   * with an entry of that term at {@code index} cannot match this one beyond it. The result's term
+   * is 0 if it is unknown.
    */
   public EntryId lastAtMostTerm(long index, long term) {
     long place = index;
@@ -139,17 +140,22 @@ public final class RaftLog {
 
   // ---- Reading
 
-  /** The entries from {@code low} on, as many as fit into {@code bytesMax}, at least one if any. */
+  /**
+   * Returns the entries starting at {@code low}, up to {@code bytesMax} encoded bytes, but at least
+   * one if there are any.
+   *
+   * @throws EntryUnavailableException if {@code low} is compacted
+   */
   public List<Entry> entriesFrom(long low, long bytesMax) {
     long last = lastIndex();
     return low > last ? List.of() : slice(low, last + 1, bytesMax);
   }
 
   /**
-   * The entries from {@code low} inclusive to {@code high} exclusive, as many as fit into {@code
+   * Returns the entries from {@code low} inclusive to {@code high} exclusive, up to {@code
    * bytesMax} encoded bytes, but at least one.
    *
-   * @throws EntryUnavailableException if any is not there
+   * @throws EntryUnavailableException if the range is compacted or beyond the last entry
    */
   public List<Entry> slice(long low, long high, long bytesMax) {
     if (low < firstIndex()) {
@@ -175,12 +181,12 @@ public final class RaftLog {
     return Entries.concat(stable, newer);
   }
 
-  /** The newest snapshot, stable or not, if there is one. */
+  /** Returns the newest snapshot, stable or not, if there is one. */
   public Optional<Snapshot> snapshot() {
     return unstable.snapshot().isEmpty() ? storage.snapshot() : Optional.of(unstable.snapshot());
   }
 
-  /** The encoded size of {@code entries} together, in bytes. */
+  /** Returns the total encoded size of {@code entries}, in bytes. */
   public static long encodedBytes(List<Entry> entries) {
     long bytes = 0;
     for (int i = 0; i < entries.size(); i++) {
@@ -208,7 +214,7 @@ public final class RaftLog {
 
   // ---- Appending
 
-  /** Appends entries that follow the last one. */
+  /** Appends a non-empty list of entries that follow the last one. */
   public void append(List<Entry> entries) {
     append(entries, 0);
   }
@@ -252,7 +258,7 @@ public final class RaftLog {
     unstable.append(entries, from);
   }
 
-  /** Replaces the whole log by a snapshot that is still to be stored. */
+  /** Replaces the whole log with a snapshot that is still to be stored. */
   public void restore(Snapshot snapshot) {
     unstable.restore(snapshot);
     committed = snapshot.last().index();
@@ -279,7 +285,7 @@ public final class RaftLog {
    * Commits up to {@code index}, which a quorum has stored, if that entry is of the leader's {@code
    * term}. Entries of older terms are committed only by a later one (Raft paper §5.4.2).
    *
-   * @return whether the commit index rose
+   * @return whether the commit index advanced
    */
   public boolean maybeCommit(long index, long term) {
     if (index <= committed || !knowsTerm(index) || term(index) != term) {
@@ -291,27 +297,27 @@ public final class RaftLog {
 
   // ---- Storing
 
-  /** Whether there are entries to hand out for storing. */
+  /** Returns whether there are entries to hand out for storing. */
   public boolean hasNextUnstableEntries() {
     return unstable.hasNextEntries();
   }
 
-  /** The entries to hand out for storing. */
+  /** Returns the entries to hand out for storing. */
   public List<Entry> nextUnstableEntries() {
     return unstable.nextEntries();
   }
 
-  /** Whether any entry is not known to be durable, handed out or not. */
+  /** Returns whether any entry is not known to be durable, handed out or not. */
   public boolean hasUnstableEntries() {
     return !unstable.isEmpty();
   }
 
-  /** The snapshot to hand out for storing, empty if there is none. */
+  /** Returns the snapshot to hand out for storing, or {@link Snapshot#EMPTY}. */
   public Snapshot nextUnstableSnapshot() {
     return unstable.nextSnapshot();
   }
 
-  /** Whether a snapshot is not known to be durable, handed out or not. */
+  /** Returns whether a snapshot is not known to be durable, handed out or not. */
   public boolean hasUnstableSnapshot() {
     return !unstable.snapshot().isEmpty();
   }
@@ -333,12 +339,12 @@ public final class RaftLog {
 
   // ---- Applying
 
-  /** Whether there are committed entries to hand out. */
+  /** Returns whether there are committed entries to hand out. */
   public boolean hasNextCommittedEntries() {
     return !applyingPaused && !hasUnstableSnapshot() && applying < applicableIndex();
   }
 
-  /** The committed entries to hand out, within the limit in bytes. */
+  /** Returns the committed entries to hand out, within the byte limit. */
   public List<Entry> nextCommittedEntries() {
     if (!hasNextCommittedEntries()) {
       return List.of();
@@ -358,7 +364,7 @@ public final class RaftLog {
   }
 
   /**
-   * The application has applied everything up to {@code index}.
+   * Records that the application has applied all entries up to {@code index}.
    *
    * @param bytes the encoded size of the entries that this acknowledges
    */

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A change of members: the data of an entry of type {@link EntryType#CONF_CHANGE} or {@link
+ * A membership change: the data of an entry of type {@link EntryType#CONF_CHANGE} or {@link
  * EntryType#CONF_CHANGE_V2}. A change with several operations passes through a {@linkplain
  * ConfState#isJoint joint configuration}.
  *
@@ -23,6 +23,7 @@ public record ConfChange(Transition transition, List<Operation> operations, Byte
 
   private static final int OPERATION_BYTES_MIN = 2;
 
+  /** Copies the list. */
   public ConfChange {
     operations = List.copyOf(operations);
   }
@@ -37,7 +38,7 @@ public record ConfChange(Transition transition, List<Operation> operations, Byte
     JOINT_EXPLICIT
   }
 
-  /** What happens to one member. */
+  /** The type of an operation on one member. */
   public enum OperationType {
     /** Adds a voter, or promotes a learner. */
     ADD_VOTER,
@@ -61,24 +62,31 @@ public record ConfChange(Transition transition, List<Operation> operations, Byte
     }
   }
 
-  /** A change with one operation, the transition {@code AUTO} and no context. */
+  /** Returns a change with one operation, the transition {@code AUTO} and no context. */
   public static ConfChange of(OperationType type, long member) {
     return new ConfChange(Transition.AUTO, List.of(new Operation(type, member)), Bytes.EMPTY);
   }
 
-  /** Whether it leaves a joint configuration: no operations, and no transition asked for. */
+  /**
+   * Returns whether this change leaves a joint configuration: it has no operations, and the
+   * transition {@code AUTO}.
+   */
   public boolean leavesJoint() {
     return operations.isEmpty() && transition == Transition.AUTO;
   }
 
   /**
-   * Whether it enters a joint configuration: more than one operation, or a transition asked for.
+   * Returns whether this change enters a joint configuration: it has several operations, or a
+   * transition other than {@code AUTO}.
    */
   public boolean entersJoint() {
     return operations.size() > 1 || transition != Transition.AUTO;
   }
 
-  /** Whether the leader leaves the joint configuration by itself once this change is applied. */
+  /**
+   * Returns whether the leader leaves the joint configuration automatically once this change is
+   * applied.
+   */
   public boolean leavesJointByItself() {
     return transition != Transition.JOINT_EXPLICIT;
   }
@@ -118,7 +126,7 @@ public record ConfChange(Transition transition, List<Operation> operations, Byte
     return new ConfChange(transition, operations, context);
   }
 
-  /** Everything but the bytes of the context. */
+  /** Returns a description for logs, with only the size of the context. */
   @Override
   public String toString() {
     String text = leavesJoint() ? "leave joint" : transition + " " + operations;

@@ -18,10 +18,11 @@ public record ConfState(
     List<Long> learners,
     List<Long> learnersNext,
     boolean autoLeave) {
-  /** No members at all. */
+  /** The configuration without members. */
   public static final ConfState EMPTY =
       new ConfState(List.of(), List.of(), List.of(), List.of(), false);
 
+  /** Copies and sorts the lists. */
   public ConfState {
     voters = sorted(voters);
     votersOutgoing = sorted(votersOutgoing);
@@ -29,20 +30,20 @@ public record ConfState(
     learnersNext = sorted(learnersNext);
   }
 
-  /** A configuration that is not joint and has no learners. */
+  /** Returns a configuration that is not joint and has no learners. */
   public static ConfState ofVoters(List<Long> voters) {
     return new ConfState(voters, List.of(), List.of(), List.of(), false);
   }
 
   /**
-   * Whether elections and commits need a majority of both the incoming and the outgoing voters
-   * (Raft paper §6).
+   * Returns whether elections and commits need a majority of both the incoming and the outgoing
+   * voters (Raft paper §6).
    */
   public boolean isJoint() {
     return !votersOutgoing.isEmpty();
   }
 
-  /** The lists that are not empty, ids in hexadecimal. */
+  /** Returns the non-empty lists, with ids in hexadecimal. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder("voters ").append(Message.names(voters));

@@ -16,20 +16,23 @@ public final class Entries extends AbstractList<Entry> implements RandomAccess {
     this.array = array;
   }
 
-  /** A copy of the entries of {@code array} from {@code from} inclusive to {@code to} exclusive. */
+  /**
+   * Returns a copy of the entries of {@code array} from {@code from} inclusive to {@code to}
+   * exclusive.
+   */
   public static List<Entry> copyOf(Entry[] array, int from, int to) {
     return new Entries(Arrays.copyOfRange(array, from, to));
   }
 
   /**
-   * An immutable list of these entries: the list itself if it is known to be immutable, otherwise a
-   * copy.
+   * Returns an immutable list of these entries: the list itself if it is known to be immutable,
+   * otherwise a copy.
    */
   public static List<Entry> copyOf(List<Entry> entries) {
     return entries instanceof Entries ? entries : List.copyOf(entries);
   }
 
-  /** All of {@code first}, then all of {@code second}. */
+  /** Returns the concatenation of two lists. */
   public static List<Entry> concat(List<Entry> first, List<Entry> second) {
     Entry[] both = new Entry[first.size() + second.size()];
     for (int i = 0; i < both.length; i++) {
@@ -38,7 +41,7 @@ public final class Entries extends AbstractList<Entry> implements RandomAccess {
     return new Entries(both);
   }
 
-  /** The size of the entries' data together, in bytes. */
+  /** Returns the total size of the entries' data, in bytes. */
   public static long dataBytes(List<Entry> entries) {
     long bytes = 0;
     for (int i = 0; i < entries.size(); i++) {

@@ -16,17 +16,17 @@ public record Entry(long term, long index, EntryType type, Bytes data) {
   /** The bytes that {@link #encodedBytes} counts for an entry in addition to its data. */
   public static final int OVERHEAD_BYTES = 24;
 
-  /** An entry to propose. The leader assigns its term and index. */
+  /** Creates an entry to propose. The leader assigns its term and index. */
   public static Entry proposal(EntryType type, Bytes data) {
     return new Entry(0, 0, type, data);
   }
 
-  /** Term and index together. */
+  /** Returns this entry's term and index. */
   public EntryId id() {
     return new EntryId(term, index);
   }
 
-  /** Term, index and type, with the data's size or the decoded configuration change. */
+  /** Returns the term, index and type, with the data's size or the decoded configuration change. */
   @Override
   public String toString() {
     String place = index == 0 ? "proposed" : id().toString();
@@ -65,7 +65,9 @@ public record Entry(long term, long index, EntryType type, Bytes data) {
     }
   }
 
-  /** The data's length plus {@link #OVERHEAD_BYTES}: the size that the core's limits count. */
+  /**
+   * Returns the data's length plus {@link #OVERHEAD_BYTES}: the size that the core's limits count.
+   */
   public long encodedBytes() {
     return OVERHEAD_BYTES + (long) data.length();
   }

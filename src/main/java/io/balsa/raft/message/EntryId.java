@@ -10,7 +10,7 @@ public record EntryId(long term, long index) {
   /** The position before the first entry of an empty log. */
   public static final EntryId ZERO = new EntryId(0, 0);
 
-  /** Term, slash, index. */
+  /** Returns {@code term/index}, such as {@code 2/5}. */
   @Override
   public String toString() {
     return term + "/" + index;

@@ -1,6 +1,6 @@
 package io.balsa.raft.message;
 
-/** What an entry's data means. The order is part of the formats on disk and wire. */
+/** The type of an entry's data. The order of the constants is part of the disk and wire formats. */
 public enum EntryType {
   /**
    * Application data. The core also appends empty entries of this type, for a new leader and in

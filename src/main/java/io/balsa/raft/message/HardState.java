@@ -9,7 +9,7 @@ package io.balsa.raft.message;
  * @param commit the highest index known to be committed; a change of this alone needs no sync
  */
 public record HardState(long term, long vote, long commit) {
-  /** The state of a member that has seen nothing. */
+  /** The initial state: no term, vote or commit index. */
   public static final HardState EMPTY = new HardState(0, 0, 0);
 
   @Override
@@ -17,7 +17,9 @@ public record HardState(long term, long vote, long commit) {
     return "term " + term + ", vote " + Message.name(vote) + ", commit " + commit;
   }
 
-  /** Whether all components are 0. In a Ready this means that the hard state is unchanged. */
+  /**
+   * Returns whether all components are 0. In a Ready this means that the hard state is unchanged.
+   */
   public boolean isEmpty() {
     return term == 0 && vote == 0 && commit == 0;
   }

@@ -20,16 +20,16 @@ public sealed interface Message {
   /** The local thread that applies committed entries: target of {@link StorageApply}. */
   long APPLY_THREAD = -2;
 
-  /** The sender's id. A forwarded request keeps the id of its origin. */
+  /** Returns the sender's id. A forwarded request keeps the id of its origin. */
   long from();
 
-  /** The receiver's id. */
+  /** Returns the receiver's id. */
   long to();
 
   /**
-   * The sender's term. A pre-vote request and its grant carry the term of the intended campaign
-   * instead (Raft thesis §9.6). The core's proposals, read index requests and storage applies are
-   * not bound to a term, and carry 0.
+   * Returns the sender's term. A pre-vote request and its grant carry the term of the intended
+   * campaign instead (Raft thesis §9.6). The core's proposals, read index requests and storage
+   * applies are not bound to a term, and carry 0.
    */
   long term();
 
@@ -124,7 +124,7 @@ public sealed interface Message {
    * Leader to follower: forwarded proposals were refused. Only Balsa's key-value store uses this;
    * the core never sends it, and takes no action on it.
    *
-   * @param proposals the numbers that the follower gave the proposals
+   * @param proposals the numbers that the follower assigned to the proposals
    * @param code the name of the refusal
    * @param detail an explanation for the client
    */
@@ -147,12 +147,12 @@ public sealed interface Message {
   }
 
   /**
-   * A notice between the programs that run the core, sent in order with the core's messages. Only
+   * An application-level notification between members, sent in order with the core's messages. Only
    * Balsa's key-value store uses this; the core never sends it, and ignores it whatever its term.
    * {@link io.balsa.wire.MessageCodec} does not encode it.
    */
   record Signal(long from, long to, long term, Content content) implements Message {
-    /** What a signal says. It is opaque to the core. */
+    /** The payload of a signal, which is opaque to the core. */
     public interface Content {}
 
     @Override
@@ -192,8 +192,12 @@ public sealed interface Message {
   }
 
   /**
-   * Follower to leader. Accepted: the log agrees up to {@code index}. Rejected: {@code index} is
-   * the rejected previous index and {@code hint} the last entry that may agree (term 0: unknown).
+   * Follower to leader: the response to an {@link AppendRequest} or {@link InstallSnapshot}.
+   *
+   * @param index if accepted, the index up to which the logs match; if rejected, the request's
+   *     previous index
+   * @param hint if rejected, the last entry that may match, with term 0 if its term is unknown;
+   *     otherwise {@link EntryId#ZERO}
    */
   record AppendResponse(long from, long to, long term, long index, boolean rejected, EntryId hint)
       implements Message {
@@ -210,11 +214,12 @@ public sealed interface Message {
   }
 
   /**
-   * Candidate to voter (Raft paper §5.2).
+   * Candidate to voter: requests a vote (Raft paper §5.2).
    *
    * @param last the candidate's last entry
-   * @param preVote asks whether a vote would be granted; nobody's term or vote changes by it
-   * @param transfer the leader asked for this campaign: the lease of CheckQuorum does not apply
+   * @param preVote whether this is a pre-vote, which changes no member's term or vote
+   * @param transfer whether the campaign is for a leadership transfer, so that the leader lease of
+   *     CheckQuorum does not apply
    */
   record VoteRequest(long from, long to, long term, EntryId last, boolean preVote, boolean transfer)
       implements Message {
@@ -284,7 +289,7 @@ public sealed interface Message {
     }
   }
 
-  /** Follower to leader: answers a {@link Heartbeat}, with the same read position. */
+  /** Follower to leader: the response to a {@link Heartbeat}, with the same read position. */
   record HeartbeatResponse(long from, long to, long term, long readPosition) implements Message {
     @Override
     public void deliverTo(Handler handler) {
@@ -324,7 +329,7 @@ public sealed interface Message {
   }
 
   /**
-   * Follower to leader: asks for the index of a linearizable read (Raft thesis §6.4).
+   * Follower to leader: requests the read index for a linearizable read (Raft thesis §6.4).
    *
    * @param context chosen by the reader, and returned unchanged
    */
@@ -341,7 +346,8 @@ public sealed interface Message {
   }
 
   /**
-   * Leader to follower: once {@code index} is applied the read of {@code context} may be served.
+   * Leader to follower: the read identified by {@code context} may be served once {@code index} is
+   * applied.
    */
   record ReadIndexResponse(long from, long to, long term, long index, long context)
       implements Message {
@@ -362,7 +368,8 @@ public sealed interface Message {
    *
    * @param hardState {@link HardState#EMPTY} for no change
    * @param snapshot {@link Snapshot#EMPTY} for none; it replaces the log
-   * @param mustSync whether the responses depend on a sync: entries, or term or vote changed
+   * @param mustSync whether a sync is required: there are entries or a snapshot, or the term or
+   *     vote changed
    * @param responses messages to other members and to this one that wait for durability
    */
   record StorageAppend(

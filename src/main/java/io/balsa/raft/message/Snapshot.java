@@ -11,7 +11,7 @@ public record Snapshot(EntryId last, ConfState confState) {
   /** No snapshot: index 0. */
   public static final Snapshot EMPTY = new Snapshot(EntryId.ZERO, ConfState.EMPTY);
 
-  /** Whether there is no snapshot. */
+  /** Returns whether there is no snapshot. */
   public boolean isEmpty() {
     return last.index() == 0;
   }

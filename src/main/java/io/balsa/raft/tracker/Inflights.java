@@ -3,8 +3,8 @@ package io.balsa.raft.tracker;
 import java.util.Arrays;
 
 /**
- * The unacknowledged appends to one member, for flow control. The limit in bytes is soft: the
- * append that reaches it is still sent, so that one large entry cannot stop replication.
+ * The unacknowledged appends to one member, for flow control. The byte limit is soft: the append
+ * that reaches it is still sent, so that one large entry cannot stop replication.
  *
  * <p>Applications read it, from {@link Progress#inflights()}. The methods that change it are for
  * the core. Not thread-safe.
@@ -20,7 +20,7 @@ public final class Inflights {
   private int count;
   private long bytes;
 
-  /** Holds up to {@code countMax} appends, full also once they have {@code bytesMax} bytes. */
+  /** Creates an empty window that is full at {@code countMax} appends or {@code bytesMax} bytes. */
   public Inflights(int countMax, long bytesMax) {
     this.countMax = countMax;
     this.bytesMax = bytesMax;
@@ -45,7 +45,7 @@ public final class Inflights {
     bytes += appendBytes;
   }
 
-  /** All appends that end at {@code index} or before have arrived. */
+  /** Frees the appends whose last index is at most {@code index}. */
   public void freeTo(long index) {
     while (count > 0 && lastIndexes[start] <= index) {
       bytes -= sizes[start];
@@ -54,29 +54,29 @@ public final class Inflights {
     }
   }
 
-  /** Forgets all appends. */
+  /** Clears all appends. */
   public void reset() {
     start = 0;
     count = 0;
     bytes = 0;
   }
 
-  /** Whether no more may be sent. */
+  /** Returns whether either limit is reached, so that no more entries may be sent. */
   public boolean isFull() {
     return count >= countMax || bytes >= bytesMax;
   }
 
-  /** The number of appends in flight. */
+  /** Returns the number of appends in flight. */
   public int count() {
     return count;
   }
 
-  /** The total size of the entries in flight, in bytes. */
+  /** Returns the total size of the entries in flight, in bytes. */
   public long bytes() {
     return bytes;
   }
 
-  /** An independent copy. */
+  /** Returns an independent copy. */
   public Inflights copy() {
     Inflights copy = new Inflights(countMax, bytesMax);
     copy.lastIndexes = lastIndexes.clone();

@@ -1,8 +1,8 @@
 package io.balsa.raft.tracker;
 
 /**
- * A leader's view of one member: how much of the log it has, and what may be sent to it next. Each
- * change of {@link ProgressState} forgets the appends in flight.
+ * A leader's view of one member's log replication: its match index, its next index and its flow
+ * control. Each change of {@link ProgressState} clears the in-flight appends.
  *
  * <p>Applications read it, from {@link io.balsa.raft.Status#progress()} or an observer. The methods
  * that change it are for the core. Not thread-safe.
@@ -19,7 +19,7 @@ public final class Progress {
   private boolean appendsPaused;
   private boolean learner;
 
-  /** Starts in probe state. */
+  /** Creates a progress in the probe state. */
   public Progress(
       long match, long next, boolean learner, boolean recentActive, Inflights inflights) {
     this.match = match;
@@ -37,54 +37,56 @@ public final class Progress {
     this.appendsPaused = other.appendsPaused;
   }
 
-  /** An independent copy, including the appends in flight. */
+  /** Returns an independent copy, including the appends in flight. */
   public Progress copy() {
     return new Progress(this, inflights.copy());
   }
 
-  /** A replacement for this object as a learner or voter. It shares the appends in flight. */
+  /** Returns a copy with the given learner flag, which shares the in-flight appends. */
   public Progress withLearner(boolean isLearner) {
     Progress result = new Progress(this, inflights);
     result.learner = isLearner;
     return result;
   }
 
-  /** The highest index up to which the member's log is known to agree. */
+  /** Returns the highest index up to which the member's log is known to match the leader's. */
   public long match() {
     return match;
   }
 
-  /** The next index to send. */
+  /** Returns the next index to send. */
   public long next() {
     return next;
   }
 
-  /** How the leader currently replicates to the member. */
+  /** Returns the replication state. */
   public ProgressState state() {
     return state;
   }
 
-  /** Whether the member has responded since the leader's last quorum check. */
+  /** Returns whether the member has responded since the leader's last quorum check. */
   public boolean recentActive() {
     return recentActive;
   }
 
-  /** Whether the member is a learner. */
+  /** Returns whether the member is a learner. */
   public boolean learner() {
     return learner;
   }
 
-  /** The index of the snapshot in flight, or 0. */
+  /** Returns the index of the snapshot in flight, or 0. */
   public long pendingSnapshot() {
     return pendingSnapshot;
   }
 
-  /** The unacknowledged appends. */
+  /** Returns the unacknowledged appends. */
   public Inflights inflights() {
     return inflights;
   }
 
-  /** Whether nothing may be sent until an answer or a heartbeat response comes. */
+  /**
+   * Returns whether appends to the member are paused, by flow control or by a snapshot in flight.
+   */
   public boolean paused() {
     return state == ProgressState.SNAPSHOT || appendsPaused;
   }
@@ -94,12 +96,12 @@ public final class Progress {
     recentActive = active;
   }
 
-  /** Stops appends until an answer or a heartbeat response comes. */
+  /** Pauses appends until an append response or a heartbeat response arrives. */
   public void pauseAppends() {
     appendsPaused = true;
   }
 
-  /** Allows one more append, though none may have been answered. */
+  /** Allows one more append, even if none has been acknowledged. */
   public void resumeAppends() {
     appendsPaused = false;
   }
@@ -126,7 +128,7 @@ public final class Progress {
     sentCommit = index;
   }
 
-  /** The pending snapshot did not arrive. */
+  /** Clears the pending snapshot, after its delivery has failed. */
   public void forgetSnapshot() {
     pendingSnapshot = 0;
   }
@@ -156,14 +158,14 @@ public final class Progress {
     sentCommit = commit;
   }
 
-  /** Whether sending this commit index could raise the member's own. */
+  /** Returns whether sending this commit index could raise the member's own. */
   public boolean canBumpCommit(long commit) {
     return commit > sentCommit && sentCommit < next - 1;
   }
 
   /**
    * Records that the member's log matches up to {@code index}; returns whether the match index
-   * rose.
+   * advanced.
    */
   public boolean acknowledge(long index) {
     if (index <= match) {
@@ -176,10 +178,10 @@ public final class Progress {
   }
 
   /**
-   * The member rejected an append whose previous index was {@code rejected}; returns whether to
-   * send again, false for a rejection that later events made stale.
+   * Records that the member rejected an append whose previous index was {@code rejected}.
    *
-   * @param hint the last index that may agree
+   * @param hint the last index that may match
+   * @return whether to resend; false if the rejection is stale
    */
   public boolean reject(long rejected, long hint) {
     if (state == ProgressState.REPLICATE) {
@@ -200,7 +202,7 @@ public final class Progress {
     return true;
   }
 
-  /** The state and indexes, and the flags that are unusual. */
+  /** Returns the state, the indexes and any non-default flags, for logs. */
   @Override
   public String toString() {
     return state

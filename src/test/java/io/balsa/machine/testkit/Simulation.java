@@ -16,16 +16,44 @@ import java.util.function.Predicate;
  * Runs a machine on simulated clusters under crashes, partitions, disk faults, clock jumps and
  * membership changes, and then replays its commands in a second JVM.
  *
- * <p>It throws an {@link AssertionError} with a seed if the machine breaks an invariant, exceeds a
- * limit, throws an unexpected exception, cannot decode a value or timer, does not return, or
- * refuses every command; and, unless that is {@linkplain #allowNondeterminism allowed}, if it is
- * not deterministic. Expected are the application's own exceptions, {@link
- * IllegalArgumentException}, {@link IllegalStateException} and {@link
- * UnsupportedOperationException}, each with a message.
+ * <p>Not thread-safe. Arguments must not be null. The functions passed in are called on another
+ * thread, one at a time.
  *
- * <p>Not thread-safe. The functions that it takes are called on another thread, one at a time.
+ * <h2>Failures</h2>
  *
- * @param <C> commands and queries
+ * <p>A run throws an {@link AssertionError} with its seed in these cases:
+ *
+ * <ul>
+ *   <li>The machine is not deterministic, unless that is {@linkplain #allowNondeterminism allowed}.
+ *       Each command runs again on the same state, and its result and writes must be equal; this
+ *       detects clocks, random numbers and state in fields. The error names the command, the first
+ *       key or result that differed, and suspect calls in the machine's class and its superclasses.
+ *   <li>A value or timer cannot be decoded. The error names the key or timer.
+ *   <li>An invariant is violated. The error lists the last commands.
+ *   <li>A call exceeds a limit on reads, writes or the result.
+ *   <li>The machine throws an unexpected exception. Only the application's own exceptions, {@link
+ *       IllegalArgumentException}, {@link IllegalStateException} and {@link
+ *       UnsupportedOperationException} count as refusals, and only with a message.
+ *   <li>A call exceeds the {@linkplain #timeout(Duration) timeout}. The error has its stack trace.
+ *       If the code ignores interrupts, its daemon thread runs until the JVM exits.
+ *   <li>Every command is refused, so that the test has checked nothing.
+ *   <li>A command or timer takes effect twice, or a query is not linearizable.
+ * </ul>
+ *
+ * <h2>The second JVM</h2>
+ *
+ * <p>Simulated members share a JVM, which hides a dependence on the locale, the time zone, identity
+ * hash codes, or the iteration order of {@code Set.of} and {@code Map.of}. So after the last run, a
+ * child process with the same class path replays all commands in another locale and time zone. It
+ * inherits no system properties.
+ *
+ * <p>Each JVM picks the order of {@code Set.of} and {@code Map.of} at random, so two JVMs agree on
+ * a pair half of the time. The kit starts JVMs until one reverses the order of every pair: eight
+ * brief starts on average, with a probability below one in a billion that none does. Code that uses
+ * only the first of three or more elements can still agree by chance. So can code that depends on
+ * identity hash codes, such as a {@code HashMap} with enum keys.
+ *
+ * @param <C> the type of commands and queries
  */
 public final class Simulation<C> {
   private static final int RUNS = 5;
@@ -44,10 +72,10 @@ public final class Simulation<C> {
   }
 
   /**
-   * Begins the test of a machine.
+   * Creates a simulation of a machine.
    *
-   * @param machine needs a constructor without parameters, because each member and the second JVM
-   *     create their own instance
+   * @param machine a class with a no-argument constructor; every start of a member, and the second
+   *     JVM, creates a new instance
    */
   public static <C> Simulation<C> of(Class<? extends Machine<C, ?>> machine) {
     return new Simulation<>(machine);
@@ -60,16 +88,16 @@ public final class Simulation<C> {
   }
 
   /**
-   * Sets the source of commands. Required.
+   * Sets the command generator, which four concurrent clients call. Required.
    *
-   * @param next must depend only on its argument, or a seed will not repeat a run
+   * @param next must use only the {@code Random} passed to it, or a seed will not reproduce a run
    */
   public Simulation<C> commands(Function<Random, ? extends C> next) {
     commands = Objects.requireNonNull(next, "commands");
     return this;
   }
 
-  /** Sets the source of queries, like {@link #commands}. By default there are none. */
+  /** Sets the query generator, like {@link #commands(Function)}. By default there are none. */
   public Simulation<C> queries(Function<Random, ? extends C> next) {
     queries = Objects.requireNonNull(next, "queries");
     return this;
@@ -79,7 +107,7 @@ public final class Simulation<C> {
    * Adds a condition that must hold after the set-up, and after every later command and timer.
    *
    * @param holds may also fail by throwing; its view has no limits
-   * @throws IllegalArgumentException if the name is taken
+   * @throws IllegalArgumentException if an invariant with this name exists
    */
   public Simulation<C> invariant(String name, Predicate<View> holds) {
     Objects.requireNonNull(name, "name");
@@ -90,9 +118,9 @@ public final class Simulation<C> {
   }
 
   /**
-   * Restarts the members with new code during each run, one by one. A higher version is installed
-   * beside the old one. Code of the same version replaces it, so old and new code take turns on the
-   * same values and timers.
+   * Performs a rolling upgrade to new code during each run. A higher version is installed beside
+   * the old one. Code of the same version replaces it, so old and new code alternate on the same
+   * values and timers.
    */
   public Simulation<C> upgradeTo(Class<? extends Machine<?, ?>> next) {
     upgrade = Objects.requireNonNull(next, "upgrade");
@@ -103,7 +131,7 @@ public final class Simulation<C> {
    * Sets how long one command, query or invariant may take; 5 seconds by default. There is no limit
    * under a debugger.
    *
-   * @throws IllegalArgumentException unless it is positive
+   * @throws IllegalArgumentException if the limit is not positive
    */
   public Simulation<C> timeout(Duration limit) {
     if (limit.isNegative() || limit.isZero()) {
@@ -114,10 +142,10 @@ public final class Simulation<C> {
   }
 
   /**
-   * Lets a command or query do something else each time it runs. Balsa does not need determinism.
-   * But by default the kit checks it, because a difference is usually a mistake: state in a field
-   * is lost with the leader, and keys that depend on the locale differ from one leader to the next.
-   * A seed may also not repeat a failure of such a machine.
+   * Disables the determinism check. Balsa does not need determinism, but the kit checks it by
+   * default, because a difference is usually a mistake: state in a field is lost with the leader,
+   * and keys that depend on the locale differ from one leader to the next. A seed may not reproduce
+   * a failure of a nondeterministic machine.
    */
   public Simulation<C> allowNondeterminism() {
     isDeterministic = false;
@@ -130,13 +158,15 @@ public final class Simulation<C> {
   }
 
   /**
-   * Simulates some clusters, each with a new random seed.
+   * Simulates the given number of clusters, each with a new random seed, 30 simulated seconds of
+   * faults and a few hundred commands. One run takes about a second. The clocks jump forward to
+   * pending timers, by up to a year at a time.
    *
    * @param runs 1 or more
    * @throws AssertionError at the first failure, with its cause and its seed
-   * @throws IllegalArgumentException if a machine cannot be created, or the upgrade has another
-   *     name or a lower version
-   * @throws IllegalStateException if there is no source of commands
+   * @throws IllegalArgumentException if {@code runs} is not positive, a machine cannot be
+   *     instantiated, or the upgrade has another name or a lower version
+   * @throws IllegalStateException if {@link #commands(Function)} was not called
    */
   public void run(int runs) {
     if (runs < 1) {
@@ -146,7 +176,7 @@ public final class Simulation<C> {
   }
 
   /**
-   * Simulates the one cluster of a seed, and throws like {@link #run(int)}. A seed gives the same
+   * Reproduces the run with this seed, and throws like {@link #run(int)}. A seed gives the same
    * commands and faults as long as the test, the machine and the version of Balsa stay the same.
    */
   public void repeat(long seed) {
