@@ -8,19 +8,29 @@ import io.vertx.core.Vertx;
 import java.util.List;
 
 /**
- * A member of a Balsa cluster in the Vert.x of an application, which can have several members. Each
- * has its own data directory and ports, and shares the event loops of the application. Any thread.
+ * A member of a Balsa cluster, embedded in the application's Vert.x instance. An application can
+ * run several members. Each has its own data directory and ports, and shares the application's
+ * event loops. This interface is thread-safe.
+ *
+ * <p>Balsa depends on Vert.x 5.2; an application that imports the Vert.x BOM should use 5.2.3.
+ * Later versions may not work, because Balsa uses internal Vert.x classes.
+ *
+ * <p>Java caches DNS lookups for 30 s. If members change their IP addresses, set the security
+ * property {@code networkaddress.cache.ttl} to 0, as {@code balsa server} does.
  */
 @VertxGen
 public interface Balsa {
   /**
-   * Starts a member: recovers it from its data directory, or lets it found or join its cluster. It
-   * stops with the Vert.x at the latest.
+   * Starts a member, which recovers from its data directory, or else bootstraps or joins its
+   * cluster. The member is stopped when Vert.x is closed.
    *
-   * @return completes when the member serves clients. The cluster may not have a leader yet:
-   *     requests wait for one. With Hazelcast, a founder without data first waits for all other
-   *     founders. Fails with a message for people; then everything is closed. Fails at once if
-   *     Vert.x is older than 5.1
+   * <p>The future completes when the member serves clients. The cluster may not have a leader yet;
+   * requests wait for one. With Hazelcast discovery, a founder without data first waits for all
+   * other founders.
+   *
+   * <p>The future fails if Vert.x is older than 5.1, an option is invalid, or the data directory or
+   * a port cannot be used. The exception's message gives the reason, and all resources have been
+   * released.
    */
   static Future<Balsa> start(Vertx vertx, BalsaOptions options) {
     try {
@@ -31,23 +41,30 @@ public interface Balsa {
     return StartedMember.start(vertx, options);
   }
 
-  /** A client of the cluster that uses this member; closed with it. */
+  /** Returns the in-process client of this member, which is closed when the member stops. */
   BalsaClient client();
 
-  /** The ports on which clients are served over HTTP, in the order of the options. */
+  /** Returns the bound client ports, in the order of the client URLs in the options. */
   List<Integer> clientPorts();
 
   /**
-   * How the member ends by itself: succeeds when it was removed from its cluster, fails with the
-   * reason when it cannot go on. In both cases it has stopped and left Hazelcast then. Requests,
-   * streams, locks and leases of its client have failed with the kind {@code client-closed} and
-   * that reason. {@link #stop} alone does not complete it.
+   * Returns a future that completes when the member stops on its own. It succeeds if the member was
+   * removed from its cluster, and fails with the cause after a fatal error such as a disk failure.
+   * {@link #stop} does not complete it.
+   *
+   * <p>By then the member has stopped and left Hazelcast, and its client's requests, streams, locks
+   * and leases have failed with the kind {@code client-closed} and the cause. The application keeps
+   * running, so it should exit or switch to another client.
    */
   Future<Void> ended();
 
   /**
-   * Closes the client, lets requests under way finish, hands leadership over, makes everything
-   * durable and releases the data directory.
+   * Stops the member gracefully: closes its client, lets requests in flight finish, transfers
+   * leadership, syncs its data, and releases the data directory and the ports. The member still
+   * belongs to the cluster, and catches up when it restarts.
+   *
+   * <p>Inside a state machine's command or query, the future fails with an {@link
+   * IllegalStateException} and the member keeps running.
    */
   Future<Void> stop();
 }

@@ -20,11 +20,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The settings of an embedded member. They have the names of the server's flags in camel case, and
- * the same defaults, except for the memory budget. Setters of a time end in {@code Millis}. There
- * are no options for logging and tracing, which the application configures, and no variables or
- * file are read. Null stands for the default. A wrong value is refused when the member starts, with
- * a message that names the option.
+ * The options of an embedded member. They are the flags of {@code balsa server} in camel case
+ * ({@code --data-dir} is {@code dataDir}), with the same defaults except for the memory budget.
+ * Setters for durations end in {@code Millis}. Logging and tracing are configured by the
+ * application, and no environment variables or configuration file are read.
+ *
+ * <p>A null string or JSON value selects the default. A null list causes a {@link
+ * NullPointerException}. Setters do not validate values: an invalid one fails {@link Balsa#start}
+ * with a message that names the option.
+ *
+ * <p>A single member can bind to a free port with port 0 in any of its URLs, or open no port with
+ * {@code none} in place of its client or peer URLs. Neither can be combined with an initial
+ * cluster, discovery or advertised URLs. A member does not share its listen addresses, so no other
+ * server in the application can bind to them.
  */
 @DataObject
 public class BalsaOptions {
@@ -52,22 +60,26 @@ public class BalsaOptions {
   private final JsonObject values;
   private final List<Machine<?, ?>> machines = new ArrayList<>();
 
-  /** All defaults: a cluster of its own, in {@code ./balsa-data}, on the ports 2379 and 2380. */
+  /**
+   * Creates the default options: a single-member cluster in {@code ./balsa-data}, on ports 2379 and
+   * 2380.
+   */
   public BalsaOptions() {
     values = new JsonObject();
   }
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public BalsaOptions(BalsaOptions other) {
     values = other.values.copy();
     machines.addAll(other.machines);
   }
 
   /**
-   * Reads the JSON of {@link #toJson}, also by the names of the setters. Text can stand for
-   * numbers: {@code "2GiB"} for bytes, {@code "7s"} for a time.
+   * Creates options from the JSON form that {@link #toJson} returns. The setters' names are
+   * accepted as field names too. Sizes and durations may be strings, such as {@code "2GiB"} and
+   * {@code "7s"}.
    *
-   * @throws IllegalArgumentException for an unknown option
+   * @throws IllegalArgumentException if an option is unknown, or is given under both of its names
    */
   public BalsaOptions(JsonObject json) {
     values = new JsonObject();
@@ -99,291 +111,293 @@ public class BalsaOptions {
                 .orElse(""));
   }
 
-  /** The name of this member, unique in the cluster. */
+  /** Sets the name of this member, unique in the cluster. */
   public BalsaOptions setName(String name) {
     return put(Flag.NAME, name);
   }
 
-  /** The directory for all data; created if it does not exist. */
+  /** Sets the data directory, which is created if it does not exist. */
   public BalsaOptions setDataDir(String dataDir) {
     return put(Flag.DATA_DIR, dataDir);
   }
 
-  /** URLs to serve clients on, over HTTP and gRPC. */
+  /** Sets the URLs to listen on for HTTP and gRPC clients. */
   public BalsaOptions setListenClientUrls(List<String> listenClientUrls) {
     return put(Flag.LISTEN_CLIENT_URLS, listenClientUrls);
   }
 
-  /** URLs at which clients reach this member; by default those on which it serves them. */
+  /** Sets the client URLs to advertise; by default the listen URLs. */
   public BalsaOptions setAdvertiseClientUrls(List<String> advertiseClientUrls) {
     return put(Flag.ADVERTISE_CLIENT_URLS, advertiseClientUrls);
   }
 
-  /** More URLs for metrics and health checks alone; none by default. */
+  /** Sets additional URLs that serve only metrics and health checks; none by default. */
   public BalsaOptions setListenMetricsUrls(List<String> listenMetricsUrls) {
     return put(Flag.LISTEN_METRICS_URLS, listenMetricsUrls);
   }
 
-  /** The URL to serve the other members on: exactly one. */
+  /** Sets the URL to listen on for peers. The list must have exactly one element. */
   public BalsaOptions setListenPeerUrls(List<String> listenPeerUrls) {
     return put(Flag.LISTEN_PEER_URLS, listenPeerUrls);
   }
 
-  /** The same as {@link #setListenPeerUrls}. */
+  /** Equivalent to {@link #setListenPeerUrls} with a single URL. */
   public BalsaOptions setListenPeerUrl(String listenPeerUrl) {
     return put(Flag.LISTEN_PEER_URLS, listenPeerUrl);
   }
 
-  /**
-   * URLs at which the other members reach this member; by default the one on which it serves them.
-   */
+  /** Sets the peer URLs to advertise to the other members; by default the listen URL. */
   public BalsaOptions setInitialAdvertisePeerUrls(List<String> initialAdvertisePeerUrls) {
     return put(Flag.INITIAL_ADVERTISE_PEER_URLS, initialAdvertisePeerUrls);
   }
 
-  /** The same as {@link #setInitialAdvertisePeerUrls}. */
+  /** Equivalent to {@link #setInitialAdvertisePeerUrls}. */
   public BalsaOptions setAdvertisePeerUrls(List<String> advertisePeerUrls) {
     return setInitialAdvertisePeerUrls(advertisePeerUrls);
   }
 
   /**
-   * The founding members, {@code n1=http://...,n2=http://...}, the same on all of them; by default
-   * only this one.
+   * Sets the founding members, as in {@code n1=http://...,n2=http://...}; by default only this
+   * member. The value must be the same on all founders.
    */
   public BalsaOptions setInitialCluster(String initialCluster) {
     return put(Flag.INITIAL_CLUSTER, initialCluster);
   }
 
-  /** {@code new} founds the cluster, {@code existing} joins one. */
+  /** Sets whether to bootstrap a cluster ({@code new}) or join one ({@code existing}). */
   public BalsaOptions setInitialClusterState(String initialClusterState) {
     return put(Flag.INITIAL_CLUSTER_STATE, initialClusterState);
   }
 
-  /** Distinguishes clusters whose members have the same names and URLs. */
+  /** Sets the token that distinguishes clusters whose members have the same names and URLs. */
   public BalsaOptions setInitialClusterToken(String initialClusterToken) {
     return put(Flag.INITIAL_CLUSTER_TOKEN, initialClusterToken);
   }
 
-  /** Time between two heartbeats of the leader. */
+  /** Sets the interval between the leader's heartbeats. */
   public BalsaOptions setHeartbeatIntervalMillis(long heartbeatIntervalMillis) {
     return put(Flag.HEARTBEAT_INTERVAL, heartbeatIntervalMillis);
   }
 
-  /** Time without a leader before an election, at least five heartbeats. */
+  /** Sets the election timeout, which must be at least five heartbeat intervals. */
   public BalsaOptions setElectionTimeoutMillis(long electionTimeoutMillis) {
     return put(Flag.ELECTION_TIMEOUT, electionTimeoutMillis);
   }
 
-  /** How long a request waits for a majority of the members. */
+  /** Sets how long a request waits for a quorum. */
   public BalsaOptions setRequestTimeoutMillis(long requestTimeoutMillis) {
     return put(Flag.REQUEST_TIMEOUT, requestTimeoutMillis);
   }
 
-  /** How long an etcd watch is quiet before its client is told the revision, if it asked for it. */
+  /** Sets the interval of progress notifications on idle etcd watches that request them. */
   public BalsaOptions setWatchProgressNotifyIntervalMillis(long watchProgressNotifyIntervalMillis) {
     return put(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL, watchProgressNotifyIntervalMillis);
   }
 
-  /** Requests that take longer are logged, with where their time went; 0 logs none. */
+  /** Sets the duration above which a request is logged with a latency breakdown; 0 for never. */
   public BalsaOptions setWarningUnaryRequestDurationMillis(long warningUnaryRequestDurationMillis) {
     return put(Flag.WARNING_UNARY_REQUEST_DURATION, warningUnaryRequestDurationMillis);
   }
 
-  /** The largest number of log entries between two snapshots. */
+  /** Sets the maximum number of log entries between two snapshots. */
   public BalsaOptions setSnapshotCount(long snapshotCount) {
     return put(Flag.SNAPSHOT_COUNT, snapshotCount);
   }
 
-  /** The size of keys and current values above which writes are refused. */
+  /** Sets the storage quota: the size of keys and current values above which writes are refused. */
   public BalsaOptions setQuotaBackendBytes(long quotaBackendBytes) {
     return put(Flag.QUOTA_BACKEND_BYTES, quotaBackendBytes);
   }
 
-  /** The largest value or transaction. */
+  /** Sets the maximum size of a value or transaction. */
   public BalsaOptions setMaxRequestBytes(long maxRequestBytes) {
     return put(Flag.MAX_REQUEST_BYTES, maxRequestBytes);
   }
 
-  /** The most operations in a transaction. */
+  /** Sets the maximum number of operations in a transaction. */
   public BalsaOptions setMaxTxnOps(long maxTxnOps) {
     return put(Flag.MAX_TXN_OPS, maxTxnOps);
   }
 
-  /** The most calls at once on one HTTP/2 connection of a client. */
+  /** Sets the maximum number of concurrent streams on a client's HTTP/2 connection. */
   public BalsaOptions setMaxConcurrentStreams(long maxConcurrentStreams) {
     return put(Flag.MAX_CONCURRENT_STREAMS, maxConcurrentStreams);
   }
 
-  /** The size of the old revisions to keep. */
+  /** Sets the size of the revision history to retain. */
   public BalsaOptions setHistoryBytes(long historyBytes) {
     return put(Flag.HISTORY_BYTES, historyBytes);
   }
 
   /**
-   * The heap that this member may use, for keys, cache, log, requests and watches together. By
-   * default a quarter of the JVM's heap, which suits up to three members beside an application.
+   * Sets the heap that this member may use for keys, cache, log, requests and watches together. The
+   * default is a quarter of the JVM's heap, which suits up to three members beside an application.
+   * With more members, set budgets that add up to less than the heap; the sum is not checked.
    */
   public BalsaOptions setMemoryBudgetBytes(long memoryBudgetBytes) {
     return put(Flag.MEMORY_BUDGET_BYTES, memoryBudgetBytes);
   }
 
-  /** Whether old revisions are kept by age, {@code periodic}, or by number, {@code revision}. */
+  /**
+   * Sets whether old revisions are retained by age ({@code periodic}) or by count ({@code
+   * revision}).
+   */
   public BalsaOptions setAutoCompactionMode(String autoCompactionMode) {
     return put(Flag.AUTO_COMPACTION_MODE, autoCompactionMode);
   }
 
-  /** The age or number of old revisions to keep, such as {@code 30m}; {@code 0} is off. */
+  /** Sets the age or number of revisions to retain, such as {@code 30m}; {@code 0} disables it. */
   public BalsaOptions setAutoCompactionRetention(String autoCompactionRetention) {
     return put(Flag.AUTO_COMPACTION_RETENTION, autoCompactionRetention);
   }
 
   /**
-   * Whether a member asks the others before an election, so that a returning member does not
-   * disturb the leader.
+   * Sets whether to use Raft's pre-vote phase, which keeps a rejoining member from disrupting the
+   * leader.
    */
   public BalsaOptions setPreVote(boolean preVote) {
     return put(Flag.PRE_VOTE, preVote);
   }
 
   /**
-   * From 0 to 100, by default 50. Leadership moves to the healthy voter with the highest priority.
-   * A member with priority 0 leads only while no other voter can.
+   * Sets the leader priority, from 0 to 100; by default 50. Leadership moves to the healthy voter
+   * with the highest priority. A member with priority 0 leads only while no other voter can.
    */
   public BalsaOptions setLeaderPriority(int leaderPriority) {
     return put(Flag.LEADER_PRIORITY, leaderPriority);
   }
 
-  /** The certificate for https client URLs (PEM). */
+  /** Sets the PEM file with the certificate for {@code https} client URLs. */
   public BalsaOptions setCertFile(String certFile) {
     return put(Flag.CERT_FILE, certFile);
   }
 
-  /** The private key of that certificate (PEM). */
+  /** Sets the PEM file with the private key for {@link #setCertFile}. */
   public BalsaOptions setKeyFile(String keyFile) {
     return put(Flag.KEY_FILE, keyFile);
   }
 
-  /** Clients must show a certificate signed by one of these (PEM). */
+  /** Sets the PEM file with the CAs for clients, which must then present a certificate. */
   public BalsaOptions setTrustedCaFile(String trustedCaFile) {
     return put(Flag.TRUSTED_CA_FILE, trustedCaFile);
   }
 
-  /** The certificate for https peer URLs (PEM). */
+  /** Sets the PEM file with the certificate for {@code https} peer URLs. */
   public BalsaOptions setPeerCertFile(String peerCertFile) {
     return put(Flag.PEER_CERT_FILE, peerCertFile);
   }
 
-  /** The private key of that certificate (PEM). */
+  /** Sets the PEM file with the private key for {@link #setPeerCertFile}. */
   public BalsaOptions setPeerKeyFile(String peerKeyFile) {
     return put(Flag.PEER_KEY_FILE, peerKeyFile);
   }
 
-  /** Members must show a certificate signed by one of these (PEM). */
+  /** Sets the PEM file with the CAs for peers, which must then present a certificate. */
   public BalsaOptions setPeerTrustedCaFile(String peerTrustedCaFile) {
     return put(Flag.PEER_TRUSTED_CA_FILE, peerTrustedCaFile);
   }
 
-  /** Members must show a certificate with one of these common names. */
+  /** Sets the common names that are allowed in peer certificates. */
   public BalsaOptions setPeerCertAllowedCn(List<String> peerCertAllowedCn) {
     return put(Flag.PEER_CERT_ALLOWED_CN, peerCertAllowedCn);
   }
 
-  /** Members must show a certificate for one of these host names. */
+  /** Sets the host names that are allowed in peer certificates. */
   public BalsaOptions setPeerCertAllowedHostname(List<String> peerCertAllowedHostname) {
     return put(Flag.PEER_CERT_ALLOWED_HOSTNAME, peerCertAllowedHostname);
   }
 
-  /** Web pages from these origins may send requests, {@code *} for all. */
+  /** Sets the origins that are allowed to send cross-origin requests; {@code *} for all. */
   public BalsaOptions setCors(List<String> cors) {
     return put(Flag.CORS, cors);
   }
 
-  /** Host names that HTTP requests may use for this member, {@code *} for all. */
+  /** Sets the host names that are allowed in HTTP requests to this member; {@code *} for all. */
   public BalsaOptions setHostWhitelist(List<String> hostWhitelist) {
     return put(Flag.HOST_WHITELIST, hostWhitelist);
   }
 
-  /** Whether the live page at {@code /} may change keys. */
+  /** Sets whether the live page at {@code /} may change keys. */
   public BalsaOptions setPageWrites(boolean pageWrites) {
     return put(Flag.PAGE_WRITES, pageWrites);
   }
 
   /**
-   * How members find each other: {@code static} or {@code hazelcast}. This member uses the
-   * Hazelcast of the application if that has the port of {@link #setHazelcastPort}, or if no option
-   * says how to join; otherwise it starts its own.
+   * Sets how members discover each other: {@code static} or {@code hazelcast}. The member reuses
+   * the application's Hazelcast instance if that listens on {@link #setHazelcastPort}, or if no
+   * option specifies how to join; otherwise it starts its own.
    */
   public BalsaOptions setDiscovery(String discovery) {
     return put(Flag.DISCOVERY, discovery);
   }
 
-  /** With {@code hazelcast}: the names of the founding members. */
+  /** Sets the names of the founding members, for Hazelcast discovery. */
   public BalsaOptions setFounders(List<String> founders) {
     return put(Flag.FOUNDERS, founders);
   }
 
   /**
-   * With {@code hazelcast}: discovered members stay learners while the cluster has this many
-   * voters. The default, 0, is no limit.
+   * Sets the maximum number of voters, for Hazelcast discovery. Members that are discovered beyond
+   * it stay learners. The default, 0, means no limit.
    */
   public BalsaOptions setMaxVoters(int maxVoters) {
     return put(Flag.MAX_VOTERS, maxVoters);
   }
 
-  /**
-   * How Hazelcast members find each other: {@code tcp-ip}, {@code multicast} or {@code kubernetes}.
-   */
+  /** Sets Hazelcast's join mechanism: {@code tcp-ip}, {@code multicast} or {@code kubernetes}. */
   public BalsaOptions setHazelcastJoin(String hazelcastJoin) {
     return put(Flag.HAZELCAST_JOIN, hazelcastJoin);
   }
 
-  /** With {@code tcp-ip}: addresses of Hazelcast members, {@code host:port}. */
+  /** Sets the {@code host:port} addresses of Hazelcast members, for {@code tcp-ip}. */
   public BalsaOptions setHazelcastMembers(List<String> hazelcastMembers) {
     return put(Flag.HAZELCAST_MEMBERS, hazelcastMembers);
   }
 
-  /** With {@code kubernetes}: the name of the headless service. */
+  /** Sets the DNS name of the headless service, for {@code kubernetes}. */
   public BalsaOptions setHazelcastServiceDns(String hazelcastServiceDns) {
     return put(Flag.HAZELCAST_SERVICE_DNS, hazelcastServiceDns);
   }
 
-  /** The port of Hazelcast. */
+  /** Sets the port on which Hazelcast listens. */
   public BalsaOptions setHazelcastPort(int hazelcastPort) {
     return put(Flag.HAZELCAST_PORT, hazelcastPort);
   }
 
   /**
-   * The address on which Hazelcast listens; by default that of the peer URL, or all addresses if
-   * the URL has a host name.
+   * Sets the address on which Hazelcast listens; by default that of the peer URL, or all addresses
+   * if the URL has a host name.
    */
   public BalsaOptions setHazelcastInterface(String hazelcastInterface) {
     return put(Flag.HAZELCAST_INTERFACE, hazelcastInterface);
   }
 
-  /** A file with Hazelcast's own configuration, XML or YAML. */
+  /** Sets the path of a Hazelcast configuration file, in XML or YAML. */
   public BalsaOptions setHazelcastConfig(String hazelcastConfig) {
     return put(Flag.HAZELCAST_CONFIG, hazelcastConfig);
   }
 
   /**
-   * Who may send requests to this member over the event bus: {@code off}, {@code local} or {@code
-   * clustered}.
+   * Sets the scope in which this member serves event bus requests: {@code off}, {@code local} or
+   * {@code clustered}.
    */
   public BalsaOptions setEventBus(String eventBus) {
     return put(Flag.EVENT_BUS, eventBus);
   }
 
   /**
-   * The tokens that users get when they log in: {@code simple}, which the members remember, or
-   * {@code jwt,sign-method=RS256,priv-key=FILE,ttl=5m}, which are signed.
+   * Sets the type of authentication token: {@code simple} for tokens that the members store, or
+   * {@code jwt,sign-method=RS256,priv-key=FILE,ttl=5m} for signed ones.
    */
   public BalsaOptions setAuthToken(String authToken) {
     return put(Flag.AUTH_TOKEN, authToken);
   }
 
   /**
-   * Installs a state machine, or one more version of it. Every member needs the same machines. The
-   * JSON of these options does not include it; see {@link #setMachines}.
+   * Installs a state machine, or another version of one. Every member needs the same machines. The
+   * machine is not part of the JSON form; see {@link #setMachines}.
+   *
+   * @throws NullPointerException if {@code machine} is null
    */
   @GenIgnore
   public BalsaOptions addMachine(Machine<?, ?> machine) {
@@ -391,33 +405,40 @@ public class BalsaOptions {
     return this;
   }
 
-  /** More state machines, by the names of public classes with a constructor without arguments. */
+  /**
+   * Sets further state machines to install, as names of public classes with a no-argument
+   * constructor.
+   */
   public BalsaOptions setMachines(List<String> machines) {
     return put(Flag.MACHINES, machines);
   }
 
-  /** Jars and directories with those classes, if they are not on the application's class path. */
+  /**
+   * Sets the jars and directories with the classes of {@link #setMachines}, if they are not on the
+   * application's class path.
+   */
   public BalsaOptions setMachineClassPath(List<String> machineClassPath) {
     return put(Flag.MACHINE_CLASS_PATH, machineClassPath);
   }
 
   /**
-   * How long a state machine's command, timer or query may run before it is refused. Keep it below
-   * the {@linkplain #setRequestTimeoutMillis request timeout}, so that the caller gets the refusal.
+   * Sets how long a state machine's command, timer or query may run before it is refused. Keep it
+   * below the {@linkplain #setRequestTimeoutMillis request timeout}, so that the caller gets the
+   * refusal.
    */
   public BalsaOptions setMachineTimeoutMillis(long machineTimeoutMillis) {
     return put(Flag.MACHINE_TIMEOUT, machineTimeoutMillis);
   }
 
   /**
-   * The ids of machine commands to refuse without running them, because they never return. Only for
-   * logs of release 0.3.0 (cluster version 3). Must be the same on all members.
+   * Sets the IDs of machine commands to refuse without running them, because they never return.
+   * Applies only to logs of release 0.3.0 (cluster version 3), and must be the same on all members.
    */
   public BalsaOptions setSkipCommands(List<String> skipCommands) {
     return put(Flag.SKIP_COMMANDS, skipCommands);
   }
 
-  /** The options that were set. */
+  /** Returns the JSON form of the options that were set. */
   public JsonObject toJson() {
     return values.copy();
   }

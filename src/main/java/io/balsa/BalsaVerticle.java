@@ -4,8 +4,11 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
 /**
- * A member as a verticle, for applications that deploy by name: its JSON configuration is that of
- * {@link BalsaOptions}. Deployed when the member serves; undeploying stops it in order.
+ * Runs a member as a verticle, for applications that deploy by name. Its configuration is the JSON
+ * form of {@link BalsaOptions}.
+ *
+ * <p>Deployment completes when the member serves clients, and fails if an option is unknown or
+ * {@link Balsa#start} fails. Undeployment stops the member gracefully.
  */
 public final class BalsaVerticle extends VerticleBase {
   private Balsa balsa;

@@ -8,79 +8,90 @@ import io.vertx.core.streams.ReadStream;
 import java.util.List;
 
 /**
- * The administration of a cluster: its members, its leader, its machines and backups. Where users
- * are enforced, changes and backups need the role root. A client over the event bus refuses all but
- * {@link #machines} as {@code not-on-event-bus}.
+ * Cluster administration: membership, leadership, state machines and backups. It is available in
+ * the embedded client and over HTTP, also against 0.2.0 except for the methods on machines. An
+ * event bus client refuses all calls but {@link #machines} as {@code not-on-event-bus} (403). If
+ * authentication is enabled, changes and backups require the root role, and are otherwise refused
+ * as {@code permission-denied}.
  *
- * <p>A member is given by its name or its id; an unknown one is refused as {@code
- * member-not-found}. A change that is not safe now, such as one that would lose the quorum, is
- * refused as {@code conflict}. A change whose outcome is unknown is not retried, not even in a
- * session. Each change of members returns the members after it.
+ * <p>A member is identified by its name or ID; an unknown one is refused as {@code
+ * member-not-found}. A change that is currently unsafe, such as one that would lose the quorum, is
+ * refused as {@code conflict}. A change with an unknown outcome is not retried, even in a session,
+ * and fails with an {@link OutcomeUnknownException}. Each membership change returns the new
+ * membership.
  */
 @VertxGen
 public interface Admin {
-  /** The members, as known to the member that answers. Needs no quorum, and so may be stale. */
+  /**
+   * Lists the members, the leader and the cluster ID, as known to the responding member. Requires
+   * no quorum, so the result may be stale.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<Membership> members();
 
   /**
    * Adds a member, which must then be started with the initial cluster state {@code existing}.
+   * Refused as {@code member-exists} if the name or a peer URL is in use.
    *
-   * @param peerUrls by which the other members reach it
-   * @param learner true is the safe way: it does not count for the quorum until it is promoted
+   * @param peerUrls the URLs at which the other members reach it
+   * @param learner whether to add it as a learner, which is safer: it does not count towards the
+   *     quorum until it is promoted
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<Membership> addMember(String name, List<String> peerUrls, boolean learner);
 
-  /** Makes a learner a voter; refused as {@code conflict} until it has caught up. */
+  /** Promotes a learner to a voter. Refused as {@code conflict} until it has caught up. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<Membership> promoteMember(String member);
 
-  /** Changes the URLs by which the other members reach a member. */
+  /** Replaces a member's peer URLs. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<Membership> updateMember(String member, List<String> peerUrls);
 
   /**
    * Removes a member, which then stops.
    *
-   * @param force even if too few of the remaining voters are reachable for a quorum
+   * @param force whether to remove it even if too few of the remaining voters are reachable for a
+   *     quorum
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<Membership> removeMember(String member, boolean force);
 
-  /** Transfers leadership to a voter; completes when it is the leader. */
+  /** Transfers leadership to a voter. The future completes when that member is the leader. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<Membership> moveLeader(String member);
 
   /**
-   * The status of the member that answers. Needs no quorum. For a certain member, use a client that
-   * has only its endpoint.
+   * Returns the responding member's status. Requires no quorum. To query a specific member, use a
+   * client that has only its endpoint.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<MemberStatus> status();
 
   /**
-   * The state machines that are active, or installed on the member that answers, by name. Needs a
-   * quorum. Their counts of commands and timers are in the JSON of the {@link #status}.
+   * Lists the state machines that are active, or installed on the responding member, sorted by
+   * name. Requires a quorum. Their command and timer counts are in the JSON form of {@link
+   * #status}.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<List<MachineInfo>> machines();
 
   /**
    * Deletes all keys and timers of a state machine. Refused as {@code machine-not-found} unless it
-   * is active.
+   * is active, and as {@code invalid} if the name is invalid.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<DeleteResult> removeMachine(String name);
 
   /**
-   * The bytes of a snapshot file for {@code balsa snapshot restore}, with every write that was
-   * acknowledged before the stream began. Needs a quorum. The file holds all values and the
-   * password hashes: protect it.
+   * Streams a snapshot file for {@code balsa snapshot restore}, as in {@code
+   * backup().pipeTo(file)}. It contains every write that was acknowledged before the stream
+   * started. Requires a quorum. Protect the file: it contains all values and the password hashes.
    *
-   * <p>The stream begins when it gets a handler, and ends early when that is set to null. A paused
-   * stream buffers a bounded number of bytes, and may fail if it stays paused for half a minute. It
-   * does not resume after a failure. Its end handler is called only when the file is complete.
+   * <p>The stream starts when its handler is set, and is cancelled by setting the handler to null.
+   * It supports backpressure: while paused, it buffers a bounded number of bytes, and may fail
+   * after 30 s. It does not resume after a failure. The end handler is called only if the file is
+   * complete.
    */
   ReadStream<Buffer> backup();
 }

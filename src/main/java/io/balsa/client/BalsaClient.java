@@ -15,36 +15,52 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 
 /**
- * A client of a Balsa cluster: keys, transactions, watches and leases, and what applications build
- * on them. There are three ways to get one, and all behave alike: {@code Balsa.client} of a member
- * in the same Vert.x, {@link #create} over the network, {@link #onEventBus} over the event bus.
+ * A client of a Balsa cluster: keys, transactions, watches and leases, and the coordination
+ * primitives built on them. There are three kinds of client, which behave the same: {@code
+ * Balsa.client()} calls an embedded member in process and without serialization, {@link #create}
+ * connects over HTTP, and {@link #onEventBus} uses the event bus.
  *
- * <p>Any thread. Futures complete on the context of the caller where it has one. A failed future
- * has a {@link BalsaException}: {@link RefusedException} when nothing has happened, {@link
- * OutcomeUnknownException} when that cannot be told.
+ * <p>Clients are thread-safe. Futures complete on the caller's context, if it has one. Concurrent
+ * calls have no defined order: wait for one before you send a call that depends on it. Unless
+ * stated otherwise, arguments must not be null and results are never null.
  *
- * <p>A client repeats by itself what is safe to repeat: reads, and writes that were refused before
- * they reached a log. Everything else it repeats only with a session, see {@link #exactlyOnce}.
+ * <p><b>Errors.</b> A future or stream fails with a {@link BalsaException}: a {@link
+ * RefusedException} if the request had no effect, or an {@link OutcomeUnknownException} if it may
+ * have been applied, or may still be. "Refused as {@code x}" means that the future fails with a
+ * {@code RefusedException} of the kind {@code x}; see {@link ErrorKinds}. Any request can fail as
+ * {@code invalid} (an argument is out of range), {@code permission-denied}, {@code
+ * too-many-requests}, {@code no-leader}, {@code unreachable} or {@code timeout}, and a write as
+ * {@code too-large}, {@code space-exceeded} or {@code disk-full}.
  *
- * <p>Keys have 1 to 4,096 bytes; where they are given as text they are its UTF-8 form. Those that
- * begin with {@code balsa/} are for what this client makes itself: {@code balsa/lock/NAME/}, {@code
- * balsa/semaphore/NAME/} and {@code balsa/election/NAME/} with a key for each who wants it, {@code
- * balsa/counter/NAME}, {@code balsa/latch/NAME}, {@code balsa/service/NAME/ID}. Such names have 1
- * to 128 characters without spaces, control characters, commas, slashes and equals signs.
+ * <p><b>Retries.</b> The client retries whenever that is safe: reads, and writes that were refused
+ * before they reached the log. A write with an unknown outcome is retried only in a session; see
+ * {@link #exactlyOnce}. Unless stated otherwise, the request timeout bounds a call with all its
+ * retries.
  *
- * <p>A client of {@link #create} or {@link #onEventBus} is closed with the verticle that created
- * it, or else with the Vert.x, and gives its leases, locks and registrations back. That end waits
- * up to 2 s for the cluster. A stream also ends with the verticle that opened it.
+ * <p><b>Keys and names.</b> A key has 1 to 4,096 bytes; strings are encoded as UTF-8. The prefix
+ * {@code balsa/} is reserved: {@code balsa/lock/NAME/}, {@code balsa/semaphore/NAME/} and {@code
+ * balsa/election/NAME/} have one key per holder or waiter, and the other primitives use {@code
+ * balsa/counter/NAME}, {@code balsa/latch/NAME} and {@code balsa/service/NAME/ID}. A valid name has
+ * 1 to 128 characters, without spaces, control characters, commas, slashes or equals signs.
  *
- * <p>Once it is closed, a client refuses everything as {@code client-closed}. Inside a machine's
- * command or query, a call fails at once with an {@link IllegalStateException} and has no effect; a
- * method that returns a stream throws it.
+ * <p><b>Lifecycle.</b> A client from {@link #create} or {@link #onEventBus} is closed with the
+ * verticle that created it, after that verticle's {@code stop} method. A client created outside a
+ * verticle is closed with Vert.x, before the verticles stop. Closing releases the client's leases,
+ * locks and registrations, and undeployment waits up to 2 s for that. If several verticles share a
+ * client, create it outside them. A stream is closed with the verticle that opened it, but a shared
+ * client's lock is held until it is unlocked.
+ *
+ * <p>A closed client refuses all requests as {@code client-closed}. Inside a state machine's
+ * command or query, a call has no effect and fails immediately with an {@link
+ * IllegalStateException}; a method that returns a stream throws it.
  */
 @VertxGen
 public interface BalsaClient {
   /**
-   * A client over the network, HTTP to any of several endpoints. Connects when it is used.
+   * Creates an HTTP client that fails over between the given endpoints. It connects on first use.
    *
+   * @throws IllegalArgumentException if there is no endpoint, or an endpoint, the request timeout
+   *     or a TLS option is invalid
    * @throws IllegalStateException if Vert.x is older than 5.0
    */
   static BalsaClient create(Vertx vertx, BalsaClientOptions options) {
@@ -53,10 +69,11 @@ public interface BalsaClient {
   }
 
   /**
-   * A client over the event bus of this Vert.x, for a member in the same JVM or, where members were
-   * started with a clustered event bus, anywhere in its cluster.
+   * Creates a client for any member on the event bus of this Vert.x instance, including members on
+   * other nodes that run with {@code --event-bus clustered}. Requests are refused as {@code
+   * no-member} if no member is listening.
    *
-   * @param requestTimeoutMillis how long a request waits for its answer
+   * @param requestTimeoutMillis the timeout of a request, including its retries
    * @throws IllegalStateException if Vert.x is older than 5.0
    */
   static BalsaClient onEventBus(Vertx vertx, long requestTimeoutMillis) {
@@ -64,87 +81,114 @@ public interface BalsaClient {
     return InternalClient.ofCaller(vertx, () -> new EventBusLink(vertx, requestTimeoutMillis));
   }
 
-  /** Writes a key. Done when a quorum has it on disk. */
+  /** Writes a key. The future completes when the write is durable on a quorum. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, Buffer value) {
     return put(Buffer.buffer(key), value, new PutOptions());
   }
 
-  /** Writes a key if the conditions hold: refused as {@code precondition-failed} if they do not. */
+  /**
+   * Writes a key, optionally with a lease or a condition (compare-and-swap). Refused as {@code
+   * precondition-failed} if a condition does not hold, and as {@code lease-not-found} if the lease
+   * has expired or was revoked.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, Buffer value, PutOptions options) {
     return put(Buffer.buffer(key), value, options);
   }
 
-  /** Writes text, as UTF-8: {@link KeyValue#text} reads it. */
+  /** Writes a string as UTF-8. Read it back with {@link KeyValue#text}. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, String value) {
     return put(key, value, new PutOptions());
   }
 
-  /** Writes text if the conditions hold, as {@link #put(String, Buffer, PutOptions)}. */
+  /**
+   * Writes a string as UTF-8, with the options and failures of {@link #put(String, Buffer,
+   * PutOptions)}.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, String value, PutOptions options) {
     return put(key, Buffer.buffer(value), options);
   }
 
-  /** Writes a JSON object: {@link KeyValue#json} reads it. */
+  /** Writes a JSON object. Read it back with {@link KeyValue#json}. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, JsonObject value) {
     return put(key, value, new PutOptions());
   }
 
-  /** Writes a JSON object if the conditions hold, as {@link #put(String, Buffer, PutOptions)}. */
+  /**
+   * Writes a JSON object, with the options and failures of {@link #put(String, Buffer,
+   * PutOptions)}.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<PutResult> put(String key, JsonObject value, PutOptions options) {
     return put(key, value.toBuffer(), options);
   }
 
-  /** Writes a key of any bytes, as {@link #put(String, Buffer, PutOptions)}. */
+  /**
+   * Writes a binary key, with the options and failures of {@link #put(String, Buffer, PutOptions)}.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<PutResult> put(Buffer key, Buffer value, PutOptions options);
 
-  /** Reads a key, linearizable; null if it does not exist. */
+  /** Reads a key with linearizable consistency. The result is null if the key does not exist. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<@Nullable KeyValue> get(String key) {
     return get(Buffer.buffer(key), new GetOptions());
   }
 
-  /** Reads a key; null if it does not exist. */
+  /**
+   * Reads a key. The result is null if the key does not exist. Refused as {@code compacted} or
+   * {@code future-revision} if the requested revision is not available.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<@Nullable KeyValue> get(String key, GetOptions options) {
     return get(Buffer.buffer(key), options);
   }
 
-  /** Reads a key of any bytes; null if it does not exist. */
+  /**
+   * Reads a binary key, like {@link #get(String, GetOptions)}. The result is null if the key does
+   * not exist.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<@Nullable KeyValue> get(Buffer key, GetOptions options);
 
-  /** Deletes a key; a missing one deletes nothing and takes no revision. */
+  /** Deletes a key. Deleting a missing key succeeds, and does not create a revision. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<DeleteResult> delete(String key) {
     return delete(Buffer.buffer(key), new DeleteOptions());
   }
 
-  /** Deletes a key if the conditions hold: refused as {@code precondition-failed} if not. */
+  /**
+   * Deletes a key conditionally. Refused as {@code precondition-failed} if the condition does not
+   * hold.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default Future<DeleteResult> delete(String key, DeleteOptions options) {
     return delete(Buffer.buffer(key), options);
   }
 
-  /** Deletes a key of any bytes, as {@link #delete(String, DeleteOptions)}. */
+  /** Deletes a binary key, like {@link #delete(String, DeleteOptions)}. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<DeleteResult> delete(Buffer key, DeleteOptions options);
 
-  /** Deletes every key that begins so, in one step; the prefix must not be empty. */
+  /**
+   * Atomically deletes all keys with a prefix. Refused as {@code invalid} if the prefix is empty.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<DeleteResult> deletePrefix(Buffer prefix);
 
-  /** Reads one page of keys that begin alike. */
+  /**
+   * Reads one page of the keys with a prefix. Refused as {@code compacted} or {@code
+   * future-revision} if the revision is not available, and as {@code too-large} or {@code invalid}
+   * if the page exceeds the response size limit.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<RangeResult> range(RangeOptions options);
 
-  /** Reads all keys that begin so, see {@link #scan(RangeOptions)}. */
+  /** Streams all keys with a prefix; see {@link #scan(RangeOptions)}. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default ReadStream<KeyValue> scan(String prefix) {
     return scan(
@@ -152,72 +196,82 @@ public interface BalsaClient {
   }
 
   /**
-   * Reads all keys that begin alike, in their order and at one revision, however many they are. It
-   * reads them page by page as they are taken, and holds one page; {@link RangeOptions#setLimit}
-   * has the most keys of a page, which has fewer where values are large. {@code collect} of the
-   * stream makes a list of a range that fits in memory.
+   * Streams all keys with a prefix, in key order and at one revision. Pages are fetched on demand,
+   * and only one is buffered. {@link RangeOptions#setLimit} sets the maximum page size; pages are
+   * smaller if values are large. Use the stream's {@code collect} for a range that fits in memory.
    *
-   * <p>The stream begins when it gets a handler. It fails as {@code compacted} if its revision is
-   * compacted before all is read. Its end handler is called only when all is read.
+   * <p>The stream starts when its handler is set. It fails as {@code compacted} if its revision is
+   * compacted before the last page is read. The end handler is called only after the last item, and
+   * not after a failure.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   ReadStream<KeyValue> scan(RangeOptions options);
 
-  /** Does a transaction in one step. */
+  /**
+   * Executes a transaction atomically. A condition that does not hold is not a failure; see {@code
+   * succeeded()} of the {@link TxnResult}. Refused as {@code duplicate-key} if the transaction
+   * writes a key twice, and as {@code lease-not-found} if a put's lease does not exist.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<TxnResult> txn(Txn txn);
 
   /**
-   * Watches keys. The future completes when the watch is in place: no change after that is missed.
-   * The stream resumes by itself, without gap or repeat, on another member too. It delivers on the
-   * context of the caller, or on one of the client's where the caller has none.
+   * Watches a key or a prefix. The future completes when the watch is established, and no later
+   * change is missed. The stream resumes automatically, on another member if necessary, without
+   * gaps or duplicates. It delivers events on the caller's context, or on one of the client's if
+   * the caller has none. See {@link WatchStream} for how it fails.
    *
-   * <p>A watch from now on begins behind every write that was acknowledged before it was asked for:
-   * so a quorum must answer for it to open.
+   * <p>A watch without a start revision starts after every write that was acknowledged before this
+   * call, so opening it requires a quorum.
    */
   Future<WatchStream> watch(WatchOptions options);
 
   /**
-   * Reads the items of a key or prefix and then each change, without a gap, also after a compaction
-   * or a restore: for configuration, routes and all else that an application keeps a copy of.
+   * Streams the current items of a key or prefix and then every change, to maintain a local cache.
+   * The stream recovers from a compaction or a restore; see {@link MirrorStream}.
    *
-   * @param options which keys; {@code from} must not be set
-   * @throws RefusedException if it is
+   * @param options the keys to mirror; the start revision {@code from} must not be set
+   * @throws RefusedException of the kind {@code invalid} if {@code from} is set
    */
   MirrorStream mirror(WatchOptions options);
 
   /**
-   * Makes a lease and keeps it alive until it is revoked or the client is closed. One that was made
-   * though its answer was lost ends by itself.
+   * Grants a lease, and keeps it alive until it is revoked or the client is closed. If the response
+   * to a grant is lost, that lease expires on its own.
    *
-   * @param ttlSeconds how long it outlives this client, 1 or more; the cluster may raise it to one
-   *     and a half election timeouts
+   * @param ttlSeconds the time to live (TTL), at least 1; the cluster may raise it to one and a
+   *     half election timeouts. See {@link Lease} for how to choose it
    */
   Future<Lease> lease(long ttlSeconds);
 
-  /** Waits for a lock as long as it takes, see {@link #lock(String, LockOptions)}. */
+  /**
+   * Acquires a lock with the default options, waiting indefinitely; see {@link #lock(String,
+   * LockOptions)}.
+   */
   default Future<BalsaLock> lock(String name) {
     return lock(name, new LockOptions());
   }
 
   /**
-   * Waits for a lock that one holder has at a time. Clients take turns, and the requests of one
-   * client are served in order. A holder that stops responding loses it when its lease ends: see
-   * {@link BalsaLock} for what that asks of the code under the lock.
+   * Acquires a fair, exclusive, non-reentrant distributed lock. An unresponsive holder loses it
+   * when its lease expires; see {@link BalsaLock} for how to guard against that.
    *
-   * <p>Refused as {@code lock-timeout} if it was not had in time, and as {@code lock-lost} if the
-   * place in the queue was lost, as when the cluster did not answer for the whole time to live; in
-   * either case the place is given up.
+   * <p>A client's requests for one lock queue in the client, in order, and only the first of them
+   * waits in the cluster, so the lock rotates among clients. Acquiring and releasing cost one log
+   * entry each.
+   *
+   * <p>Refused as {@code lock-timeout} if the wait time elapses, and as {@code lock-lost} if the
+   * waiter's key or lease is gone, as after an outage longer than the TTL. In both cases the
+   * request leaves the queue. Refused as {@code invalid} if the name or an option is invalid.
    */
   Future<BalsaLock> lock(String name, LockOptions options);
 
   /**
-   * Waits for the lock of this name as a reader. Readers hold it together, and exclude the holder
-   * of {@link #lock(String, LockOptions)}, which is the write lock. Requests are served in order,
-   * so a reader waits behind a waiting writer. It is lost and refused as that lock is.
+   * Acquires the read lock of this name. Readers share it, and exclude the holder of {@link
+   * #lock(String, LockOptions)}, which is the write lock. Requests are served in order, so a reader
+   * queues behind a waiting writer. It fails and can be lost like the write lock.
    *
-   * @throws UnsupportedOperationException if this client is not Balsa's own, and predates the
-   *     method
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
    */
   default Future<BalsaLock> readLock(String name, LockOptions options) {
     throw new UnsupportedOperationException(
@@ -225,51 +279,50 @@ public interface BalsaClient {
   }
 
   /**
-   * Waits for one permit of a semaphore: a lock that up to {@code permits} holders have at a time.
-   * Requests are served in order. It is lost and refused as {@link #lock(String, LockOptions)} is.
+   * Acquires one permit of a semaphore, which up to {@code permits} holders share. Requests are
+   * served in order. It fails and can be lost like {@link #lock(String, LockOptions)}.
    *
-   * @param permits 1 to 10,000. If clients disagree, the lowest number of a holder or an earlier
-   *     waiter applies
-   * @throws UnsupportedOperationException if this client is not Balsa's own, and predates the
-   *     method
+   * @param permits 1 to 10,000, or the request is refused as {@code invalid}. If clients disagree,
+   *     the lowest number among the holders and earlier waiters applies
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
    */
   default Future<BalsaLock> permit(String semaphore, int permits, LockOptions options) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement permit()");
   }
 
   /**
-   * The election of this name.
+   * Returns the leader election with this name.
    *
-   * @throws RefusedException if the name breaks the rule
+   * @throws RefusedException of the kind {@code invalid} if the name is invalid
    */
   Election election(String name);
 
   /**
-   * The counter of this name, 0 until it is changed.
+   * Returns the atomic counter with this name, which is initially 0.
    *
-   * @throws RefusedException if the name breaks the rule
+   * @throws RefusedException of the kind {@code invalid} if the name is invalid
    */
   Counter counter(String name);
 
   /**
-   * The latch of this name, open until it is set.
+   * Returns the countdown latch with this name, which is open until its count is set.
    *
-   * @throws RefusedException if the name breaks the rule
+   * @throws RefusedException of the kind {@code invalid} if the name is invalid
    */
   Latch latch(String name);
 
   /**
-   * The service of this name: its instances, and a place in their list.
+   * Returns the service with this name, to register and discover its instances.
    *
-   * @throws RefusedException if the name breaks the rule
+   * @throws RefusedException of the kind {@code invalid} if the name is invalid
    */
   Service service(String name);
 
   /**
-   * The application's state machine of this type, which must be installed on the members.
+   * Returns a client for the state machine of this type, which must be installed on the members.
    *
-   * @throws UnsupportedOperationException if this client is not Balsa's own, and predates the
-   *     method
+   * @throws NullPointerException if {@code type} is null
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   default <C, R> MachineClient<C, R> machine(MachineType<C, R> type) {
@@ -277,42 +330,38 @@ public interface BalsaClient {
   }
 
   /**
-   * A client with a session: each of its writes takes effect once however often it has to be sent.
-   * One whose outcome is not known is sent again for as long as the session lives, and for its time
-   * to live at most; only then it ends as {@link OutcomeUnknownException}. At most 128 writes are
-   * under way at once, 1,024 more wait their turn, and those beyond are refused as {@code
+   * Opens a session, and returns a client whose writes are idempotent: each takes effect once,
+   * however often it is retried. A write with an unknown outcome is retried while the session
+   * lives, for at most its TTL, and only then fails with an {@link OutcomeUnknownException}. Up to
+   * 128 writes are in flight and 1,024 queued; further ones are refused as {@code
    * too-many-requests}.
    *
-   * <p>The session is a lease, kept alive. Once it has ended, every further write is refused as
-   * {@code lease-not-found}; the way on is another session. Closing the client ends the session,
-   * and leaves this client as it is. Leases are made as without a session, also those of locks:
-   * there it costs nothing to make one twice.
+   * <p>The session is a lease that is kept alive. Once it has ended, all writes are refused as
+   * {@code lease-not-found}; open a new session to continue. Closing the returned client ends the
+   * session, and leaves this client open. Leases, including those of locks, are granted outside the
+   * session, because a duplicate grant is harmless.
    *
-   * @param ttlSeconds how long the session outlives this client, as for {@link #lease}
+   * @param ttlSeconds the session's TTL, as for {@link #lease}
    */
   Future<BalsaClient> exactlyOnce(long ttlSeconds);
 
-  /**
-   * As whom the cluster knows this client: for a check at the start that its user may do what it
-   * needs, and for support.
-   */
+  /** Returns the authenticated user and its roles, for example to check them at startup. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<Identity> whoAmI();
 
   /**
-   * The cluster's members, machines, status and backups.
+   * Returns the administration API: members, machines, status and backups.
    *
-   * @throws UnsupportedOperationException if this client is not Balsa's own, and predates the
-   *     method
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
    */
   default Admin admin() {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement admin()");
   }
 
   /**
-   * Ends its watches and sessions, revokes its leases, and with them lets go of its locks and
-   * offices; then lets go of its connections. Always succeeds: a lease that the cluster does not
-   * revoke when it is asked once more ends with its time to live.
+   * Closes the client: ends its watches and sessions, revokes its leases, which releases its locks,
+   * leaderships and registrations, and closes its connections. This method is idempotent. It
+   * succeeds even if a lease cannot be revoked; that lease expires after its TTL.
    */
   Future<Void> close();
 }

@@ -5,13 +5,16 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** Where a cluster is and how long to wait for it. */
+/**
+ * The options of an HTTP client: endpoints, request timeout, TLS and credentials. They are
+ * validated by {@link BalsaClient#create}.
+ */
 @DataObject
 public class BalsaClientOptions {
-  /** Where a server listens that was told nothing else. */
+  /** The default endpoint. */
   public static final String ENDPOINT = "http://127.0.0.1:2379";
 
-  /** How long a request waits where nothing else is said. */
+  /** The default request timeout. */
   public static final long REQUEST_TIMEOUT_MILLIS = 7_000;
 
   private List<String> endpoints = List.of(ENDPOINT);
@@ -22,10 +25,10 @@ public class BalsaClientOptions {
   private String user;
   private String password;
 
-  /** A server on this machine. */
+  /** Creates the default options, for a server on the local host. */
   public BalsaClientOptions() {}
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public BalsaClientOptions(BalsaClientOptions other) {
     endpoints = other.endpoints;
     requestTimeoutMillis = other.requestTimeoutMillis;
@@ -36,7 +39,7 @@ public class BalsaClientOptions {
     password = other.password;
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public BalsaClientOptions(JsonObject json) {
     JsonArray urls = json.getJsonArray("endpoints", new JsonArray().add(ENDPOINT));
     endpoints = urls.stream().map(String.class::cast).toList();
@@ -48,87 +51,96 @@ public class BalsaClientOptions {
     password = json.getString("password");
   }
 
-  /** Client URLs of members. */
+  /** Returns the members' client URLs. */
   public List<String> getEndpoints() {
     return endpoints;
   }
 
-  /** Client URLs of members, {@code http} or {@code https}, at least one; tried in this order. */
+  /**
+   * Sets the members' client URLs, {@code http} or {@code https}, in the order in which they are
+   * tried. At least one is required.
+   *
+   * @throws NullPointerException if the list or an element is null
+   */
   public BalsaClientOptions setEndpoints(List<String> endpoints) {
     this.endpoints = List.copyOf(endpoints);
     return this;
   }
 
-  /** How long a request waits for its outcome, all attempts together. */
+  /** Returns the timeout of a request, including its retries. */
   public long getRequestTimeoutMillis() {
     return requestTimeoutMillis;
   }
 
-  /** How long a request waits for its outcome, all attempts together; 1 or more. */
+  /** Sets the timeout of a request, including its retries; at least 1, by default 7,000. */
   public BalsaClientOptions setRequestTimeoutMillis(long requestTimeoutMillis) {
     this.requestTimeoutMillis = requestTimeoutMillis;
     return this;
   }
 
-  /** Who signed the members' certificates (PEM); null for those whom this machine trusts. */
+  /** Returns the PEM file with the trusted CAs; null for the JVM's default trust store. */
   public String getTrustedCaFile() {
     return trustedCaFile;
   }
 
-  /** Who signed the members' certificates (PEM); null for those whom this machine trusts. */
+  /**
+   * Sets the PEM file with the CAs that verify the members' certificates; null for the JVM's
+   * default trust store.
+   */
   public BalsaClientOptions setTrustedCaFile(String trustedCaFile) {
     this.trustedCaFile = trustedCaFile;
     return this;
   }
 
-  /** The certificate that this client shows (PEM); null for none. */
+  /** Returns the PEM file with the client certificate; null for none. */
   public String getCertFile() {
     return certFile;
   }
 
-  /** The certificate that this client shows (PEM); null for none. */
+  /** Sets the PEM file with the client certificate, which requires a key file; null for none. */
   public BalsaClientOptions setCertFile(String certFile) {
     this.certFile = certFile;
     return this;
   }
 
-  /** The private key of the certificate (PEM). */
+  /** Returns the PEM file with the client certificate's private key; null for none. */
   public String getKeyFile() {
     return keyFile;
   }
 
-  /** The private key of the certificate (PEM). */
+  /** Sets the PEM file with the client certificate's private key; null for none. */
   public BalsaClientOptions setKeyFile(String keyFile) {
     this.keyFile = keyFile;
     return this;
   }
 
-  /** Who asks, where the cluster enforces users; null for nobody in particular. */
+  /** Returns the user name; null for anonymous access. */
   public String getUser() {
     return user;
   }
 
   /**
-   * Who asks, where the cluster enforces users; null for nobody in particular. The client gets a
-   * token when it first needs one, and another when that is not taken any more.
+   * Sets the user name; null for anonymous access. The client logs in when it first needs a token,
+   * and again when the token is rejected. With a wrong name or password, requests are refused as
+   * {@code login-refused}.
    */
   public BalsaClientOptions setUser(String user) {
     this.user = user;
     return this;
   }
 
-  /** The password of the user. */
+  /** Returns the user's password; null if it is not set. */
   public String getPassword() {
     return password;
   }
 
-  /** The password of the user. */
+  /** Sets the user's password; null is treated as an empty password. */
   public BalsaClientOptions setPassword(String password) {
     this.password = password;
     return this;
   }
 
-  /** The fields that are set, with the password. */
+  /** Returns the JSON form of the options that are set, including the password. */
   public JsonObject toJson() {
     JsonObject json =
         new JsonObject()

@@ -1,12 +1,11 @@
 package io.balsa.client;
 
 /**
- * Why a request was not done, or is not known to be done. It is one of two: {@link
- * RefusedException}, nothing has happened and nothing will; or {@link OutcomeUnknownException}, it
- * may have happened or may yet.
+ * The failure of a request: either a {@link RefusedException}, if the request had no effect and
+ * never will, or an {@link OutcomeUnknownException}, if it may have been applied, or may still be.
  *
- * <p>Its stack trace is that of the call which failed, unless that call was made on an event loop:
- * there it has none, because recording one would slow every request.
+ * <p>It carries the stack trace of the failed call, unless that call was made on an event loop,
+ * where recording one would slow every request.
  */
 public abstract class BalsaException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -20,18 +19,18 @@ public abstract class BalsaException extends RuntimeException {
     this.kind = kind;
   }
 
-  /** Records nothing: an answer arrives far from the call that asked for it. */
+  /** Does nothing, because the stack on which a response arrives is unrelated to the call. */
   @Override
   public final Throwable fillInStackTrace() {
     return this;
   }
 
-  /** The status that HTTP has for it, of 400 or more. */
+  /** Returns the corresponding HTTP status code, 400 or above. */
   public final int status() {
     return status;
   }
 
-  /** A stable name for programs: one of {@link ErrorKinds}. */
+  /** Returns the stable, machine-readable error code: one of {@link ErrorKinds}. */
   public final String kind() {
     return kind;
   }

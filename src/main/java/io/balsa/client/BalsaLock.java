@@ -5,35 +5,54 @@ import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 
 /**
- * A lock that is held.
+ * A held distributed lock.
  *
- * <p>It can be lost: a holder that is paused for longer than its lease lives does not know that
- * another holds the lock now. What the lock protects must therefore check: a store of another kind
- * by refusing a {@link #fencingToken} lower than one it has seen; this one by {@link #held} as a
- * condition of each transaction.
+ * <p>A lock can be lost: a holder that pauses for longer than its TTL does not know that another
+ * client now holds the lock. The protected resource must therefore check. In Balsa, add {@link
+ * #held} as a condition to each transaction. An external store should reject a {@link
+ * #fencingToken} that is lower than one it has seen.
  *
- * <p>The locks and leaderships of a client that have the same time to live share a lease, and are
- * lost together if it expires or is revoked.
+ * <p>A client's locks and leaderships with the same TTL share a lease, up to 128 at a time, so they
+ * are lost together if it expires or is revoked. To detect a loss, the client reads each lease
+ * twice a second while it holds a lock on it.
+ *
+ * <p>{@code balsa lock list} shows holders and waiters, and {@code balsa lock break NAME} takes a
+ * lock from its oldest holder.
  */
 @VertxGen
 public interface BalsaLock {
-  /** The key that stands for this holder. Its value is {@link LockOptions#setHolder}. */
+  /** Returns this holder's key, whose value is set by {@link LockOptions#setHolder}. */
   String key();
 
-  /** The revision at which the lock was asked for: larger for each later holder. */
+  /**
+   * Returns the fencing token: the create revision of the key, which is larger for each later
+   * holder.
+   */
   long fencingToken();
 
-  /** Holds as long as the lock is held: a condition for transactions under the lock. */
+  /** Returns a transaction condition that is true as long as this lock is held. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Condition held();
 
   /**
-   * Succeeds after {@link #unlock}. Fails within a second if the lock's key or lease is gone or the
-   * cluster was restored, and at the latest when {@code unlock} finds that. If the cluster cannot
-   * be reached, fails a tenth of the time to live before anybody else can get the lock.
+   * Returns a future that succeeds after {@link #unlock}, and fails with a {@link BalsaException}
+   * when the lock is lost.
+   *
+   * <p>The kind is {@code lock-lost} if the key was deleted or the cluster was restored, and {@code
+   * lease-not-found} if the lease was revoked. Both are reported within a second if a member
+   * responds, and at the latest when {@code unlock} detects them.
+   *
+   * <p>The kind is {@code lease-lost} if the cluster is unreachable. This is reported a tenth of
+   * the TTL (1 s by default) before another client can acquire the lock. A paused process gets
+   * {@code lease-lost} only when it resumes, which may be too late: use {@link #held} or {@link
+   * #fencingToken}.
    */
   Future<Void> ended();
 
-  /** Lets the next one have it. Of a lock that was lost it succeeds too. */
+  /**
+   * Releases the lock. This method is idempotent. It also succeeds if the lock was lost, but {@link
+   * #ended} has failed by then. If the future fails, the client keeps trying to delete the lock's
+   * key while the lease lives.
+   */
   Future<Void> unlock();
 }

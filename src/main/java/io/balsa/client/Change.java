@@ -6,15 +6,15 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
 /**
- * One change of one key.
+ * A change to one key.
  *
- * @param isDelete whether the key was deleted; else it was put
- * @param item the key as it is after the change; of a deletion only key and mod revision count
- * @param previous the key before, if the watch asked and there was one that is not compacted; else
- *     null
+ * @param isDelete true for a delete, false for a put
+ * @param item the item after the change; for a delete, only its key and mod revision are meaningful
+ * @param previous the item before the change; null if the watch did not request it, the key did not
+ *     exist, or that revision was compacted
  */
 public record Change(boolean isDelete, KeyValue item, KeyValue previous) {
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public Change(JsonObject json) {
     this(ItemJson.<KeyValue, Change>read(json, KeyValue::new, Change::new));
   }
@@ -23,12 +23,12 @@ public record Change(boolean isDelete, KeyValue item, KeyValue previous) {
     this(other.isDelete, other.item, other.previous);
   }
 
-  /** The key. */
+  /** Returns the changed key. */
   public Buffer key() {
     return item.key();
   }
 
-  /** The change over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     return JsonTree.encoded(
         json ->

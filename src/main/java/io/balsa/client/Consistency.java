@@ -2,11 +2,11 @@ package io.balsa.client;
 
 import io.vertx.codegen.annotations.VertxGen;
 
-/** What a read may show. */
+/** The consistency level of a read. */
 @VertxGen
 public enum Consistency {
-  /** The newest state: every write that was acknowledged before the read began. */
+  /** The read sees every write that was acknowledged before it started. Requires a quorum. */
   LINEARIZABLE,
-  /** The state of the member that answers, which may be behind; needs no quorum. */
+  /** The read sees the responding member's state, which may be stale. Requires no quorum. */
   SERIALIZABLE
 }

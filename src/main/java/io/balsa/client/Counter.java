@@ -4,28 +4,33 @@ import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 
 /**
- * A number that many change; 64 bits with a sign. It stands as decimal text in its key: refused as
- * {@code not-a-number} while that has something else.
+ * A distributed atomic counter, a signed 64-bit integer. It is stored in its key as decimal text;
+ * calls are refused as {@code not-a-number} while the key has any other value.
  */
 @VertxGen
 public interface Counter {
-  /** Its value now, linearizable. */
+  /** Reads the current value with linearizable consistency. */
   Future<Long> get();
 
-  /** Adds one and gives the value after it. */
+  /** Atomically adds one, and returns the new value; see {@link #add}. */
   default Future<Long> increment() {
     return add(1);
   }
 
   /**
-   * Adds a number, which may be negative, and gives the value after it. Refused as {@code
-   * counter-overflow} where the sum does not fit. What one client adds while a write is under way
-   * goes into the next one, up to 10,000 additions, beyond which they are refused as {@code
-   * too-many-requests}. Without a session the outcome of all that went into a write is unknown if
-   * that of the write is: see {@link BalsaClient#exactlyOnce}.
+   * Atomically adds a delta, which may be negative, and returns the new value. Refused as {@code
+   * counter-overflow} if the sum overflows.
+   *
+   * <p>Additions that a client makes while a write is in flight are combined into the next write.
+   * Up to 10,000 are queued; further ones are refused as {@code too-many-requests}. If a write's
+   * outcome is unknown, all its additions fail with an {@link OutcomeUnknownException}; see {@link
+   * BalsaClient#exactlyOnce}.
    */
   Future<Long> add(long delta);
 
-  /** Sets it if it has the expected value, and tells whether it had. */
+  /**
+   * Atomically sets the value if it equals {@code expected}, and returns whether it did. Refused as
+   * {@code timeout} if concurrent updates keep conflicting until the deadline.
+   */
   Future<Boolean> compareAndSet(long expected, long value);
 }

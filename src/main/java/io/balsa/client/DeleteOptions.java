@@ -3,36 +3,36 @@ package io.balsa.client;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 
-/** How a key is deleted: by default whatever it is. */
+/** The options of a delete, which is unconditional by default. */
 @DataObject
 public class DeleteOptions {
   private Long ifModRevision;
 
-  /** Unconditional. */
+  /** Creates the default options. */
   public DeleteOptions() {}
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public DeleteOptions(DeleteOptions other) {
     ifModRevision = other.ifModRevision;
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public DeleteOptions(JsonObject json) {
     ifModRevision = json.getLong("ifModRevision");
   }
 
-  /** The only mod revision of the key at which it is deleted; null for any. */
+  /** Returns the mod revision that the key must have; null for any. */
   public Long getIfModRevision() {
     return ifModRevision;
   }
 
-  /** Deletes only if the key was changed last at this revision; 0: if it is missing. */
+  /** Sets the mod revision that the key must have; 0 if it must not exist, null for any. */
   public DeleteOptions setIfModRevision(Long ifModRevision) {
     this.ifModRevision = ifModRevision;
     return this;
   }
 
-  /** The fields that are set. */
+  /** Returns the JSON form, without the options that are not set. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
     if (ifModRevision != null) {

@@ -3,18 +3,18 @@ package io.balsa.client;
 import io.vertx.core.json.JsonObject;
 
 /**
- * A deletion was done.
+ * The result of a delete.
  *
- * @param revision of the store after it: a new one only if something was deleted
- * @param deleted how many keys there were
+ * @param revision the store's revision after the delete; a new one only if a key was deleted
+ * @param deleted the number of deleted keys
  */
 public record DeleteResult(long revision, long deleted) {
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public DeleteResult(JsonObject json) {
     this(json.getLong("revision"), json.getLong("deleted"));
   }
 
-  /** Both fields. */
+  /** Returns the JSON form. */
   public JsonObject toJson() {
     return new JsonObject().put("revision", revision).put("deleted", deleted);
   }

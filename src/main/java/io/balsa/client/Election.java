@@ -7,30 +7,39 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 
-/** An office that one candidate holds at a time, first come, first served. */
+/** A leader election: one candidate leads at a time, first come, first served. */
 @VertxGen
 public interface Election {
-  /** Waits for the office as long as it takes, see {@link #campaign(Buffer, LockOptions)}. */
+  /**
+   * Campaigns with the default options, waiting indefinitely; see {@link #campaign(Buffer,
+   * LockOptions)}.
+   */
   default Future<Leadership> campaign(Buffer value) {
     return campaign(value, new LockOptions());
   }
 
   /**
-   * Waits for the office.
+   * Campaigns for leadership. The future completes when this candidate is the leader. Like a lock,
+   * it is refused as {@code lock-timeout} if the wait time elapses, and as {@code lock-lost} if the
+   * candidate's key or lease is gone.
    *
-   * @param value what others see of this candidate once it holds it, an address for instance
+   * @param value the value that observers see while this candidate leads, such as its address
    */
   Future<Leadership> campaign(Buffer value, LockOptions options);
 
-  /** Who holds the office, with its value; null for nobody. Linearizable. */
+  /**
+   * Reads the leader's key and value with linearizable consistency. The result is null if there is
+   * no leader.
+   */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<@Nullable KeyValue> leader();
 
   /**
-   * Who holds the office from now on, beginning with who holds it now: an item for each new holder
-   * or value; nothing while nobody holds it. Of the items that came while it was paused only the
-   * newest is delivered. Begins when it gets a handler, resumes as a watch does, and ends with the
-   * client; setting its handler to null ends it too.
+   * Streams the current leader, and then each new leader or proclaimed value. Nothing is emitted
+   * while there is no leader. After a pause, only the latest item is delivered.
+   *
+   * <p>The stream starts when its handler is set, and fails over like a watch. It ends when the
+   * client is closed or the handler is set to null.
    */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   ReadStream<KeyValue> observe();

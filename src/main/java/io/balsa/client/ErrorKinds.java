@@ -1,13 +1,13 @@
 package io.balsa.client;
 
 /**
- * The values of {@link BalsaException#kind}. The exception's class, and not its kind, tells whether
- * the call may have had an effect. A later release may add kinds.
+ * The values of {@link BalsaException#kind()}. The exception's class, not its kind, indicates
+ * whether the call may have had an effect. Later releases may add kinds.
  */
 public final class ErrorKinds {
   // ---- Refusals by a member
 
-  /** The request breaks a rule. */
+  /** The request is malformed, or an argument is out of range. */
   public static final String INVALID = "invalid";
 
   /** A transaction writes a key twice. */
@@ -16,7 +16,7 @@ public final class ErrorKinds {
   /** The revision does not exist yet. */
   public static final String FUTURE_REVISION = "future-revision";
 
-  /** The request needs a user. */
+  /** The request requires authentication. */
   public static final String NO_CREDENTIALS = "no-credentials";
 
   /** The token is unknown or has expired. */
@@ -28,10 +28,10 @@ public final class ErrorKinds {
   /** The user lacks a permission. */
   public static final String PERMISSION_DENIED = "permission-denied";
 
-  /** A browser asked on behalf of another site. */
+  /** A browser sent a cross-origin request from an origin that is not allowed. */
   public static final String FOREIGN_ORIGIN = "foreign-origin";
 
-  /** The request names another host. */
+  /** The request's host name is not allowed. */
   public static final String FOREIGN_HOST = "foreign-host";
 
   /** The key does not exist. */
@@ -46,22 +46,22 @@ public final class ErrorKinds {
   /** No machine has that name. */
   public static final String MACHINE_NOT_FOUND = "machine-not-found";
 
-  /** The member does not have the route. */
+  /** The member does not have the HTTP route. */
   public static final String ROUTE_NOT_FOUND = "route-not-found";
 
-  /** The route does not take the method. */
+  /** The route does not support the HTTP method. */
   public static final String METHOD_NOT_ALLOWED = "method-not-allowed";
 
   /** The member did not receive the request in time. */
   public static final String REQUEST_TIMEOUT = "request-timeout";
 
-  /** The lease ID is taken. */
+  /** The lease ID is already in use. */
   public static final String LEASE_EXISTS = "lease-exists";
 
   /** Another member has the name or a peer URL. */
   public static final String MEMBER_EXISTS = "member-exists";
 
-  /** The change is not possible now. */
+  /** The change conflicts with the cluster's current state. */
   public static final String CONFLICT = "conflict";
 
   /** The write was applied before, or may have been, and its result is no longer stored. */
@@ -85,7 +85,7 @@ public final class ErrorKinds {
   /** The headers are too long. */
   public static final String HEADERS_TOO_LARGE = "headers-too-large";
 
-  /** Another kind of write has used the idempotency key. */
+  /** The idempotency key was already used for another kind of write. */
   public static final String IDEMPOTENCY_KEY_REUSED = "idempotency-key-reused";
 
   /** The machine threw an exception. */
@@ -94,7 +94,7 @@ public final class ErrorKinds {
   /** The machine read, wrote or returned too much. */
   public static final String COMMAND_LIMIT = "command-limit";
 
-  /** The key of a counter or latch has another value than a decimal number of 64 bits. */
+  /** The value of a counter's or latch's key is not a 64-bit decimal integer. */
   public static final String NOT_A_NUMBER = "not-a-number";
 
   /** The sum does not fit in 64 bits. */
@@ -103,10 +103,10 @@ public final class ErrorKinds {
   /** The member or the client is overloaded. */
   public static final String TOO_MANY_REQUESTS = "too-many-requests";
 
-  /** A defect in the member or the client. */
+  /** An internal error occurred in the member or the client. */
   public static final String INTERNAL = "internal";
 
-  /** The member knows no leader. */
+  /** The member has no leader. */
   public static final String NO_LEADER = "no-leader";
 
   /** The member is stopping. */
@@ -118,7 +118,7 @@ public final class ErrorKinds {
   /** A value is corrupt on the member's disk. */
   public static final String VALUE_CORRUPT = "value-corrupt";
 
-  /** The machine cannot run yet. */
+  /** The machine is not active yet. */
   public static final String MACHINE_INACTIVE = "machine-inactive";
 
   /** No member serves the stream or the lock. */
@@ -144,19 +144,19 @@ public final class ErrorKinds {
   /** No member listens on the event bus. */
   public static final String NO_MEMBER = "no-member";
 
-  /** The event bus did not take the request. */
+  /** The event bus did not accept the request. */
   public static final String NOT_SENT = "not-sent";
 
-  /** The event bus does not carry administration. */
+  /** Administration is not available over the event bus. */
   public static final String NOT_ON_EVENT_BUS = "not-on-event-bus";
 
-  /** The response is not one that Balsa sends. */
+  /** The response is not a valid Balsa response. */
   public static final String BAD_ANSWER = "bad-answer";
 
   /** The endpoint is not a Balsa member. */
   public static final String FOREIGN_SERVER = "foreign-server";
 
-  /** The cluster refused the name or password. */
+  /** The cluster rejected the user name or password. */
   public static final String LOGIN_REFUSED = "login-refused";
 
   /** The client is closed. */
@@ -171,13 +171,13 @@ public final class ErrorKinds {
   /** No renewal succeeded in time, so the lease may have expired. */
   public static final String LEASE_LOST = "lease-lost";
 
-  /** Another holder or waiter is ahead. */
+  /** The lock was not acquired within the wait time. */
   public static final String LOCK_TIMEOUT = "lock-timeout";
 
   /** The holder's or waiter's key is gone, or the cluster was restored. */
   public static final String LOCK_LOST = "lock-lost";
 
-  /** A machine's result does not decode. */
+  /** A machine's result cannot be decoded. */
   public static final String BAD_RESULT = "bad-result";
 
   /** The instance is no longer registered. */
@@ -189,7 +189,7 @@ public final class ErrorKinds {
   /** A shared map does not allow the class. */
   public static final String CLASS_NOT_ALLOWED = "class-not-allowed";
 
-  /** A key or value of a shared map does not decode. */
+  /** A key or value of a shared map cannot be decoded. */
   public static final String BAD_VALUE = "bad-value";
 
   /** The node is not in the Vert.x cluster. */

@@ -3,50 +3,50 @@ package io.balsa.client;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 
-/** How a key is read: by default linearizable, and as it is now. */
+/** The options of a read, which by default is linearizable and at the current revision. */
 @DataObject
 public class GetOptions {
   private Consistency consistency = Consistency.LINEARIZABLE;
   private long revision;
 
-  /** Linearizable, now. */
+  /** Creates the default options. */
   public GetOptions() {}
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public GetOptions(GetOptions other) {
     consistency = other.consistency;
     revision = other.revision;
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public GetOptions(JsonObject json) {
     consistency = JsonFields.consistency(json);
     revision = json.getLong("revision", 0L);
   }
 
-  /** What the read may show. */
+  /** Returns the consistency level. */
   public Consistency getConsistency() {
     return consistency;
   }
 
-  /** What the read may show. */
+  /** Sets the consistency level. */
   public GetOptions setConsistency(Consistency consistency) {
     this.consistency = consistency;
     return this;
   }
 
-  /** The store revision to read at, 0 for now. */
+  /** Returns the revision to read at; 0 for the current one. */
   public long getRevision() {
     return revision;
   }
 
-  /** Reads the past: the store as it was at this revision; 0 for now. */
+  /** Sets the revision to read at; 0 for the current one. */
   public GetOptions setRevision(long revision) {
     this.revision = revision;
     return this;
   }
 
-  /** The fields that are set. */
+  /** Returns the JSON form, without the options that are not set. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
     JsonFields.putConsistency(json, consistency);

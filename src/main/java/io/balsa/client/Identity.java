@@ -5,25 +5,24 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
- * A client as the cluster knows it.
+ * The identity under which the cluster serves a client.
  *
- * @param user null for none: as long as users are not enforced, and for a client in the process of
- *     a member
- * @param roles of the user, in their order
- * @param unrestricted whether it may do everything: with the role root, or without a user
+ * @param user the user name; null if authentication is disabled, and for an embedded client
+ * @param roles the user's roles
+ * @param unrestricted whether the client has all permissions: it has the root role, or no user
  */
 public record Identity(String user, List<String> roles, boolean unrestricted) {
-  /** Copies the list. */
+  /** Creates an instance with an immutable copy of the list. */
   public Identity {
     roles = List.copyOf(roles);
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public Identity(JsonObject json) {
     this(json.getString("user"), JsonFields.texts(json, "roles"), json.getBoolean("unrestricted"));
   }
 
-  /** The answer over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
     if (user != null) {

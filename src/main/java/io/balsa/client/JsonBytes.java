@@ -11,30 +11,30 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Bytes in JSON: text where they are UTF-8, else base64 in the field of that name with {@code
- * Base64} behind it.
+ * Reads and writes binary fields in JSON. Valid UTF-8 is stored as a string under the field's name;
+ * any other bytes are stored as Base64, under the name with the suffix {@code Base64}.
  */
 public final class JsonBytes {
   private JsonBytes() {}
 
-  /** Writes the field. */
+  /** Writes a binary field. */
   public static void put(JsonObject json, String name, Buffer value) {
     JsonField.put(json, name, Bytes.wrap(value.getBytes()));
   }
 
   /**
-   * Reads the field.
+   * Reads a required binary field.
    *
-   * @throws IllegalArgumentException if it is in neither form there, or in both
+   * @throws IllegalArgumentException if the field is missing, or present in both forms
    */
   public static Buffer get(JsonObject json, String name) {
     return JsonField.get(json, name);
   }
 
   /**
-   * Reads the field; empty where it is in neither form there.
+   * Reads an optional binary field. The result is empty if the field is missing.
    *
-   * @throws IllegalArgumentException if it is there in both forms, or is no text
+   * @throws IllegalArgumentException if the field is present in both forms, or is not a string
    */
   public static Optional<Buffer> find(JsonObject json, String name) {
     return JsonField.find(json, name);

@@ -9,18 +9,18 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A key with its value at one revision.
+ * A key and its value at one revision.
  *
- * @param value empty where only keys were asked for
- * @param createRevision of the write that made the key
- * @param modRevision of the write that changed it last
- * @param version how often it was written since it was made, from 1
- * @param leaseId in lower-case hexadecimal; null for none
+ * @param value the value; empty if only keys were requested
+ * @param createRevision the revision at which the key was created
+ * @param modRevision the revision at which the key was last modified
+ * @param version the number of writes since the key was created, starting at 1
+ * @param leaseId the ID of the key's lease, in lower-case hexadecimal; null for none
  */
 public record KeyValue(
     Buffer key, Buffer value, long createRevision, long modRevision, long version, String leaseId) {
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public KeyValue(JsonObject json) {
     this(ItemJson.<KeyValue>read(json, KeyValue::new));
   }
@@ -35,26 +35,26 @@ public record KeyValue(
         other.leaseId);
   }
 
-  /** The key as UTF-8 text. */
+  /** Returns the key, decoded as UTF-8. */
   public String keyText() {
     return key.toString(StandardCharsets.UTF_8);
   }
 
-  /** The value as UTF-8 text. */
+  /** Returns the value, decoded as UTF-8. */
   public String text() {
     return value.toString(StandardCharsets.UTF_8);
   }
 
   /**
-   * The value as a JSON object.
+   * Parses the value as a JSON object.
    *
-   * @throws io.vertx.core.json.DecodeException if it is none
+   * @throws io.vertx.core.json.DecodeException if the value is not a JSON object
    */
   public JsonObject json() {
     return new JsonObject(value);
   }
 
-  /** The fields of an item over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     return JsonTree.encoded(
         json -> {

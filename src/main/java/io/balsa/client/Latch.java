@@ -4,27 +4,30 @@ import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 
 /**
- * A gate that opens for all who wait when it was counted down to 0. It is closed while its key
- * exists, which has the count as decimal text: refused as {@code not-a-number} while that has
- * something else.
+ * A distributed countdown latch, which releases all waiters when its count reaches 0. It is closed
+ * while its key exists. The key stores the count as decimal text; calls that read the count are
+ * refused as {@code not-a-number} while it has any other value.
  */
 @VertxGen
 public interface Latch {
   /**
-   * Closes it with this count, 1 or more, unless it is closed already, and tells whether it was
-   * done.
+   * Sets the count if the latch is open, and returns whether it did. Refused as {@code invalid} if
+   * the count is less than 1.
    */
   Future<Boolean> trySet(long count);
 
-  /** How often it must still be counted down; 0: it is open. Linearizable. */
+  /** Reads the current count with linearizable consistency; 0 if the latch is open. */
   Future<Long> count();
 
   /**
-   * Counts down by one and gives what is left; an open latch stays open. Many at once go into one
-   * write, and share its outcome, as with {@link Counter#add}.
+   * Decrements the count, and returns the new count. An open latch stays open. Concurrent calls are
+   * combined into one write and share its outcome, as with {@link Counter#add}.
    */
   Future<Long> countDown();
 
-  /** Completes when it is open, or was for a moment. */
+  /**
+   * Waits until the latch is open, even if it is set again immediately. There is no timeout while
+   * the cluster responds.
+   */
   Future<Void> await();
 }

@@ -5,25 +5,37 @@ import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
-/** An office that is held. It can be lost as a lock can: see {@link BalsaLock}. */
+/** The leadership of an {@link Election}. It can be lost like a lock; see {@link BalsaLock}. */
 @VertxGen
 public interface Leadership {
-  /** The key that stands for this holder. */
+  /** Returns this leader's key. */
   String key();
 
-  /** The revision at which the office was asked for: larger for each later holder. */
+  /**
+   * Returns the fencing token: the create revision of the key, which is larger for each later
+   * leader.
+   */
   long fencingToken();
 
-  /** Holds as long as the office is held: a condition for transactions. */
+  /** Returns a transaction condition that is true as long as this leadership is held. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Condition held();
 
-  /** Shows others another value; refused as {@code precondition-failed} if the office is lost. */
+  /**
+   * Publishes a new value without an election. Refused as {@code precondition-failed} if the
+   * leadership was lost.
+   */
   Future<Void> proclaim(Buffer value);
 
-  /** As {@link BalsaLock#ended}. */
+  /**
+   * Returns a future that succeeds after {@link #resign}, and fails like {@link BalsaLock#ended}
+   * when the leadership is lost.
+   */
   Future<Void> ended();
 
-  /** Lets the next one have it. Of an office that was lost it succeeds too. */
+  /**
+   * Gives up the leadership, so that the next candidate is elected. Also succeeds if the leadership
+   * was lost.
+   */
   Future<Void> resign();
 }

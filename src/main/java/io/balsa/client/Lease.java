@@ -3,27 +3,39 @@ package io.balsa.client;
 import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 
-/** A lease that its client keeps alive. Keys that hang on it are deleted when it ends. */
+/**
+ * A lease that its client keeps alive. The keys attached to it are deleted when it expires or is
+ * revoked. Locks, leaderships, registrations and sessions depend on leases too.
+ *
+ * <p>A lease is renewed at a third of its time to live (TTL). If a renewal gets no response within
+ * a tenth of the TTL (at least 250 ms), it is also sent to the next member, regardless of the
+ * request timeout. Leases cannot be renewed during a leader election, so choose a TTL of at least
+ * five election timeouts.
+ */
 @VertxGen
 public interface Lease {
-  /** In lower-case hexadecimal, for {@link PutOptions#setLeaseId}. */
+  /** Returns the lease ID in lower-case hexadecimal, for {@link PutOptions#setLeaseId}. */
   String id();
 
-  /** How long it lives without a renewal. */
+  /** Returns the granted TTL, which may be longer than the requested one. */
   long ttlSeconds();
 
   /**
-   * Completes when the lease has ended: succeeds after {@link #revoke}; is refused as {@code
-   * lease-not-found} when the cluster says that there is none; fails as unknown, {@code
-   * lease-lost}, when it may have expired, because no renewal was answered for its whole time. That
-   * counts from the moment at which the last renewal that was answered was asked for: so it is
-   * known here before it happens there, unless this process stood still.
+   * Returns a future that completes when the lease ends. It succeeds after a successful {@link
+   * #revoke}, and fails with a {@link RefusedException} of the kind {@code lease-not-found} when a
+   * renewal finds that the lease is gone.
+   *
+   * <p>It fails with an {@link OutcomeUnknownException} of the kind {@code lease-lost} if no
+   * renewal succeeded within the TTL. That time counts from when the last successful renewal was
+   * sent, so the future fails before the lease expires in the cluster, unless this process was
+   * paused.
    */
   Future<Void> ended();
 
   /**
-   * Ends it now. Ending one that has ended already succeeds. It is not renewed any more in any
-   * case: where the cluster does not answer, that is asked for again until it has expired.
+   * Revokes the lease, which deletes its keys. Also succeeds if the lease has already ended. If the
+   * cluster does not respond within the request timeout, the future fails; the lease is no longer
+   * renewed, so it expires.
    */
   Future<Void> revoke();
 }

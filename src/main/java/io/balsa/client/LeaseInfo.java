@@ -3,19 +3,19 @@ package io.balsa.client;
 import io.vertx.core.json.JsonObject;
 
 /**
- * A lease as the cluster knows it.
+ * The state of a lease in the cluster.
  *
- * @param id in lower-case hexadecimal
- * @param ttlSeconds how long it lives without a renewal; may be more than was asked for
- * @param remainingSeconds what is left of that, by the clock of the member that answered
+ * @param id the lease ID, in lower-case hexadecimal
+ * @param ttlSeconds the granted TTL, which may be longer than the requested one
+ * @param remainingSeconds the remaining TTL, by the responding member's clock
  */
 public record LeaseInfo(String id, long ttlSeconds, long remainingSeconds) {
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public LeaseInfo(JsonObject json) {
     this(json.getString("id"), json.getLong("ttlSeconds"), json.getLong("remainingSeconds"));
   }
 
-  /** All fields. */
+  /** Returns the JSON form. */
   public JsonObject toJson() {
     return new JsonObject()
         .put("id", id)

@@ -3,74 +3,74 @@ package io.balsa.client;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 
-/** How a lock or an office is taken: by default with a time to live of 10 s, waiting for ever. */
+/** The options of a lock or a campaign. By default, the TTL is 10 s and the wait is unlimited. */
 @DataObject
 public class LockOptions {
-  /** Time to live where nothing else is said, in seconds. */
+  /** The default TTL, in seconds. */
   public static final long TTL_SECONDS = 10;
 
   private long ttlSeconds = TTL_SECONDS;
   private long waitMillis;
   private String holder;
 
-  /** The defaults. */
+  /** Creates the default options. */
   public LockOptions() {}
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public LockOptions(LockOptions other) {
     ttlSeconds = other.ttlSeconds;
     waitMillis = other.waitMillis;
     holder = other.holder;
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public LockOptions(JsonObject json) {
     ttlSeconds = json.getLong("ttlSeconds", TTL_SECONDS);
     waitMillis = json.getLong("waitMillis", 0L);
     holder = json.getString("holder");
   }
 
-  /** How long the lock outlives a holder that stops responding, in seconds. */
+  /** Returns the TTL: how long the lock outlives an unresponsive holder. */
   public long getTtlSeconds() {
     return ttlSeconds;
   }
 
-  /** How long the lock outlives a holder that stops responding, 1 or more seconds. */
+  /** Sets the TTL, at least 1: how long the lock outlives an unresponsive holder. */
   public LockOptions setTtlSeconds(long ttlSeconds) {
     this.ttlSeconds = ttlSeconds;
     return this;
   }
 
-  /** How long to wait for it at most, 0 for ever. */
+  /** Returns the maximum time to wait for the lock; 0 for no limit. */
   public long getWaitMillis() {
     return waitMillis;
   }
 
   /**
-   * How long to wait for it at most, 0 for ever; then it is refused as {@code lock-timeout}, status
-   * 423, and the place in the queue is given up.
+   * Sets the maximum time to wait for the lock; 0 for no limit. When it elapses, the request leaves
+   * the queue and is refused as {@code lock-timeout} (423), at most one request timeout later.
    */
   public LockOptions setWaitMillis(long waitMillis) {
     this.waitMillis = waitMillis;
     return this;
   }
 
-  /** The value of the lock's key; null for the host and the id of this process. */
+  /** Returns the holder's description; null for the default, the host name and process ID. */
   public String getHolder() {
     return holder;
   }
 
   /**
-   * The value of the lock's key, which tells people who holds the lock or waits for it. By default,
-   * and for null, the host and the id of this process: {@code web-1 pid 4711}. It has no effect on
-   * who gets the lock. An election ignores it: its keys have the candidates' values.
+   * Sets the value of the lock's key, which identifies the holder or waiter to operators; null for
+   * the default, the host name and process ID, as in {@code web-1 pid 4711}. It does not affect who
+   * gets the lock. An election ignores it, because its keys have the candidates' values.
    */
   public LockOptions setHolder(String holder) {
     this.holder = holder;
     return this;
   }
 
-  /** All fields that are set. */
+  /** Returns the JSON form, without the options that are not set. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject().put("ttlSeconds", ttlSeconds).put("waitMillis", waitMillis);
     return holder == null ? json : json.put("holder", holder);

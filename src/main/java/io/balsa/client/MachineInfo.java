@@ -5,21 +5,22 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
- * A state machine, as known to the member that answered.
+ * A state machine, as known to the responding member.
  *
- * @param version the one that the cluster runs; 0 if the machine is not active
- * @param installed the versions that this member has, in ascending order
- * @param waitingFor the members that have not reported the newest of these, while it is not active
+ * @param version the version that the cluster runs; 0 if the machine is not active
+ * @param installed the versions installed on this member, in ascending order
+ * @param waitingFor the members that have not reported the newest installed version, while that
+ *     version is not active
  */
 public record MachineInfo(
     String name, int version, List<Integer> installed, List<String> waitingFor) {
-  /** Copies the lists. */
+  /** Creates an instance with immutable copies of the lists. */
   public MachineInfo {
     installed = List.copyOf(installed);
     waitingFor = List.copyOf(waitingFor);
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public MachineInfo(JsonObject json) {
     this(
         json.getString("name"),
@@ -28,7 +29,7 @@ public record MachineInfo(
         JsonFields.texts(json, "waitingFor"));
   }
 
-  /** All fields. */
+  /** Returns the JSON form. */
   public JsonObject toJson() {
     return new JsonObject()
         .put("name", name)

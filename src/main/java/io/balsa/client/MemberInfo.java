@@ -7,21 +7,21 @@ import java.util.List;
 /**
  * A member of a cluster.
  *
- * @param id in lower-case hexadecimal
- * @param name empty for one that was added through etcd's API and has not started yet
- * @param peerUrls by which the other members reach it
- * @param clientUrls empty until it has started
+ * @param id the member ID, in lower-case hexadecimal
+ * @param name the name; empty if the member was added through the etcd API and has not started yet
+ * @param peerUrls the URLs at which the other members reach it
+ * @param clientUrls the URLs at which clients reach it; empty until it has started
  * @param learner whether it replicates without voting
  */
 public record MemberInfo(
     String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
-  /** Copies the lists. */
+  /** Creates an instance with immutable copies of the lists. */
   public MemberInfo {
     peerUrls = List.copyOf(peerUrls);
     clientUrls = List.copyOf(clientUrls);
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public MemberInfo(JsonObject json) {
     this(
         json.getString("id"),
@@ -31,7 +31,7 @@ public record MemberInfo(
         json.getBoolean("learner"));
   }
 
-  /** The member over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     return new JsonObject()
         .put("id", id)

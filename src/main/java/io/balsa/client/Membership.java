@@ -5,19 +5,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The members of a cluster. Ids are in lower-case hexadecimal.
+ * The members of a cluster. IDs are in lower-case hexadecimal.
  *
- * @param leaderId null if the member that answered knows no leader
- * @param changedId the member that a change was about; else null
+ * @param leaderId the leader's ID; null if the responding member has no leader
+ * @param changedId the ID of the member that a change affected; null if this is not the result of a
+ *     change
  */
 public record Membership(
     String clusterId, String leaderId, List<MemberInfo> members, String changedId) {
-  /** Copies the list. */
+  /** Creates an instance with an immutable copy of the list. */
   public Membership {
     members = List.copyOf(members);
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public Membership(JsonObject json) {
     this(
         json.getString("clusterId"),
@@ -26,14 +27,14 @@ public record Membership(
         json.getString("changed"));
   }
 
-  /** The member with this name or id. */
+  /** Returns the member with this name or ID; empty if there is none. */
   public Optional<MemberInfo> find(String member) {
     return members.stream()
         .filter(each -> member.equals(each.name()) || member.equals(each.id()))
         .findFirst();
   }
 
-  /** The response over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     JsonObject json =
         new JsonObject()

@@ -8,32 +8,34 @@ import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
 
 /**
- * The items of a key or prefix and then each change, so that a map to which all events are applied
- * always becomes equal to the store: see {@link BalsaClient#mirror}.
+ * A stream of the current items of a key or prefix, followed by every change. A map to which all
+ * events are applied converges to the store's content; see {@link BalsaClient#mirror}.
  *
- * <p>The items come as puts, in the order of their keys and in as many events as they need, all of
- * one revision. After that there is one event for each revision, as from a watch. When changes are
- * lost, because they were compacted or the cluster was restored from a backup, the range is read
- * again, and the difference comes as such events: a put of each key that is another one now, a
- * deletion of each that is gone. Changes in between are skipped then, as are the previous items.
+ * <p>The initial items arrive as puts, in key order and at one revision, in as many events as
+ * necessary. After that there is one event per revision, as from a watch. If changes were compacted
+ * while the client was disconnected, or the cluster was restored from a backup, the mirror rereads
+ * the range and reports only the differences: a put for each new or changed key, and a delete for
+ * each missing one. These events skip intermediate changes, and have no previous items.
  *
- * <p>The stream begins when it gets a handler. It resumes by itself and fails only if the keys may
- * not be read, or after {@link WatchOptions#setOutageMillis an outage}; it ends without a failure
- * when its client is closed. A paused stream holds a bounded number of bytes. For each item it
- * remembers the key and a number, and not the value.
+ * <p>The stream starts when its handler is set, and resumes automatically. It fails with a {@link
+ * BalsaException} only if the keys cannot be read, as with {@code permission-denied}, if its
+ * embedded member stops on its own, or after {@link WatchOptions#setOutageMillis an outage}. It
+ * ends normally when its client is closed. While paused, it buffers a bounded number of bytes. For
+ * each item it retains the key and a number, but not the value.
  *
- * <p>Setting the handler to null closes the stream, as {@link #close} does: no handler is called
- * any more. Any thread.
+ * <p>Setting the handler to null closes the stream, like {@link #close}. This interface is
+ * thread-safe.
  */
 @VertxGen
 public interface MirrorStream extends ReadStream<WatchEvent> {
   /**
-   * Completes when the handler has had every item that was there at the start, also if there was
-   * none; fails if the stream ends before.
+   * Returns a future that completes once all initial items have been delivered to the handler, even
+   * if there are none. If the stream ends before that, the future fails with the stream's failure,
+   * or as {@code stream-closed} or {@code client-closed}.
    */
   Future<Void> synced();
 
-  /** Ends the stream; no event comes after. */
+  /** Closes the stream. No handler is called afterwards. */
   Future<Void> close();
 
   @Override

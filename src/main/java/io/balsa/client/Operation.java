@@ -5,15 +5,15 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
 /**
- * One operation of a transaction.
+ * An operation of a transaction.
  *
  * @param kind {@code put}, {@code delete}, {@code get} or {@code txn}
- * @param key of a put; of a deletion or a read of one key; else null
- * @param prefix of a deletion or a read of many keys; else null
- * @param value of a put, else null
- * @param leaseId of a put, null for none
- * @param limit of a read, 1 to {@link RangeOptions#LIMIT_MAX}
- * @param txn the nested transaction, else null
+ * @param key the key of a put, or of a single-key delete or get; otherwise null
+ * @param prefix the prefix of a multi-key delete or get; otherwise null
+ * @param value the value of a put; otherwise null
+ * @param leaseId the lease of a put; null for none
+ * @param limit the maximum number of items of a get, 1 to {@link RangeOptions#LIMIT_MAX}
+ * @param txn the nested transaction; otherwise null
  */
 public record Operation(
     String kind, Buffer key, Buffer prefix, Buffer value, String leaseId, int limit, Txn txn) {
@@ -22,7 +22,7 @@ public record Operation(
   private static final String GET = "get";
   private static final String TXN = "txn";
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public Operation(JsonObject json) {
     this(
         TxnJson.<Operation>operation(
@@ -36,56 +36,61 @@ public record Operation(
     this(other.kind, other.key, other.prefix, other.value, other.leaseId, other.limit, other.txn);
   }
 
-  /** Writes a key. */
+  /** Returns an operation that writes a key. */
   public static Operation put(String key, Buffer value) {
     return put(key, value, null);
   }
 
-  /** Writes a key that hangs on a lease; null for none. */
+  /**
+   * Returns an operation that writes a key and attaches it to a lease.
+   *
+   * @param leaseId the lease ID; null for none
+   */
   public static Operation put(String key, Buffer value, String leaseId) {
     return new Operation(PUT, Buffer.buffer(key), null, value, leaseId, 0, null);
   }
 
-  /** Writes text, as UTF-8. */
+  /** Returns an operation that writes a string as UTF-8. */
   public static Operation put(String key, String value) {
     return put(key, Buffer.buffer(value));
   }
 
-  /** Writes a JSON object. */
+  /** Returns an operation that writes a JSON object. */
   public static Operation put(String key, JsonObject value) {
     return put(key, value.toBuffer());
   }
 
-  /** Deletes a key. */
+  /** Returns an operation that deletes a key. */
   public static Operation delete(String key) {
     return new Operation(DELETE, Buffer.buffer(key), null, null, null, 0, null);
   }
 
-  /** Deletes every key that begins so; the prefix must not be empty. */
+  /** Returns an operation that deletes all keys with a prefix, which must not be empty. */
   public static Operation deletePrefix(String prefix) {
     return new Operation(DELETE, null, Buffer.buffer(prefix), null, null, 0, null);
   }
 
-  /** Reads a key, as the operations before it left it. */
+  /** Returns an operation that reads a key. It sees the transaction's earlier writes. */
   public static Operation get(String key) {
     return new Operation(GET, Buffer.buffer(key), null, null, null, RangeOptions.LIMIT, null);
   }
 
   /**
-   * Reads the keys that begin so, as the operations before it left them.
+   * Returns an operation that reads the keys with a prefix. It sees the transaction's earlier
+   * writes.
    *
-   * @param limit 1 to {@link RangeOptions#LIMIT_MAX}
+   * @param limit the maximum number of items, 1 to {@link RangeOptions#LIMIT_MAX}
    */
   public static Operation getPrefix(String prefix, int limit) {
     return new Operation(GET, null, Buffer.buffer(prefix), null, null, limit, null);
   }
 
-  /** A transaction inside the transaction. */
+  /** Returns an operation that executes a nested transaction. */
   public static Operation nested(Txn txn) {
     return new Operation(TXN, null, null, null, null, 0, txn);
   }
 
-  /** The operation over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     return TxnJson.operation(
         kind, key, prefix, value, leaseId, limit, txn == null ? null : txn.toJson());

@@ -4,15 +4,16 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
- * What one operation of a transaction did.
+ * The result of one operation of a transaction. Components that do not apply to its kind are 0,
+ * false or empty.
  *
  * @param kind {@code put}, {@code delete}, {@code get} or {@code txn}
- * @param revision of a put: the key's mod revision
- * @param deleted of a deletion: how many keys there were
- * @param count of a read: keys in the whole range
- * @param items of a read; else none
- * @param succeeded of a transaction: whether its conditions held
- * @param results of a transaction, in the order of the operations done; else none
+ * @param revision for a put, the key's mod revision
+ * @param deleted for a delete, the number of deleted keys
+ * @param count for a get, the number of keys in the whole range
+ * @param items for a get, the items that were read
+ * @param succeeded for a nested transaction, whether its conditions held
+ * @param results for a nested transaction, the results of the executed operations, in order
  */
 public record OperationResult(
     String kind,
@@ -22,13 +23,13 @@ public record OperationResult(
     List<KeyValue> items,
     boolean succeeded,
     List<OperationResult> results) {
-  /** Copies the lists. */
+  /** Creates an instance with immutable copies of the lists. */
   public OperationResult {
     items = List.copyOf(items);
     results = List.copyOf(results);
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public OperationResult(JsonObject json) {
     this(
         json.fieldNames().iterator().next(),
@@ -46,27 +47,27 @@ public record OperationResult(
         JsonBytes.list(fields, "results", OperationResult::new));
   }
 
-  /** Of a put. */
+  /** Returns the result of a put. */
   public static OperationResult put(long revision) {
     return new OperationResult("put", revision, 0, 0, List.of(), false, List.of());
   }
 
-  /** Of a deletion. */
+  /** Returns the result of a delete. */
   public static OperationResult delete(long deleted) {
     return new OperationResult("delete", 0, deleted, 0, List.of(), false, List.of());
   }
 
-  /** Of a read. */
+  /** Returns the result of a get. */
   public static OperationResult get(long count, List<KeyValue> items) {
     return new OperationResult("get", 0, 0, count, items, false, List.of());
   }
 
-  /** Of a nested transaction. */
+  /** Returns the result of a nested transaction. */
   public static OperationResult txn(boolean succeeded, List<OperationResult> results) {
     return new OperationResult("txn", 0, 0, 0, List.of(), succeeded, results);
   }
 
-  /** The result over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     JsonObject fields = new JsonObject();
     switch (kind) {

@@ -1,14 +1,14 @@
 package io.balsa.client;
 
 /**
- * The request may have been done, or may yet be: no answer came, or one that does not tell. Reading
- * what it would have changed tells; a client with a session ({@link BalsaClient#exactlyOnce}) finds
- * out by itself.
+ * Indicates that a request may have been applied, or may still be: there was no response, or an
+ * inconclusive one. Read the affected keys to find out, or use {@link BalsaClient#exactlyOnce},
+ * which retries until the outcome is known.
  */
 public final class OutcomeUnknownException extends BalsaException {
   private static final long serialVersionUID = 1L;
 
-  /** With the status and kind of HTTP; the detail is for people. */
+  /** Creates an exception with an HTTP status code, an error kind and a detail message. */
   public OutcomeUnknownException(int status, String kind, String detail) {
     super(status, kind, detail);
   }

@@ -3,64 +3,70 @@ package io.balsa.client;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 
-/** How a key is written: by default whatever it was before, and without a lease. */
+/** The options of a put, which by default is unconditional and has no lease. */
 @DataObject
 public class PutOptions {
   private String leaseId;
   private Long ifModRevision;
   private Boolean ifExists;
 
-  /** Unconditional, without a lease. */
+  /** Creates the default options. */
   public PutOptions() {}
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public PutOptions(PutOptions other) {
     leaseId = other.leaseId;
     ifModRevision = other.ifModRevision;
     ifExists = other.ifExists;
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public PutOptions(JsonObject json) {
     leaseId = json.getString("lease");
     ifModRevision = json.getLong("ifModRevision");
     ifExists = json.getBoolean("ifExists");
   }
 
-  /** The lease that the key hangs on, null for none. */
+  /** Returns the ID of the lease to attach the key to; null for none. */
   public String getLeaseId() {
     return leaseId;
   }
 
-  /** Hangs the key on a lease: it is deleted when the lease ends. Null for none. */
+  /**
+   * Sets the ID of the lease to attach the key to; null for none. The key is deleted when the lease
+   * expires or is revoked.
+   */
   public PutOptions setLeaseId(String leaseId) {
     this.leaseId = leaseId;
     return this;
   }
 
-  /** The only mod revision of the key at which it is written; null for any. */
+  /** Returns the mod revision that the key must have; null for any. */
   public Long getIfModRevision() {
     return ifModRevision;
   }
 
-  /** Writes only if the key was changed last at this revision; 0: if it is missing. */
+  /**
+   * Sets the mod revision that the key must have (compare-and-swap); 0 if it must not exist, null
+   * for any.
+   */
   public PutOptions setIfModRevision(Long ifModRevision) {
     this.ifModRevision = ifModRevision;
     return this;
   }
 
-  /** Whether the key must exist, or must not; null for either. */
+  /** Returns whether the key must exist (true) or must not exist (false); null for either. */
   public Boolean getIfExists() {
     return ifExists;
   }
 
-  /** True writes only a key that exists, false only one that does not. */
+  /** Sets whether the key must exist (true) or must not exist (false); null for either. */
   public PutOptions setIfExists(Boolean ifExists) {
     this.ifExists = ifExists;
     return this;
   }
 
-  /** The fields that are set. */
+  /** Returns the JSON form, without the options that are not set. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
     if (leaseId != null) {

@@ -3,18 +3,18 @@ package io.balsa.client;
 import io.vertx.core.json.JsonObject;
 
 /**
- * A key was written.
+ * The result of a put.
  *
- * @param revision of the write: the key's mod revision
- * @param version how often the key was written since it was made, from 1
+ * @param revision the revision of the write, which is the key's new mod revision
+ * @param version the number of writes since the key was created, starting at 1
  */
 public record PutResult(long revision, long version) {
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public PutResult(JsonObject json) {
     this(json.getLong("revision"), json.getLong("version"));
   }
 
-  /** Both fields. */
+  /** Returns the JSON form. */
   public JsonObject toJson() {
     return new JsonObject().put("revision", revision).put("version", version);
   }

@@ -6,15 +6,15 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
 /**
- * Which keys are read, one page at a time: by default every key, linearizable, as they are now, 100
- * to a page.
+ * The options of a paginated range read. By default, it covers all keys, is linearizable and at the
+ * current revision, and returns 100 keys per page.
  */
 @DataObject
 public class RangeOptions {
-  /** Keys to a page where nothing else is said. */
+  /** The default page size. */
   public static final int LIMIT = Requests.LIMIT;
 
-  /** The most keys to a page. */
+  /** The maximum page size. */
   public static final int LIMIT_MAX = Requests.LIMIT_MAX;
 
   private Buffer prefix = Buffer.buffer();
@@ -24,10 +24,10 @@ public class RangeOptions {
   private Consistency consistency = Consistency.LINEARIZABLE;
   private long revision;
 
-  /** Every key. */
+  /** Creates the default options. */
   public RangeOptions() {}
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public RangeOptions(RangeOptions other) {
     prefix = other.prefix;
     limit = other.limit;
@@ -37,7 +37,7 @@ public class RangeOptions {
     revision = other.revision;
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public RangeOptions(JsonObject json) {
     prefix = JsonBytes.find(json, "prefix").orElse(Buffer.buffer());
     limit = json.getInteger("limit", LIMIT);
@@ -47,73 +47,76 @@ public class RangeOptions {
     revision = json.getLong("revision", 0L);
   }
 
-  /** What the keys begin with; empty for every key. */
+  /** Returns the key prefix; empty for all keys. */
   public Buffer getPrefix() {
     return prefix;
   }
 
-  /** Reads the keys that begin with these bytes. */
+  /** Sets the key prefix; empty for all keys. */
   public RangeOptions setPrefix(Buffer prefix) {
     this.prefix = prefix;
     return this;
   }
 
-  /** The most keys of the page, 1 to {@link #LIMIT_MAX}. */
+  /** Returns the maximum number of keys per page. */
   public int getLimit() {
     return limit;
   }
 
-  /** The most keys of the page, 1 to {@link #LIMIT_MAX}. */
+  /** Sets the maximum number of keys per page, 1 to {@link #LIMIT_MAX}. */
   public RangeOptions setLimit(int limit) {
     this.limit = limit;
     return this;
   }
 
-  /** {@link RangeResult#next} of the page before; null for the first page. */
+  /** Returns the continuation token; null for the first page. */
   public String getAfter() {
     return after;
   }
 
-  /** Goes on behind the page whose {@link RangeResult#next} this is, at its revision. */
+  /**
+   * Sets the continuation token, the previous page's {@link RangeResult#next()}; null for the first
+   * page. The read continues at that page's revision.
+   */
   public RangeOptions setAfter(String after) {
     this.after = after;
     return this;
   }
 
-  /** Whether values are left out. */
+  /** Returns whether values are omitted. */
   public boolean isKeysOnly() {
     return keysOnly;
   }
 
-  /** Leaves the values out. */
+  /** Sets whether values are omitted. */
   public RangeOptions setKeysOnly(boolean keysOnly) {
     this.keysOnly = keysOnly;
     return this;
   }
 
-  /** What the read may show. */
+  /** Returns the consistency level. */
   public Consistency getConsistency() {
     return consistency;
   }
 
-  /** What the read may show. */
+  /** Sets the consistency level. */
   public RangeOptions setConsistency(Consistency consistency) {
     this.consistency = consistency;
     return this;
   }
 
-  /** The store revision to read at, 0 for now. */
+  /** Returns the revision to read at; 0 for the current one. */
   public long getRevision() {
     return revision;
   }
 
-  /** Reads the past: the store as it was at this revision; 0 for now. */
+  /** Sets the revision to read at; 0 for the current one. */
   public RangeOptions setRevision(long revision) {
     this.revision = revision;
     return this;
   }
 
-  /** The fields that are set. */
+  /** Returns the JSON form, without the options that are not set. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
     JsonBytes.put(json, "prefix", prefix);

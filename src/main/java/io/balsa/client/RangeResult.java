@@ -6,18 +6,18 @@ import java.util.List;
 /**
  * One page of a range.
  *
- * @param revision at which the range was read; the same for all its pages
- * @param count of keys in the whole range
- * @param items of this page, in the order of their keys
- * @param next for {@link RangeOptions#setAfter}; null on the last page
+ * @param revision the revision at which the range was read, the same for all its pages
+ * @param count the number of keys in the whole range
+ * @param items the items of this page, in key order
+ * @param next the continuation token for {@link RangeOptions#setAfter}; null on the last page
  */
 public record RangeResult(long revision, long count, List<KeyValue> items, String next) {
-  /** Copies the list. */
+  /** Creates an instance with an immutable copy of the list. */
   public RangeResult {
     items = List.copyOf(items);
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public RangeResult(JsonObject json) {
     this(
         json.getLong("revision"),
@@ -26,7 +26,7 @@ public record RangeResult(long revision, long count, List<KeyValue> items, Strin
         json.getString("next"));
   }
 
-  /** The answer over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     JsonObject json =
         new JsonObject()

@@ -5,25 +5,27 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 
 /**
- * An instance that is registered with its service for as long as its client is open. When its lease
- * is lost, as after a long pause of this process or a loss of the cluster, or when its key is
- * deleted, it is registered again by itself.
+ * The registration of a service instance, which lasts as long as its client is open. The instance
+ * is registered again automatically if its key is deleted or its lease is lost, as after a long
+ * pause or an outage.
  *
- * <p>A later registration with the same id replaces it. From then on it neither changes nor removes
- * its successor. It is listed again if the successor leaves first.
+ * <p>A later registration with the same ID replaces this one, as happens in a rolling restart. This
+ * one can neither change nor remove its successor, and is listed again if the successor deregisters
+ * first. That protection, and re-registration after a delete, require read permission on the
+ * instance's key.
  */
 @VertxGen
 public interface Registration {
-  /** The id of the instance. */
+  /** Returns the instance ID. */
   String id();
 
   /**
-   * Replaces the metadata, for instance to tell callers that this instance is about to stop.
-   * Refused as {@code replaced}, status 409, while a successor is listed. Whenever the instance is
-   * registered again, it has the metadata of the last call, also of one that failed.
+   * Replaces the metadata, for example to announce that the instance is draining. Refused as {@code
+   * replaced} (409) while a successor is listed, and as {@code deregistered} after {@link
+   * #deregister}. A re-registration uses the metadata of the last call, even if that call failed.
    */
   Future<Void> update(JsonObject metadata);
 
-  /** Takes the instance out of the list. Succeeds too if it was taken out before. */
+  /** Removes the instance from the service. This method is idempotent. */
   Future<Void> deregister();
 }

@@ -5,14 +5,19 @@ import io.vertx.core.json.JsonObject;
 import java.util.UUID;
 
 /**
- * Where one instance of a service is reached.
+ * The address and metadata of a service instance.
  *
- * @param id unique among the instances of its service, 1 to 128 characters as for names
+ * @param id unique within the service, and a valid name as defined by {@link BalsaClient}
  * @param port 1 to 65,535
- * @param metadata what else callers must know, such as a version or a zone; not changed any more
+ * @param metadata application data, such as a version or a zone; must not be modified
  */
 public record ServiceInstance(String id, String host, int port, JsonObject metadata) {
-  /** Copies the metadata. */
+  /**
+   * Creates an instance with a copy of the metadata.
+   *
+   * @throws IllegalArgumentException if the ID or host is empty, or the port is out of range
+   * @throws NullPointerException if the ID, host or metadata is null
+   */
   public ServiceInstance {
     Checks.argument(!id.isEmpty(), "id: found none, expected a name");
     Checks.argument(!host.isEmpty(), "host: found none, expected a name or an address");
@@ -20,12 +25,16 @@ public record ServiceInstance(String id, String host, int port, JsonObject metad
     metadata = metadata.copy();
   }
 
-  /** With a random id and without metadata. */
+  /**
+   * Creates an instance with a random ID and empty metadata.
+   *
+   * @throws IllegalArgumentException if the host is empty, or the port is out of range
+   */
   public ServiceInstance(String host, int port) {
     this(UUID.randomUUID().toString(), host, port, new JsonObject());
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public ServiceInstance(JsonObject json) {
     this(
         json.getString("id"),
@@ -34,7 +43,7 @@ public record ServiceInstance(String id, String host, int port, JsonObject metad
         json.getJsonObject("metadata", new JsonObject()));
   }
 
-  /** The value of its key. */
+  /** Returns the JSON form, which is the value of the instance's key. */
   public JsonObject toJson() {
     return new JsonObject()
         .put("id", id)

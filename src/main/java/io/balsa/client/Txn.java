@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * If all conditions hold, one list of operations, else another: in one step that nobody sees in
- * part.
+ * An atomic transaction: executes one list of operations if all conditions hold, and another list
+ * otherwise.
  */
 @DataObject
 public class Txn {
@@ -16,61 +16,61 @@ public class Txn {
   private final List<Operation> then;
   private final List<Operation> otherwise;
 
-  /** Without conditions and operations. */
+  /** Creates an empty transaction. */
   public Txn() {
     conditions = new ArrayList<>();
     then = new ArrayList<>();
     otherwise = new ArrayList<>();
   }
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public Txn(Txn other) {
     conditions = new ArrayList<>(other.conditions);
     then = new ArrayList<>(other.then);
     otherwise = new ArrayList<>(other.otherwise);
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public Txn(JsonObject json) {
     conditions = JsonBytes.list(json, "compare", Condition::new);
     then = JsonBytes.list(json, "then", Operation::new);
     otherwise = JsonBytes.list(json, "else", Operation::new);
   }
 
-  /** One more condition; all must hold. */
+  /** Adds a condition. All conditions must hold. */
   public Txn when(Condition condition) {
     conditions.add(condition);
     return this;
   }
 
-  /** One more operation for when the conditions hold. */
+  /** Adds an operation to execute if all conditions hold. */
   public Txn then(Operation operation) {
     then.add(operation);
     return this;
   }
 
-  /** One more operation for when one of the conditions does not hold. */
+  /** Adds an operation to execute if any condition does not hold. */
   public Txn otherwise(Operation operation) {
     otherwise.add(operation);
     return this;
   }
 
-  /** The conditions. */
+  /** Returns an immutable copy of the conditions. */
   public List<Condition> getConditions() {
     return List.copyOf(conditions);
   }
 
-  /** What is done when all conditions hold. */
+  /** Returns an immutable copy of the operations to execute if all conditions hold. */
   public List<Operation> getThen() {
     return List.copyOf(then);
   }
 
-  /** What is done when one does not. */
+  /** Returns an immutable copy of the operations to execute if any condition does not hold. */
   public List<Operation> getOtherwise() {
     return List.copyOf(otherwise);
   }
 
-  /** Whether it writes on neither path, whatever its conditions say. */
+  /** Returns whether neither branch contains a write, including in nested transactions. */
   public boolean isReadOnly() {
     return Stream.concat(then.stream(), otherwise.stream())
         .allMatch(
@@ -80,7 +80,7 @@ public class Txn {
                     : operation.txn().isReadOnly());
   }
 
-  /** The transaction over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     return new JsonObject()
         .put("compare", JsonBytes.array(conditions, Condition::toJson))

@@ -4,19 +4,19 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
- * A transaction was done.
+ * The result of a transaction.
  *
- * @param revision of the store after it: a new one only if something was changed
- * @param succeeded whether the conditions held
- * @param results of the operations done, in their order
+ * @param revision the store's revision after the transaction; a new one only if a key changed
+ * @param succeeded whether all conditions held
+ * @param results the results of the executed operations, in order
  */
 public record TxnResult(long revision, boolean succeeded, List<OperationResult> results) {
-  /** Copies the list. */
+  /** Creates an instance with an immutable copy of the list. */
   public TxnResult {
     results = List.copyOf(results);
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public TxnResult(JsonObject json) {
     this(
         json.getLong("revision"),
@@ -24,7 +24,7 @@ public record TxnResult(long revision, boolean succeeded, List<OperationResult> 
         JsonBytes.list(json, "results", OperationResult::new));
   }
 
-  /** The answer over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     return new JsonObject()
         .put("revision", revision)

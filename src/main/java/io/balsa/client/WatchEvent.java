@@ -4,39 +4,39 @@ import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** All changes of one revision that a watch asked for. Immutable. */
+/** The changes to the watched keys in one revision. Immutable. */
 @DataObject
 public final class WatchEvent {
   private final long revision;
   private final List<Change> changes;
 
-  /** The changes of one revision, in the order in which they were made. */
+  /** Creates an event with a copy of the changes, which are in the order of their execution. */
   public WatchEvent(long revision, List<Change> changes) {
     this.revision = revision;
     this.changes = List.copyOf(changes);
   }
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public WatchEvent(WatchEvent other) {
     this(other.revision, other.changes);
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public WatchEvent(JsonObject json) {
     this(json.getLong("revision"), JsonBytes.list(json, "changes", Change::new));
   }
 
-  /** One more is where a watch resumes that has taken this event. */
+  /** Returns the revision of the changes. To resume after this event, watch from the next one. */
   public long revision() {
     return revision;
   }
 
-  /** In the order in which they were made. */
+  /** Returns the changes, in the order of their execution. */
   public List<Change> changes() {
     return changes;
   }
 
-  /** The data of an event over HTTP. */
+  /** Returns the JSON form, as in the HTTP API. */
   public JsonObject toJson() {
     return new JsonObject()
         .put("revision", revision)

@@ -4,7 +4,7 @@ import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
-/** What is watched: by default every key, from now on. */
+/** The options of a watch or mirror. By default, it covers all keys and starts now. */
 @DataObject
 public class WatchOptions {
   private Buffer key;
@@ -13,10 +13,10 @@ public class WatchOptions {
   private boolean previous;
   private long outageMillis;
 
-  /** Every key, from now on. */
+  /** Creates the default options. */
   public WatchOptions() {}
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public WatchOptions(WatchOptions other) {
     key = other.key;
     prefix = other.prefix;
@@ -25,7 +25,7 @@ public class WatchOptions {
     outageMillis = other.outageMillis;
   }
 
-  /** Reads what {@link #toJson} wrote. */
+  /** Creates an instance from the JSON form that {@link #toJson} returns. */
   public WatchOptions(JsonObject json) {
     key = JsonBytes.find(json, "key").orElse(null);
     prefix = JsonBytes.find(json, "prefix").orElse(null);
@@ -34,82 +34,82 @@ public class WatchOptions {
     outageMillis = json.getLong("outageMillis", 0L);
   }
 
-  /** One key, from now on. */
+  /** Returns options that watch a single key, starting now. */
   public static WatchOptions ofKey(String key) {
     return new WatchOptions().setKey(Buffer.buffer(key));
   }
 
-  /** The keys that begin so, from now on. */
+  /** Returns options that watch the keys with a prefix, starting now. */
   public static WatchOptions ofPrefix(String prefix) {
     return new WatchOptions().setPrefix(Buffer.buffer(prefix));
   }
 
-  /** The one key that is watched; null for many. */
+  /** Returns the single key to watch; null if it is not set. */
   public Buffer getKey() {
     return key;
   }
 
-  /** Watches one key; not together with a prefix. */
+  /** Sets the single key to watch; null for none. Cannot be combined with a prefix. */
   public WatchOptions setKey(Buffer key) {
     this.key = key;
     return this;
   }
 
-  /** What the keys begin with; null for one key, or every key. */
+  /** Returns the prefix to watch; null if it is not set. */
   public Buffer getPrefix() {
     return prefix;
   }
 
-  /** Watches the keys that begin so; not together with a key. */
+  /** Sets the prefix to watch; null for none. Cannot be combined with a key. */
   public WatchOptions setPrefix(Buffer prefix) {
     this.prefix = prefix;
     return this;
   }
 
-  /** The first revision wanted, 0 for what comes after the watch opens. */
+  /** Returns the start revision; 0 to start now. */
   public long getFrom() {
     return from;
   }
 
   /**
-   * Begins with the changes of this revision, 0 for from now on. It must not be compacted, and at
-   * most the one after the cluster's newest.
+   * Sets the start revision, inclusive; 0 to start now. It must not be compacted, and must be at
+   * most the cluster's current revision plus one.
    */
   public WatchOptions setFrom(long from) {
     this.from = from;
     return this;
   }
 
-  /** Whether each change carries the key as it was before. */
+  /** Returns whether each change includes the previous item. */
   public boolean isPrevious() {
     return previous;
   }
 
-  /** Lets each change carry the key as it was before. */
+  /** Sets whether each change includes the previous item. */
   public WatchOptions setPrevious(boolean previous) {
     this.previous = previous;
     return this;
   }
 
-  /** How long the stream may be without a member that serves it; 0 for the default. */
+  /** Returns the maximum outage that the stream tolerates; 0 for the default. */
   public long getOutageMillis() {
     return outageMillis;
   }
 
   /**
-   * Lets the stream fail with status 503 when no member has served it for so long; {@link
-   * Long#MAX_VALUE} for never.
+   * Sets how long the stream may be without a member that serves it, before it fails with status
+   * 503; {@link Long#MAX_VALUE} for no limit.
    *
-   * <p>By default, 0, a client over HTTP or the event bus tries for as long as it is open. That of
-   * an embedded member has no other member to ask: its stream fails after the request timeout, if
-   * it has an exception handler.
+   * <p>With the default, 0, an HTTP or event bus client retries for as long as it is open. An
+   * embedded client has no other member to fail over to, so its stream fails after the request
+   * timeout, if it has an exception handler.
    */
   public WatchOptions setOutageMillis(long outageMillis) {
     this.outageMillis = outageMillis;
     return this;
   }
 
-  /** The fields that are set. */
+  /** Returns the JSON form, without the options that are not set. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
     if (key != null) {

@@ -8,26 +8,27 @@ import io.vertx.core.Handler;
 import io.vertx.core.streams.ReadStream;
 
 /**
- * The changes that a watch asked for, one event for each revision, in order, without gap or repeat.
+ * A stream of changes to the watched keys: one event per revision, in order, without gaps or
+ * duplicates.
  *
- * <p>A paused stream holds a bounded number of bytes, then lets the cluster hold the changes, and
- * resumes where it was when it is read again. It fails, and ends, if what it has yet to deliver was
- * compacted meanwhile, or if the cluster was restored to a state before it: the exception is a
- * {@link RefusedException} of kind {@code compacted}, and the keys must be read anew. It ends
- * without one, and without what was not read, when its client is closed.
+ * <p>The stream supports backpressure: while paused, it buffers a bounded number of bytes, and
+ * later resumes from the cluster's history. It fails with a {@link RefusedException} of the kind
+ * {@code compacted} if undelivered changes were compacted, or the cluster was restored to an
+ * earlier revision; the application must then reread the keys. When its client is closed, the
+ * stream ends normally and discards undelivered events.
  *
- * <p>It moves to another member when its own is gone, silent or cut off from the cluster. {@link
- * WatchOptions#setOutageMillis} says when it gives up.
+ * <p>It fails over to another member if its own is down, unresponsive or partitioned. {@link
+ * WatchOptions#setOutageMillis} determines when it gives up.
  *
- * <p>Setting the handler to null closes the stream, as {@link #close} does: no handler is called
- * any more. Any thread.
+ * <p>Setting the handler to null closes the stream, like {@link #close}. This interface is
+ * thread-safe.
  */
 @VertxGen
 public interface WatchStream extends ReadStream<WatchEvent> {
-  /** The revision from which a watch would go on behind the last event delivered. */
+  /** Returns the start revision for a new watch that continues after the last delivered event. */
   long resumeFrom();
 
-  /** Ends the watch; no event comes after. */
+  /** Closes the watch. No handler is called afterwards. */
   Future<Void> close();
 
   @Override

@@ -26,15 +26,30 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Clusters Vert.x through Balsa. It is never picked from the class path: pass it to {@code
- * Vertx.builder().withClusterManager(...)}. One manager serves one Vert.x instance, once.
+ * A Vert.x cluster manager backed by Balsa. It is never loaded from the class path: pass it to
+ * {@code Vertx.builder().withClusterManager(...)}. A manager serves one Vert.x instance, and cannot
+ * be reused. The {@linkplain io.balsa.clustering package documentation} describes failures, high
+ * availability, the event bus and maps.
  *
- * <p>Maps, counters and locks are linearizable, and need a majority of the members. Their futures
- * fail with a {@link BalsaException}. Messages are routed from a local copy, also without a
- * majority.
+ * <p>Maps, counters and locks are linearizable, and require a quorum of the members. Their futures
+ * fail with a {@link BalsaException}: a {@link io.balsa.client.RefusedException} if nothing has
+ * changed, or an {@link io.balsa.client.OutcomeUnknownException} if the write may have been
+ * applied. The manager retries writes itself, and applies each at most once. Messages are routed
+ * from a local copy, even without a quorum.
  *
- * <p>Apart from the factories, {@link #isConnected}, {@link #client()} and {@link #ended}, the
- * methods are for Vert.x. Any thread.
+ * <p><b>A Vert.x {@code Lock} cannot report that it was lost.</b> When it is acquired, at least
+ * half of the node's TTL is left. If the node is then paused or partitioned for longer, another
+ * node can acquire the lock while this one still works under it. Where that must not happen, use a
+ * {@link io.balsa.client.BalsaLock}, which reports its loss and has a fencing token.
+ *
+ * <p>Locks are not reentrant. A node's requests are served in the order of their calls, and a
+ * contended lock rotates among nodes. A request that times out is refused as {@code lock-timeout}.
+ * A node accepts 10,000 waiting requests, and refuses more. {@code release()} returns before the
+ * release is committed, so a request on another node with a timeout of a few milliseconds can still
+ * time out.
+ *
+ * <p>Applications call only the factories, {@link #isConnected}, {@link #client()} and {@link
+ * #ended()}; the other methods are for Vert.x. This class is thread-safe.
  */
 public final class BalsaClusterManager implements ClusterManager {
   private final Function<Vertx, Future<Connection>> connect;
@@ -57,41 +72,50 @@ public final class BalsaClusterManager implements ClusterManager {
     this.options = new BalsaClusterOptions(options);
   }
 
-  /** For a node that runs a member, which starts and stops with its Vert.x. */
+  /**
+   * Creates a manager with the default options for a node that runs a member; see {@link
+   * #member(BalsaOptions, BalsaClusterOptions)}.
+   */
   public static BalsaClusterManager member(BalsaOptions member) {
     return member(member, new BalsaClusterOptions());
   }
 
-  /** For a node that runs a member, which starts and stops with its Vert.x. */
+  /**
+   * Creates a manager for a node that runs a member, which starts and stops with the node. Both
+   * options are copied. If the member cannot start, {@code buildClustered} fails.
+   */
   public static BalsaClusterManager member(BalsaOptions member, BalsaClusterOptions options) {
     BalsaOptions copy = new BalsaOptions(member);
     return new BalsaClusterManager(own -> Connection.ofMember(own, copy), options);
   }
 
-  /** For a node that is a client of members that run elsewhere. */
+  /** Creates a manager with the default options for a node that is a client of remote members. */
   public static BalsaClusterManager client(BalsaClientOptions client) {
     return client(client, new BalsaClusterOptions());
   }
 
-  /** For a node that is a client of members that run elsewhere. */
+  /**
+   * Creates a manager for a node that is a client of remote members. Both options are copied. If
+   * the client options are invalid, {@code buildClustered} fails.
+   */
   public static BalsaClusterManager client(BalsaClientOptions client, BalsaClusterOptions options) {
     BalsaClientOptions copy = new BalsaClientOptions(client);
     return new BalsaClusterManager(own -> Connection.ofClient(own, copy), options);
   }
 
   /**
-   * For a readiness check: whether a majority has renewed this node's lease within half of its time
-   * to live, and takes its registrations. Does no IO.
+   * Returns whether a quorum has renewed this node's lease within half of its TTL, and accepts its
+   * registrations. Does no I/O. Use it for a readiness check, not for liveness.
    */
   public boolean isConnected() {
     return isActive && node.isConnected();
   }
 
   /**
-   * The node's client, for what Vert.x's shared data lacks, such as fenced locks and watches. It is
-   * closed when the node leaves. Do not close it, for it keeps the node's lease.
+   * Returns the node's client, for features that Vert.x shared data lacks, such as fenced locks and
+   * watches. Do not close it: it keeps the node's lease alive, and is closed when the node leaves.
    *
-   * @throws IllegalStateException unless the node has joined, and has not left
+   * @throws IllegalStateException if the node has not joined yet, or has left
    */
   public BalsaClient client() {
     if (!isActive) {
@@ -101,8 +125,8 @@ public final class BalsaClusterManager implements ClusterManager {
   }
 
   /**
-   * As {@link Balsa#ended} of the node's member. The node cannot come back then, so restart the
-   * application. It never completes for a node that is only a client.
+   * Returns a future that completes like {@link Balsa#ended} of the node's member. The node cannot
+   * rejoin after that, so restart the application. It never completes for a client node.
    */
   public Future<Void> ended() {
     return ended.future();

@@ -5,17 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** How a node takes part in a Vert.x cluster. The manager copies them when it is created. */
+/** The options of a node in a Vert.x cluster. The manager copies them when it is created. */
 public final class BalsaClusterOptions {
   private String clusterName = "default";
   private long ttlSeconds = 10;
   private long joinTimeoutMillis = 120_000;
   private final List<String> allowedClasses = new ArrayList<>();
 
-  /** The defaults. */
+  /** Creates the default options. */
   public BalsaClusterOptions() {}
 
-  /** A copy. */
+  /** Creates a copy of {@code other}. */
   public BalsaClusterOptions(BalsaClusterOptions other) {
     clusterName = other.clusterName;
     ttlSeconds = other.ttlSeconds;
@@ -23,17 +23,17 @@ public final class BalsaClusterOptions {
     allowedClasses.addAll(other.allowedClasses);
   }
 
-  /** The name of the Vert.x cluster. */
+  /** Returns the name of the Vert.x cluster. */
   public String getClusterName() {
     return clusterName;
   }
 
   /**
-   * The name of the Vert.x cluster, by default {@code default}. Nodes with different names share
-   * nothing, so that several applications can use one Balsa cluster.
+   * Sets the name of the Vert.x cluster, by default {@code default}. Nodes with different names
+   * share nothing, so several applications can use one Balsa cluster.
    *
-   * @throws IllegalArgumentException unless it has 1 to 128 characters without spaces, control
-   *     characters, commas, slashes and equals signs
+   * @throws IllegalArgumentException unless the name has 1 to 128 characters, without spaces,
+   *     control characters, commas, slashes or equals signs
    */
   public BalsaClusterOptions setClusterName(String clusterName) {
     if (!Names.isName(clusterName)) {
@@ -44,17 +44,17 @@ public final class BalsaClusterOptions {
     return this;
   }
 
-  /** How long the node's consumers and locks outlive it. */
+  /** Returns the TTL of the node's lease. */
   public long getTtlSeconds() {
     return ttlSeconds;
   }
 
   /**
-   * How long the node's consumers and locks outlive it, by default 10 s. A node that is paused or
-   * cut off for that long loses them too. The members may raise it to one and a half election
-   * timeouts.
+   * Sets the TTL of the node's lease, by default 10 s: how long its consumers and locks outlive it.
+   * A pause or partition of two thirds of the TTL can cost a node its lease. The members may raise
+   * the TTL to one and a half election timeouts.
    *
-   * @throws IllegalArgumentException unless it is from 1 to 86,400
+   * @throws IllegalArgumentException if the TTL is not between 1 and 86,400
    */
   public BalsaClusterOptions setTtlSeconds(long ttlSeconds) {
     if (ttlSeconds < 1 || ttlSeconds > TimeUnit.DAYS.toSeconds(1)) {
@@ -65,15 +65,16 @@ public final class BalsaClusterOptions {
     return this;
   }
 
-  /** How long Vert.x waits for a majority of the members when it starts. */
+  /** Returns how long {@code buildClustered} waits for a quorum of the members. */
   public long getJoinTimeoutMillis() {
     return joinTimeoutMillis;
   }
 
   /**
-   * How long Vert.x waits for a majority of the members when it starts, by default two minutes.
+   * Sets how long {@code buildClustered} waits for a quorum of the members before it fails, by
+   * default 120,000 ms.
    *
-   * @throws IllegalArgumentException unless it is 1 or more
+   * @throws IllegalArgumentException if the timeout is less than 1
    */
   public BalsaClusterOptions setJoinTimeoutMillis(long joinTimeoutMillis) {
     if (joinTimeoutMillis < 1) {
@@ -84,19 +85,24 @@ public final class BalsaClusterOptions {
     return this;
   }
 
-  /** The patterns that were passed to {@link #allowClasses}. */
+  /**
+   * Returns an immutable copy of the patterns passed to {@link #allowClasses}; empty by default.
+   */
   public List<String> getAllowedClasses() {
     return List.copyOf(allowedClasses);
   }
 
   /**
-   * Allows more {@code Serializable} and {@code ClusterSerializable} classes as keys and values of
-   * maps. Whoever may write Balsa's keys can make every node instantiate them with data of their
-   * choice.
+   * Allows further {@code Serializable} and {@code ClusterSerializable} classes as keys and values
+   * of maps. The allow list applies to every class inside a value or a web session, on both writes
+   * and reads; any other class is refused as {@code class-not-allowed}.
    *
-   * @param patterns each a binary class name, or the beginning of one and an asterisk: {@code
+   * <p>Anyone who can write Balsa's keys can make every node instantiate the allowed classes with
+   * arbitrary data, so list only your own data classes.
+   *
+   * @param patterns each a binary class name, or a prefix followed by an asterisk: {@code
    *     com.example.Order}, {@code com.example.model.*}
-   * @throws IllegalArgumentException if one has another form; a lone asterisk is refused
+   * @throws IllegalArgumentException if a pattern has any other form, or is a lone asterisk
    */
   public BalsaClusterOptions allowClasses(String... patterns) {
     List<String> added = List.of(patterns);

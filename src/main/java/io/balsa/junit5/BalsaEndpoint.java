@@ -15,8 +15,8 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /**
- * A key-value store of one member, empty at first, on a port of its own on loopback. It holds up to
- * 128 MiB.
+ * A single-member store for a test. It is initially empty, listens on a free loopback port, and
+ * holds up to 128 MiB.
  */
 @SuppressWarnings("deprecation") // JUnit closes an AutoCloseable from 5.13 on only.
 public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResource {
@@ -53,24 +53,27 @@ public final class BalsaEndpoint implements AutoCloseable, Store.CloseableResour
     }
   }
 
-  /** Where it is served: what a client of Balsa or of etcd is configured with. */
+  /** Returns the client URL, for Balsa and etcd clients. */
   public String url() {
     return "http://" + HOST + ":" + port();
   }
 
-  /** The port of {@link #url}. */
+  /** Returns the port of {@link #url}. */
   public int port() {
     return member.clientPorts().get(0);
   }
 
-  /** A client that goes there without a socket; closed with the endpoint. */
+  /** Returns the in-process client, which is closed with this endpoint. */
   public BalsaClient client() {
     return member.client();
   }
 
   /**
-   * Stops it and removes its data. The extension does so at the end of the test; a test may do so
-   * earlier, to see an outage. A second call does nothing.
+   * Stops the member and deletes its data. The extension calls this after the test; a test may call
+   * it earlier to simulate an outage. This method is idempotent.
+   *
+   * @throws IllegalStateException if the member fails to stop within 60 s, or the thread is
+   *     interrupted
    */
   @Override
   public synchronized void close() {

@@ -12,8 +12,9 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives a test that asks for a {@link BalsaEndpoint}, or for a {@link BalsaClient} of it, a cluster
- * of one member that is empty: a key-value store of its own, for Balsa's clients and for etcd's.
+ * Resolves {@link BalsaEndpoint} and {@link BalsaClient} parameters with a fresh, empty
+ * single-member store for Balsa and etcd clients. The store runs in the test's JVM, so no container
+ * is needed.
  *
  * <pre>{@code
  * @ExtendWith(BalsaExtension.class)
@@ -26,16 +27,20 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }
  * }</pre>
  *
- * <p>It ends with the test, its data with it. Where {@code @BeforeEach} and the test both ask, they
- * get the same; where {@code @BeforeAll} or the constructor asks, all tests of the class share it.
- * Tests may run in parallel.
+ * <p>The store and its temporary directory are removed after each test. The same store is passed to
+ * {@code @BeforeEach} methods and the test. To share one store among the tests of a class, request
+ * it in {@code @BeforeAll} or the constructor. Tests may run in parallel. If the member cannot
+ * start, parameter resolution fails.
+ *
+ * <p>The extension needs only {@code io.balsa:balsa} in test scope, and {@code junit-jupiter} 5.12
+ * or later. With {@code balsa-shaded}, use a temporary {@code BalsaMember} instead.
  */
 public final class BalsaExtension implements ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(BalsaExtension.class);
 
   private final List<Machine<?, ?>> machines;
 
-  /** Public, as JUnit needs it. */
+  /** Creates an extension without state machines, for {@code ExtendWith}. */
   public BalsaExtension() {
     this(List.of());
   }
@@ -45,8 +50,10 @@ public final class BalsaExtension implements ParameterResolver {
   }
 
   /**
-   * An extension whose member has these state machines. Put it in a static field with {@code
-   * RegisterExtension}, in place of {@code ExtendWith}.
+   * Returns an extension whose member has these state machines installed. Assign it to a static
+   * {@code RegisterExtension} field, instead of using {@code ExtendWith}.
+   *
+   * @throws NullPointerException if a machine is null
    */
   public static BalsaExtension withMachines(Machine<?, ?>... machines) {
     return new BalsaExtension(List.of(machines));

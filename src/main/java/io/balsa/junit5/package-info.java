@@ -1,8 +1,8 @@
 /**
- * Balsa in tests: a JUnit 5 extension that gives a test a fresh key-value store of its own, in the
- * test's JVM, which etcd's clients can talk to.
+ * A JUnit 5 extension that gives a test a fresh, in-process store for Balsa and etcd clients. Start
+ * with {@link io.balsa.junit5.BalsaExtension}.
  *
- * <p>Needs {@code junit-jupiter-api} 5.12 or newer, which whoever uses it brings along. Start with
- * {@link io.balsa.junit5.BalsaExtension}.
+ * <p>The application provides {@code junit-jupiter-api} 5.12 or later. Arguments must not be null,
+ * and methods do not return null.
  */
 package io.balsa.junit5;
