@@ -1,3 +1,5 @@
+// Maintainers start with the package description of io.balsa.client.core.
+
 /**
  * The Vert.x client API. Start with {@link io.balsa.client.BalsaClient}, which describes errors,
  * retries and the client's lifecycle. Every interface has an RxJava 3 counterpart of the same name

@@ -1,3 +1,5 @@
+// Maintainers start with ClusterKeys, then Node. For HA, read HaStore, HaVerticles and Failovers.
+
 /**
  * A Vert.x cluster manager that stores nodes, event bus consumers, maps, locks and counters in
  * Balsa. Pass a {@link io.balsa.clustering.BalsaClusterManager} to Vert.x's builder. Arguments of

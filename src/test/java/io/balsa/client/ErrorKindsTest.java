@@ -3,6 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Refusal;
+import io.balsa.manual.Page;
 import io.balsa.protocol.RefusalCodes;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -32,6 +33,16 @@ class ErrorKindsTest {
             .toList();
 
     assertThat(listed).containsExactlyInAnyOrderElementsOf(constants());
+  }
+
+  @Test
+  void theManualHasTheStatusOfEachRefusal() {
+    assertThat(Page.of("docs/errors.md").table("kind").stream().map(row -> row.subList(0, 2)))
+        .containsAll(
+            Stream.of(Refusal.values())
+                .map(RefusalCodes::of)
+                .map(codes -> List.of("`" + codes.kind() + "`", Integer.toString(codes.http())))
+                .toList());
   }
 
   @Test

@@ -73,7 +73,8 @@ final class BalsaJar {
       List<String> arguments) {
     try {
       Files.createDirectories(directory);
-      List<String> jvm = new ArrayList<>(List.of(Processors.jvmOption(), "-Dbalsa.blockedMillis=100"));
+      List<String> jvm =
+          new ArrayList<>(List.of(Processors.jvmOption(), "-Dbalsa.blockedMillis=100"));
       jvm.addAll(jvmOptions);
       List<String> command = new ArrayList<>(place.entrance());
       command.addAll(command(jar, directory, jvm, arguments));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Measures the same application on Balsa and on vertx-hazelcast, in five JVMs that each run a
- * member, and prints the figures of {@code docs/cluster.md}. It judges nothing.
+ * member, and prints the figures of {@code docs/performance.md}. It judges nothing.
  */
 @Tag("slow")
 @Tag("network")

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/jdk.md}. */
+/** The examples of the JDK API in {@code docs/guides.md} and {@code docs/locks.md}. */
 class JdkApiTest {
   @TempMember(small = true)
   private static TestMember member;

@@ -38,6 +38,21 @@ import java.util.random.RandomGenerator;
  * after each input or batch of inputs. If that throws, discard the member and start a new one from
  * the same file. Futures complete inside that method and {@link #tick}, so their callbacks must
  * call neither.
+ *
+ * <p>A real application needs more:
+ *
+ * <ul>
+ *   <li>Bounded queues, which hand packets and ticks to the member's thread, and a limit on pending
+ *       requests.
+ *   <li>Client sessions in the state, because a put that timed out may still be applied.
+ *   <li>Snapshots that are streamed from files, and some entries before the snapshot for slightly
+ *       lagging followers. Here a string is limited to 65,535 bytes.
+ *   <li>For throughput, {@code asyncStorageWrites}, and no sync of a new commit index, which {@code
+ *       Ready.mustSync()} does not require.
+ *   <li>A log that tells a torn record from a corrupt one: this one drops any bad last record. It
+ *       also syncs its directory, which Java cannot do on Windows.
+ *   <li>A {@code RaftObserver} for logs and metrics.
+ * </ul>
  */
 public final class RaftMap {
   /** What the transport carries. {@code snapshot} is null unless the message installs one. */

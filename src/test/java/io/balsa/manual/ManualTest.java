@@ -61,6 +61,16 @@ class ManualTest {
   }
 
   @Test
+  void theManualIsShort() {
+    assertThat(
+            pages.stream()
+                .filter(page -> page.toString().matches("README.md|docs.*"))
+                .mapToInt(page -> page.text().split("\\s+").length)
+                .sum())
+        .isLessThanOrEqualTo(24_000);
+  }
+
+  @Test
   void codeHasAKindAndANoteThatTestsUnderstand() {
     for (Page page : pages) {
       assertThat(page.text().lines().filter(line -> line.startsWith("```")).count())
@@ -104,11 +114,11 @@ class ManualTest {
   }
 
   @Test
-  void tableOfFrameworksHasTheVersionsThatApplicationsTestRuns() throws IOException {
+  void listOfFrameworksHasTheVersionsThatApplicationsTestRuns() throws IOException {
     String page = Page.of("docs/embed.md").prose();
 
-    assertThat(find(Pattern.compile("(?m)^\\| ([A-Za-z][^|]* \\d+\\.\\d+\\.\\d+)\\b"), page))
-        .containsExactly(
+    assertThat(page)
+        .contains(
             "Spring Boot " + version("spring-boot-3", "spring-boot-starter-parent"),
             "Spring Boot " + version("spring-boot-4", "spring-boot-starter-parent"),
             "Quarkus " + version("quarkus", "quarkus-bom"),

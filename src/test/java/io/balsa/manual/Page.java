@@ -33,7 +33,10 @@ public record Page(Path file, String text) {
     List<Page> pages = new ArrayList<>(List.of(of("README.md"), of("deploy/README.md")));
     pages.add(of("CHANGELOG.md"));
     try (Stream<Path> files = Files.list(Path.of("docs"))) {
-      files.sorted().forEach(file -> pages.add(of(file.toString())));
+      files
+          .filter(file -> file.toString().endsWith(".md"))
+          .sorted()
+          .forEach(file -> pages.add(of(file.toString())));
     } catch (IOException e) {
       throw new AssertionError("listing docs", e);
     }
@@ -50,6 +53,16 @@ public record Page(Path file, String text) {
       blocks.add(new Block(file + ":" + line, matcher.group(2), note, matcher.group(3)));
     }
     return blocks;
+  }
+
+  /** The cells of the rows of the first table whose first column has this heading. */
+  public List<List<String>> table(String heading) {
+    return text.lines()
+        .dropWhile(line -> !line.startsWith("| " + heading + " |"))
+        .skip(2)
+        .takeWhile(line -> line.startsWith("|"))
+        .map(line -> Stream.of(line.substring(1).split("\\|")).map(String::strip).toList())
+        .toList();
   }
 
   /** The text without its blocks of code. */

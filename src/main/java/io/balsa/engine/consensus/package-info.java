@@ -12,6 +12,9 @@
  * while there is none. What members tell each other outside Raft is a {@link
  * io.balsa.engine.PeerSignal}.
  *
+ * <p>{@link io.balsa.engine.consensus.Shortcuts} saves messages of single requests, also outside
+ * the core.
+ *
  * <p>Start with {@link io.balsa.engine.consensus.RaftLoop}.
  */
 package io.balsa.engine.consensus;

@@ -1,0 +1,129 @@
+package io.balsa.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.config.Flag;
+import io.balsa.data.Text;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.MemoryBudget;
+import io.balsa.engine.ReplicaOptions;
+import io.balsa.mvcc.WorkLimits;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The manual's tables of settings, limits and metrics are those of the code. */
+class ReferenceTest {
+  private static final Pattern CODE = Pattern.compile("`([^`]+)`");
+  private static final Path SOURCES = Path.of("src/main/java/io/balsa");
+
+  @Test
+  void eachSettingStandsOnceWithItsDefault() {
+    List<String> listed = new ArrayList<>();
+    for (List<String> row : Page.of("docs/settings.md").table("setting")) {
+      find(CODE, row.get(0)).forEach(key -> listed.add(key + "=" + row.get(1).replace("`", "")));
+    }
+
+    assertThat(listed)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(Flag.values())
+                .map(flag -> flag.key() + "=" + flag.standard().orElse(""))
+                .toList());
+  }
+
+  @Test
+  void limits() throws ReflectiveOperationException {
+    ReplicaOptions replica = ReplicaOptions.of(1, new MemberInfo(1, "m", List.of(), List.of()));
+    String machine = "engine.machine.MachineLimits";
+
+    assertThat(Page.of("docs/limits.md").table("resource"))
+        .extracting(row -> number(row.get(1)))
+        .containsExactly(
+            constant("protocol.Keys", "BYTES_MAX"),
+            constant("protocol.Requests", "LIMIT_MAX"),
+            constant("mvcc.command.Ops", "TXN_DEPTH_MAX"),
+            WorkLimits.WRITES.valueBytes(),
+            WorkLimits.WRITES.comparisons(),
+            constant("protocol.StrictJson", "VALUES_MAX"),
+            constant("protocol.BatchJson", "CALLS_MAX"),
+            constant("protocol.BatchJson", "BYTES_MAX"),
+            constant("mvcc.command.Once", "ANSWER_BYTES_MAX"),
+            (long) replica.pendingMax,
+            (long) replica.watchesMax,
+            constant("engine.replica.store.Admission", "MEMBERS_MAX"),
+            constant("client.lock.HolderLimit", "PERMITS_MAX"),
+            constant(machine, "LOOKUPS"),
+            constant(machine, "READ_KEYS"),
+            constant(machine, "READ_BYTES"),
+            constant(machine, "WRITTEN_KEYS"),
+            constant(machine, "WRITTEN_BYTES"),
+            constant(machine, "RESULT_BYTES"),
+            constant(machine, "KEY_BYTES"));
+  }
+
+  @Test
+  void theIndexShare() {
+    assertThat(Page.of("docs/limits.md").text())
+        .contains(
+            Text.format(
+                "%d MiB of 128, %d of 256, %d of 512, %d of 1,024",
+                indexMib(128), indexMib(256), indexMib(512), indexMib(1024)));
+  }
+
+  private static long indexMib(long budgetMib) {
+    return Math.round(new MemoryBudget(budgetMib << 20).indexBytes() / (double) (1 << 20));
+  }
+
+  /** From the sources, because a member exports many only once they have a value. */
+  @Test
+  void eachMetricStandsOnce() throws IOException {
+    List<String> exported = new ArrayList<>();
+    Pattern written = Pattern.compile("\"((?:balsa|etcd|process)_[a-z_]+)\"");
+    for (String source : List.of("api/http/MemberMetrics.java", "verticle/peer/PeerMetrics.java")) {
+      exported.addAll(find(written, Files.readString(SOURCES.resolve(source))));
+    }
+    exported.addAll(meters("Counter", "_total"));
+    exported.addAll(meters("Timer", "_seconds"));
+    exported.addAll(meters("Gauge", "_bytes"));
+
+    assertThat(Page.of("docs/monitor.md").table("metric"))
+        .flatExtracting(row -> find(CODE, row.get(0)))
+        .containsExactlyInAnyOrderElementsOf(exported);
+  }
+
+  /** The Prometheus names of a member's Micrometer meters of one kind. */
+  private static List<String> meters(String kind, String suffix) throws IOException {
+    Pattern built = Pattern.compile(kind + "\\.builder\\(\"([a-z.]+)\"");
+    List<String> names = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(SOURCES)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (!file.startsWith(SOURCES.resolve("spring"))) {
+          find(built, Files.readString(file))
+              .forEach(name -> names.add(name.replace('.', '_') + suffix));
+        }
+      }
+    }
+    return names;
+  }
+
+  private static long number(String cell) {
+    int shift = cell.endsWith("MiB") ? 20 : cell.endsWith("KiB") ? 10 : 0;
+    return Long.parseLong(cell.replaceAll("\\D", "")) << shift;
+  }
+
+  private static long constant(String type, String name) throws ReflectiveOperationException {
+    Field field = Class.forName("io.balsa." + type).getDeclaredField(name);
+    field.setAccessible(true);
+    return field.getLong(null);
+  }
+
+  private static List<String> find(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(result -> result.group(1)).toList();
+  }
+}
