@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A start replays the log since the newest snapshot. A large snapshot waits for a long log, and
  * pauses to leave the thread to clients. It stops waiting at the replay limits of the options, and
- * stops pausing at twice the limits. Writes never wait for it.
+ * stops pausing at twice the limits. Writes never wait for it. An orderly stop takes a last one.
  *
  * <p>Space comes back only when the two snapshots that the disk keeps are recent. Without new
  * entries, the newest is taken again if it names other value segments than the state does now, and
