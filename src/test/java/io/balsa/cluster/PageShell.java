@@ -99,6 +99,7 @@ final class PageShell implements AutoCloseable {
   void startMembers() {
     Step start =
         Page.of("README.md").blocks().stream()
+            .filter(Block::isRun)
             .flatMap(block -> block.steps().stream())
             .filter(step -> step.command().endsWith(START))
             .findFirst()
