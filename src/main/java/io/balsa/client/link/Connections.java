@@ -51,6 +51,7 @@ final class Connections {
   // A GC pause of the member must not close connections, which makes their writes unknown.
   private static final long SILENCE_MILLIS_MIN = 2_000;
   private static final long REPLACEMENT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1); // Between two.
+  private static final long CLOSE_MILLIS_MAX = 1_000;
   private static final int STREAM_WINDOW_BYTES = 64 << 10;
   // More than all streams of a connection together may hold: none that is paused stops another.
   private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
@@ -268,6 +269,10 @@ final class Connections {
     if (certificates != null) {
       certificates.onSuccess(Certificates::close);
     }
-    return Future.join(requests.close(), watches.close(), http1.close(), hosts.close()).mapEmpty();
+    // Vert.x 5.2.3 closes the sockets, but never says so if a pool is just opening a connection.
+    return Future.join(requests.close(), watches.close(), http1.close(), hosts.close())
+        .timeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .<Void>mapEmpty()
+        .otherwiseEmpty();
   }
 }
