@@ -177,7 +177,7 @@ public final class ListenAddresses implements AutoCloseable {
    * The JDK releases the port of a closed server only at the acceptor's next select, which may come
    * after the close has completed. Unlike a task, a timer runs only after that select.
    */
-  private static Future<Void> closedPortsAreReleased(Vertx vertx) {
+  public static Future<Void> closedPortsAreReleased(Vertx vertx) {
     Promise<Void> selected = ((VertxInternal) vertx).promise();
     EventLoop acceptor = ((VertxInternal) vertx).acceptorEventLoopGroup().next();
     // From another thread, a timer that is already due would run as a task.

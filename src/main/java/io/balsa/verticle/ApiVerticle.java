@@ -10,6 +10,7 @@ import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.port.EventLoopState;
 import io.balsa.port.netty.ClientServer;
+import io.balsa.port.netty.PortServer;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
@@ -26,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 public final class ApiVerticle extends VerticleBase {
   private final ApiOptions options;
   private final Addresses addresses;
-  private final List<HttpServer> servers = new ArrayList<>();
+  private final List<PortServer> servers = new ArrayList<>();
   private EventLoopState loop;
   private HttpApi http;
   private EtcdApi etcd;
@@ -45,21 +46,26 @@ public final class ApiVerticle extends VerticleBase {
     http = new HttpApi(loop, etcd::serveJson);
     List<Future<HttpServer>> listening = new ArrayList<>();
     for (Endpoint address : options.listen()) {
-      HttpServer server =
+      PortServer server =
           ClientServer.create(
-                  vertx,
-                  address.tls() ? options.tls() : null,
-                  options.inFlight().maxStreams(),
-                  options.timeouts().idleMillis(),
-                  options.memory().connections(),
-                  loop::connected)
-              .requestHandler(this::handle);
+              vertx,
+              address.tls() ? options.tls() : null,
+              options.inFlight().maxStreams(),
+              options.timeouts().idleMillis(),
+              options.memory().connections(),
+              loop::connected);
+      server.requestHandler(this::handle);
       servers.add(server);
       listening.add(
           ListenAddresses.listen(
               vertx, server, address.host(), address.port(), addresses.prefix()));
     }
     return Future.all(listening);
+  }
+
+  /** Begins to close the ports that this instance bound for all. Any thread. */
+  void closePorts() {
+    servers.forEach(PortServer::closePort);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.balsa.engine.disk.ValueKeeper;
 import io.balsa.engine.joining.JoinGrants;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
+import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.storage.MemberStore;
 import io.balsa.verticle.peer.PeerOptions;
@@ -164,19 +165,25 @@ public final class MemberVerticles {
     return deploy(new EventBusApiVerticle(options, addresses, bookings));
   }
 
-  /**
-   * Deploys the client port, with its connections spread over {@code instances} event loops. They
-   * are one deployment and stop together: otherwise a client that one of them sends away would
-   * reconnect to the next just as that closes.
-   */
+  /** Deploys the client port, with its connections spread over {@code instances} event loops. */
   public Future<Void> deployApis(ApiOptions options, int instances) {
     return deploy(
-        () -> {
-          ApiVerticle api = new ApiVerticle(options, addresses);
-          apis.add(api);
-          return api;
-        },
-        new DeploymentOptions().setInstances(instances));
+            () -> {
+              ApiVerticle api = new ApiVerticle(options, addresses);
+              apis.add(api);
+              return api;
+            },
+            new DeploymentOptions().setInstances(instances))
+        .map(done -> deployed(this::closeClientPorts));
+  }
+
+  /**
+   * Before any instance stops. Otherwise a client that one of them sends away would reconnect just
+   * as the last one closes, and not know whether its request was served.
+   */
+  private Future<Void> closeClientPorts() {
+    apis.forEach(ApiVerticle::closePorts);
+    return ListenAddresses.closedPortsAreReleased(vertx);
   }
 
   /** Deploys the addresses for metrics and health checks only, if there are any. */

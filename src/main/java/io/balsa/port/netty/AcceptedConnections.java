@@ -6,10 +6,8 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerConfig;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.http.impl.CleanableHttpServer;
 import io.vertx.core.http.impl.tcp.TcpHttpServer;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.VertxWrapper;
@@ -17,6 +15,8 @@ import io.vertx.core.spi.transport.Transport;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /**
@@ -44,17 +44,19 @@ final class AcceptedConnections extends VertxWrapper {
    * @param accept whether a connection may stay; called on a separate thread, one call at a time
    *     for each port
    */
-  static HttpServer server(Vertx vertx, HttpServerOptions options, Predicate<Channel> accept) {
+  static PortServer server(Vertx vertx, HttpServerOptions options, Predicate<Channel> accept) {
     VertxInternal internal = (VertxInternal) vertx;
-    return new CleanableHttpServer(
+    Acceptor acceptor = new Acceptor(accept);
+    return new PortServer(
         internal,
         new TcpHttpServer(
-            new AcceptedConnections(internal, new Acceptor(accept)),
+            new AcceptedConnections(internal, acceptor),
             new HttpServerConfig(options),
             options.isSsl() ? options.getSslOptions().copy() : null,
             options.getSslEngineOptions(),
             null,
-            false));
+            false),
+        acceptor.listening);
   }
 
   @Override
@@ -81,9 +83,15 @@ final class AcceptedConnections extends VertxWrapper {
   /** Runs before the handler of Netty that assigns a new connection to an event loop. */
   private static final class Acceptor extends ChannelInboundHandlerAdapter {
     private final Predicate<Channel> accept;
+    private final List<Channel> listening = new CopyOnWriteArrayList<>();
 
     Acceptor(Predicate<Channel> accept) {
       this.accept = accept;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+      listening.add(context.channel());
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -49,7 +48,7 @@ public final class ClientServer {
    * @param idleMillis closes connections without traffic
    * @param connected called for each connection, before its first request
    */
-  public static HttpServer create(
+  public static PortServer create(
       Vertx vertx,
       ServerSSLOptions tls,
       long streamsMax,
@@ -60,18 +59,21 @@ public final class ClientServer {
         vertx, options(tls, streamsMax, idleMillis), DescriptorReserve.PROCESS, memory, connected);
   }
 
-  static HttpServer create(
+  static PortServer create(
       Vertx vertx,
       HttpServerOptions options,
       DescriptorReserve descriptors,
       ConnectionMemory memory,
       Handler<HttpConnection> connected) {
     boolean secure = options.isSsl();
-    return AcceptedConnections.server(
-            vertx, options, channel -> descriptors.hasRoom() && accept(channel, memory, secure))
+    PortServer server =
+        AcceptedConnections.server(
+            vertx, options, channel -> descriptors.hasRoom() && accept(channel, memory, secure));
+    server
         .exceptionHandler(secure ? logged -> {} : REFUSED) // By REFUSED.watch.
         .invalidRequestHandler(ClientServer::refuseUndecodable)
         .connectionHandler(connection -> connected.handle(prepare(connection)));
+    return server;
   }
 
   private static boolean accept(Channel channel, ConnectionMemory memory, boolean secure) {
@@ -79,6 +81,7 @@ public final class ClientServer {
       return false;
     }
     ReadShare.install(channel);
+    LastRequests.install(channel);
     if (secure) {
       REFUSED.watch(channel);
     } else {
@@ -94,7 +97,7 @@ public final class ClientServer {
       context.executor().execute(() -> connection.shutdown(0, TimeUnit.SECONDS));
     }
     AuthorityRepair.install(context);
-    context.pipeline().addBefore(context.name(), null, LastRequests.of(connection));
+    LastRequests.reinstall(connection, context);
     // Sends all answers of one turn of the event loop with one system call. Vert.x flushes each
     // head
     // and each end of an answer, and a batch of applied entries causes hundreds.

@@ -1,9 +1,10 @@
 package io.balsa.port.netty;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -25,21 +26,35 @@ final class LastRequests extends ChannelDuplexHandler {
   /** Longer than writes pause while another member takes over the lead. */
   private static final long STAY_MILLIS = 500;
 
-  private boolean leaving;
+  private ShutdownEvent shutdown; // Null until the server stops.
+  private boolean isLastAnswer;
 
   private LastRequests() {}
 
-  /** The handler for a new connection, in front of that of Vert.x. */
-  static ChannelHandler of(HttpConnection connection) {
-    return connection.protocolVersion() == HttpVersion.HTTP_2
-        ? new LastStreams(connection, STAY_MILLIS)
-        : new LastRequests();
+  /** Call this for a connection that was just accepted: its first request may be on its way. */
+  static void install(Channel accepted) {
+    accepted.pipeline().addFirst(new LastRequests());
+  }
+
+  /** Once the version of HTTP is known, puts its handler in front of that of Vert.x. */
+  static void reinstall(HttpConnection connection, ChannelHandlerContext vertx) {
+    ChannelPipeline pipeline = vertx.pipeline();
+    ShutdownEvent delayed = pipeline.remove(LastRequests.class).shutdown;
+    pipeline.addBefore(
+        vertx.name(),
+        null,
+        connection.protocolVersion() == HttpVersion.HTTP_2
+            ? new LastStreams(connection, STAY_MILLIS)
+            : new LastRequests());
+    if (delayed != null) {
+      pipeline.fireUserEventTriggered(delayed);
+    }
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof ShutdownEvent && !leaving) {
-      leaving = true;
+    if (event instanceof ShutdownEvent first && shutdown == null) {
+      shutdown = first;
       context
           .executor()
           .schedule(
@@ -51,14 +66,14 @@ final class LastRequests extends ChannelDuplexHandler {
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-    boolean isAnswer =
-        !(message instanceof HttpResponse response
-            && response.status().codeClass() == HttpStatusClass.INFORMATIONAL);
     ChannelPromise written = promise;
-    if (leaving && isAnswer && message instanceof HttpResponse response) {
+    if (shutdown != null
+        && message instanceof HttpResponse response
+        && response.status().codeClass() != HttpStatusClass.INFORMATIONAL) {
+      isLastAnswer = true;
       response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     }
-    if (leaving && isAnswer && message instanceof LastHttpContent) {
+    if (isLastAnswer && message instanceof LastHttpContent) {
       written = promise.unvoid();
       written.addListener(ChannelFutureListener.CLOSE);
     }

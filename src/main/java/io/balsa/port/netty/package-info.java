@@ -8,7 +8,7 @@
  *   <li>Limits, described in {@code io.balsa.port}: {@code DescriptorReserve} (through {@code
  *       AcceptedConnections}), {@code ReadShare}, {@code WriteBacklog}, {@code OpenStreams}.
  *   <li>Fixes for clients that Vert.x would fail: {@code AuthorityRepair}, {@code UpgradeOffers},
- *       {@code LastRequests}, {@code LastStreams}.
+ *       {@code LastRequests}, {@code LastStreams}, {@code PortServer}.
  *   <li>Speed: {@code ShortAnswers}.
  *   <li>Not for the client port: {@code PeerRequest}, {@code ConnectedGrpcClient}, {@code
  *       DefaultDiscovery}.

@@ -1,17 +1,23 @@
 package io.balsa.api.http;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static io.balsa.kit.Http2Frames.headers;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.RawHttp2;
 import io.balsa.kit.TempVertx;
+import io.balsa.kit.TestMember;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StoppingServerTest {
   @TempVertx private static Vertx vertx;
@@ -36,6 +42,46 @@ class StoppingServerTest {
       assertThat(idle.isClosedByServer()).isTrue();
       await(stopped);
     }
+  }
+
+  @Test
+  void answersTheFirstRequestOfAConnectionThatItHadAccepted() throws IOException {
+    try (ApiServer server = ApiServer.start(vertx);
+        RawHttp fresh = server.client();
+        RawHttp2 freshHttp2 = new RawHttp2(server.port);
+        RawHttp busy = server.client()) {
+      busy.send("GET", "/version"); // The others were accepted before it.
+      Future<Void> stopped = server.undeploy();
+      awaitLastAnswer(busy);
+
+      RawHttp.Answer answer = fresh.send("GET", "/version");
+      freshHttp2.request(1, headers("GET", "/version", "text/plain"));
+
+      assertThat(answer.status()).isEqualTo(200);
+      assertThat(answer.header("connection")).isEqualTo("close");
+      assertThat(lastStream(freshHttp2)).isEqualTo(Integer.MAX_VALUE);
+      assertThat(lastStream(freshHttp2)).isEqualTo(1);
+      await(stopped);
+    }
+  }
+
+  @Test
+  void aMemberClosesItsPortBeforeItSendsAClientAway(@TempDir Path directory) {
+    TestMember member = TestMember.start(vertx, TestMember.small(directory));
+    int port = member.port();
+    try (RawHttp client = new RawHttp(port)) {
+      client.send("GET", "/version");
+      Future<Void> stopped = member.balsa().stop();
+      awaitLastAnswer(client);
+
+      assertThatThrownBy(() -> new RawHttp(port).close())
+          .hasCauseInstanceOf(ConnectException.class);
+      await(stopped);
+    }
+  }
+
+  private static void awaitLastAnswer(RawHttp client) {
+    until("it is sent away", () -> client.send("GET", "/version").header("connection") != null);
   }
 
   @Test
