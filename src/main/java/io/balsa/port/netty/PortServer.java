@@ -1,6 +1,7 @@
 package io.balsa.port.netty;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.vertx.core.http.impl.CleanableHttpServer;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.http.HttpServerInternal;
@@ -20,6 +21,8 @@ public final class PortServer extends CleanableHttpServer {
    * last server of a shared port has stopped, and drops what it accepts meanwhile. Any thread.
    */
   public void closePort() {
-    listening.forEach(Channel::close);
+    for (Channel port : listening) {
+      port.close().addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
   }
 }
