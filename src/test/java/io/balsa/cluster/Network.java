@@ -21,12 +21,14 @@ final class Network implements AutoCloseable {
   /** An address that no card has; locally administered. */
   private static final String NOBODY = "02:00:00:00:00:00";
 
+  private static final String PREFIX = "balsa";
+
   private final String bridge;
   private final String subnet;
   private final List<String> namespaces = new ArrayList<>();
 
   private Network(int number) {
-    bridge = "balsa" + number;
+    bridge = PREFIX + number;
     subnet = "198.18." + number + "."; // Of the block for tests of network devices (RFC 2544).
   }
 
@@ -62,7 +64,8 @@ final class Network implements AutoCloseable {
   private static boolean hasCards() {
     try {
       for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-        if (!each.isLoopback()) {
+        // The cables of an earlier network vanish only some time after its end.
+        if (!each.getName().startsWith(PREFIX) && !each.isLoopback()) {
           return true;
         }
       }
