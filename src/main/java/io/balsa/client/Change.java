@@ -10,8 +10,8 @@ import io.vertx.core.json.JsonObject;
  *
  * @param isDelete true for a delete, false for a put
  * @param item the item after the change; for a delete, only its key and mod revision are meaningful
- * @param previous the item before the change; null if the watch did not request it, the key did not
- *     exist, or that revision was compacted
+ * @param previous the item before the change; null if the watch did not request it or the key did
+ *     not exist. It may also be null if the change is at or below the compaction revision.
  */
 public record Change(boolean isDelete, KeyValue item, KeyValue previous) {
   /** Creates an instance from the JSON form that {@link #toJson} returns. */

@@ -72,6 +72,14 @@ public record ApiOptions(
     public long unreadMillis() {
       return requestMillis / 70;
     }
+
+    /**
+     * How long a stopping server keeps idle connections: 0.5 s by default, which is longer than
+     * writes pause during a leadership transfer.
+     */
+    public long stayMillis() {
+      return drainMillis / 10;
+    }
   }
 
   /**
@@ -144,6 +152,14 @@ public record ApiOptions(
     return with(
         request,
         new Timeouts(requestMillis, idleMillis, timeouts.drainMillis, timeouts.watchProgressMillis),
+        inFlight);
+  }
+
+  /** The same with another time for requests to finish when the server stops. */
+  public ApiOptions withDrain(long millis) {
+    return with(
+        request,
+        new Timeouts(timeouts.requestMillis, timeouts.idleMillis, millis, timeouts.watchProgressMillis),
         inFlight);
   }
 

@@ -52,6 +52,7 @@ public final class ApiVerticle extends VerticleBase {
               address.tls() ? options.tls() : null,
               options.inFlight().maxStreams(),
               options.timeouts().idleMillis(),
+              options.timeouts().stayMillis(),
               options.memory().connections(),
               loop::connected);
       server.requestHandler(this::handle);

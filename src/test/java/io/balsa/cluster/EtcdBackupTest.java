@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.Ports;
@@ -26,7 +27,7 @@ class EtcdBackupTest {
   private static final String LEASE = "4660";
 
   @RegisterExtension final Servers servers = new Servers();
-  private final Random random = new Random(Long.getLong("seed", 19));
+  private final Random random = Seed.random(EtcdBackupTest.class);
 
   /** A store behind its JSON gateway, as root. */
   private record Gateway(ClientPort port, String token) {

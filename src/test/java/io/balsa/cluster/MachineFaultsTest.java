@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 

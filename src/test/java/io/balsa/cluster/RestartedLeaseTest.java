@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,10 +34,12 @@ class RestartedLeaseTest {
     }
 
     // Less than it would have if its time had started anew.
-    until(
-        "the end of the short lease",
+    TimeLimits.within(
         Duration.ofSeconds(SHORT_SECONDS - 1),
-        () -> server.endpoint().get("/v1/leases/" + shortLease).status() == 404);
+        () ->
+            until(
+                "the end of the short lease",
+                () -> server.endpoint().get("/v1/leases/" + shortLease).status() == 404));
     double most = LONG_SECONDS - seconds(grantedNanos);
     Answer found = server.endpoint().get("/v1/leases/" + longLease);
     double least = LONG_SECONDS - seconds(askedNanos);

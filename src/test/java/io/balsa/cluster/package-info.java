@@ -24,7 +24,7 @@
  * a {@link io.balsa.cluster.MavenRepository} of the test's own.
  *
  * <p>The seed also decides how many {@link io.balsa.cluster.Processors} the servers of a test see.
- * Claims about time go through {@link io.balsa.cluster.TimeLimits}.
+ * Claims about time go through {@link io.balsa.kit.TimeLimits}.
  *
  * <p>{@code src/test/run CLASS} runs one test, without packaging. A class has the tag {@code
  * packaged} if it needs the files of {@code mvn package} all the same, and {@code network} if it

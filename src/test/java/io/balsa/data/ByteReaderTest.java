@@ -1,5 +1,6 @@
 package io.balsa.data;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -67,7 +68,7 @@ class ByteReaderTest {
 
   @Test
   void hostileInputNeverEndsInAnotherException() {
-    long seed = Long.getLong("seed", 1);
+    long seed = Seed.of(ByteReaderTest.class);
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 20_000; round++) {
       byte[] input = new byte[random.nextInt(40)];

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 /** The writer makes the same bytes as the generated classes. */
 class ProtoWriterTest {
-  private static final long SEED = Seed.of(ProtoWriterTest.class);
 
-  private final Random random = new Random(SEED);
+  private final long seed = Seed.of(ProtoWriterTest.class);
+  private final Random random = new Random(seed);
 
   @Test
   void writesNumbersOfAnySize() throws Exception {

@@ -1,5 +1,6 @@
 package io.balsa.engine;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -37,13 +38,12 @@ class DiskHealsTest {
   private static final long LEASE = 7;
   private static final Path SNAPSHOTS = EngineMember.DIRECTORY.resolve("member/snap");
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seed.of(DiskHealsTest.class);
   private final TreeSet<Integer> keys = new TreeSet<>(); // Acknowledged, and not deleted.
   private EngineCluster cluster;
   private int nextKey;
 
   private void begin(long... diskBytes) throws StorageException {
-    System.out.println("repeat: mvn test -Dtest=DiskHealsTest -Dseed=" + seed);
     cluster = new EngineCluster(seed);
     cluster.walOptions = new WalOptions(64 << 10, 512 << 10);
     cluster.valueOptions = new ValueOptions(0, 256 << 10, SEGMENT_BYTES, 8 << 10, DEAD_BYTES_MIN);

@@ -1,5 +1,6 @@
 package io.balsa.engine;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -12,12 +13,11 @@ import org.junit.jupiter.api.Test;
 
 /** What consensus does on a member whose state differs from the majority's. */
 class DivergedLeaderTest {
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seed.of(DivergedLeaderTest.class);
   private EngineCluster cluster;
 
   @BeforeEach
   void begin() throws StorageException {
-    System.out.println("repeat: mvn test -Dtest=DivergedLeaderTest -Dseed=" + seed);
     cluster = new EngineCluster(seed);
     cluster.snapshotEntries = 40;
     cluster.founders(3);

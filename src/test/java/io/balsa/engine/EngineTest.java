@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * exact refusals of membership changes, what an isolated leader answers, and when leases end.
  */
 class EngineTest {
-  private static final long SEED = Seed.of(EngineTest.class);
+
+  private final long seed = Seed.of(EngineTest.class);
 
   private static Request put(String key, String value) {
     return new Request.Write(Op.Put.of(Bytes.utf8(key), Bytes.utf8(value), 0));
@@ -72,7 +73,7 @@ class EngineTest {
 
   @Test
   void newMemberJoinsAsLearnerIsPromotedAndCanLead() throws StorageException {
-    EngineCluster cluster = EngineCluster.of(3, SEED);
+    EngineCluster cluster = EngineCluster.of(3, seed);
     for (int i = 0; i < 50; i++) {
       cluster.call(cluster.leader(), put("key" + i, "value" + i));
     }
@@ -96,7 +97,7 @@ class EngineTest {
 
   @Test
   void learnerThatWasNeverStartedIsNotPromoted() throws StorageException {
-    EngineCluster cluster = EngineCluster.of(3, SEED);
+    EngineCluster cluster = EngineCluster.of(3, seed);
     cluster.call(cluster.leader(), new Request.MemberAdd("m4", List.of("http://m4"), true));
 
     Reply reply = cluster.call(cluster.leader(), new Request.MemberPromote("m4"));
@@ -113,7 +114,7 @@ class EngineTest {
 
   @Test
   void leaderThatIsAskedToRemoveItselfAnswersAndTheOthersGoOn() throws StorageException {
-    EngineCluster cluster = EngineCluster.of(3, SEED);
+    EngineCluster cluster = EngineCluster.of(3, seed);
     EngineMember leader = cluster.leader();
 
     Reply reply = cluster.call(leader, new Request.MemberRemove("m" + leader.id, false));
@@ -131,7 +132,7 @@ class EngineTest {
 
   @Test
   void whatALeaseStillHasSurvivesAChangeOfLeadersAndARestartOfAll() throws StorageException {
-    EngineCluster cluster = new EngineCluster(SEED);
+    EngineCluster cluster = new EngineCluster(seed);
     cluster.leaseCheckpointMillis = 5_000;
     cluster.snapshotEntries = 3;
     cluster.founders(3);
@@ -158,7 +159,7 @@ class EngineTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void aLeaseThatNobodyRenewsEndsHoweverOftenItsLeaderIsKilled(int size) throws StorageException {
-    EngineCluster cluster = EngineCluster.of(size, SEED);
+    EngineCluster cluster = EngineCluster.of(size, seed);
     cluster.call(cluster.leader(), new Request.Change(new Command.LeaseGrant(7, 10)));
     cluster.call(cluster.leader(), new Request.Change(new Command.LeaseGrant(8, 60)));
     long grantedMillis = cluster.nowMillis();
@@ -181,7 +182,7 @@ class EngineTest {
 
   @Test
   void aLeaseThatNobodyRenewsEndsHoweverOftenTheLeaderHandsOver() throws StorageException {
-    EngineCluster cluster = EngineCluster.of(3, SEED);
+    EngineCluster cluster = EngineCluster.of(3, seed);
     cluster.call(cluster.leader(), new Request.Change(new Command.LeaseGrant(7, 10)));
     long grantedMillis = cluster.nowMillis();
 
@@ -200,7 +201,7 @@ class EngineTest {
 
   @Test
   void removalThatWouldCostTheQuorumNeedsForce() throws StorageException {
-    EngineCluster cluster = EngineCluster.of(3, SEED);
+    EngineCluster cluster = EngineCluster.of(3, seed);
     EngineMember leader = cluster.leader();
     EngineMember dead = cluster.follower();
     dead.crash(0);
@@ -226,7 +227,7 @@ class EngineTest {
 
   @Test
   void isolatedLeaderServesNoLinearizableReadAndStepsDown() throws StorageException {
-    EngineCluster cluster = EngineCluster.of(3, SEED);
+    EngineCluster cluster = EngineCluster.of(3, seed);
     EngineMember old = cluster.leader();
     cluster.call(old, put("key", "before"));
     cluster.cutOff(old.id);

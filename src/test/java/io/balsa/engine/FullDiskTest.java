@@ -23,18 +23,18 @@ import org.junit.jupiter.api.Test;
  * is started again, and a cluster with a quorum of disks that have space goes on writing.
  */
 class FullDiskTest {
-  private static final long SEED = Seed.of(FullDiskTest.class);
   private static final int ELECTION_TICKS = 10;
   // Some segments of 64 KiB.
   private static final int MANY = 150;
 
+  private final long seed = Seed.of(FullDiskTest.class);
   private EngineCluster cluster;
   private final Map<String, String> acknowledged = new TreeMap<>();
   private int written;
 
   @BeforeEach
   void begin() throws StorageException {
-    cluster = new EngineCluster(SEED);
+    cluster = new EngineCluster(seed);
     cluster.snapshotEntries = 40;
     cluster.founders(3);
     write(MANY);

@@ -19,11 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole engines with leader priorities. An election timeout is 10 ticks. */
 class LeaderPriorityTest {
-  private static final long SEED = Seed.of(LeaderPriorityTest.class);
   private static final Request PUT =
       new Request.Write(Op.Put.of(Bytes.utf8("key"), Bytes.utf8("value"), 0));
 
-  private final EngineCluster cluster = new EngineCluster(SEED);
+  private final long seed = Seed.of(LeaderPriorityTest.class);
+  private final EngineCluster cluster = new EngineCluster(seed);
   private final List<Message> sent = new ArrayList<>();
 
   /** Starts members 1, 2 and so on with these priorities, and lets leadership settle. */

@@ -1,5 +1,6 @@
 package io.balsa.engine;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A member that is started from an old copy of its data directory. */
 class OldCopyTest {
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seed.of(OldCopyTest.class);
 
   @Test
   void endsWithTheCauseAndTheSteps() throws StorageException {

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 
 /** The snapshot that a member takes when it stops. */
 class OrderlyStopTest {
-  private static final long SEED = Seed.of(OrderlyStopTest.class);
   private static final int LONG_LOG = 1_100;
 
-  private final EngineCluster cluster = new EngineCluster(SEED);
+  private final long seed = Seed.of(OrderlyStopTest.class);
+  private final EngineCluster cluster = new EngineCluster(seed);
   private EngineMember leader;
   private EngineMember follower;
 

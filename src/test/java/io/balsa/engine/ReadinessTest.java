@@ -14,9 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /** When a member that starts may get traffic: not before it is near what was committed then. */
 class ReadinessTest {
-  private static final long SEED = Seed.of(ReadinessTest.class);
   private static final int MISSED = 6_000; // More than a ready member may be behind.
   private static final int BEHIND_MAX = 5_000;
+
+  private final long seed = Seed.of(ReadinessTest.class);
 
   private static void write(EngineCluster cluster, int count) throws StorageException {
     EngineMember leader = cluster.leader();
@@ -51,7 +52,7 @@ class ReadinessTest {
 
   @Test
   void aMemberThatWasAwayIsReadyWhenItHasNearlyAllThatItMissed() throws StorageException {
-    EngineCluster cluster = EngineCluster.of(3, SEED);
+    EngineCluster cluster = EngineCluster.of(3, seed);
     EngineMember away = cluster.follower();
     away.crash(0);
     write(cluster, MISSED);
@@ -65,7 +66,7 @@ class ReadinessTest {
 
   @Test
   void aLeaderThatGoesMeanwhileMakesNoMemberReady() throws StorageException {
-    EngineCluster cluster = EngineCluster.of(5, SEED);
+    EngineCluster cluster = EngineCluster.of(5, seed);
     EngineMember away = cluster.follower();
     away.crash(0);
     write(cluster, MISSED);
@@ -82,7 +83,7 @@ class ReadinessTest {
   @Test
   void withoutWritesMembersAreReadySoonAndStaySo() throws StorageException {
     for (int size : List.of(1, 3)) {
-      EngineCluster cluster = EngineCluster.of(size, SEED);
+      EngineCluster cluster = EngineCluster.of(size, seed);
       cluster.leader();
       cluster.ticks(1);
       EngineMember again = cluster.members.get(1L);

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
  * The values of a snapshot from the leader are on the disk once: here 2 MB, with 400 KB of keys.
  */
 class ReceivedSnapshotTest {
-  private static final long SEED = Seed.of(ReceivedSnapshotTest.class);
   private static final int KEYS = 40;
   private static final String VALUE = "v".repeat(50_000);
 
+  private final long seed = Seed.of(ReceivedSnapshotTest.class);
   private EngineCluster cluster;
   private EngineMember member;
   private Snapshot snapshot;
@@ -32,7 +32,7 @@ class ReceivedSnapshotTest {
 
   @BeforeEach
   void begin() throws StorageException {
-    cluster = new EngineCluster(SEED);
+    cluster = new EngineCluster(seed);
     cluster.catchUpEntries = 2;
     cluster.catchUpBytes = 200;
     cluster.snapshotEntries = KEYS;

@@ -1,5 +1,6 @@
 package io.balsa.engine;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,13 +39,14 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Drot.places=N} flips that many bits instead of 250.
  */
 class RotTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
   private static final int PLACES = Integer.getInteger("rot.places", 250);
   private static final int PLACES_PER_CLUSTER = 50;
   private static final Path ROOT = Path.of("/balsa");
   private static final Path WAL = ROOT.resolve("member/wal");
   private static final Path SNAPSHOTS = ROOT.resolve("member/snap");
   private static final int TAIL_BYTES = 300;
+
+  private final long seed = Seed.of(RotTest.class);
 
   /** What became of a member with a flipped bit, by where the bit was. */
   private final Map<String, Integer> outcomes = new TreeMap<>();
@@ -68,8 +70,7 @@ class RotTest {
 
   @Test
   void noAnswerIsWrongAndNothingDurableIsMissedInSilence() throws Exception {
-    System.out.println("RotTest seed; repeat: mvn test -Dtest=RotTest -Dseed=" + SEED);
-    Random seeds = new Random(SEED);
+    Random seeds = new Random(seed);
     for (int done = 0; done < PLACES; done += PLACES_PER_CLUSTER) {
       random = new Random(seeds.nextLong());
       begin(40);
@@ -87,8 +88,7 @@ class RotTest {
   /** The only one who has it is the leader, and nobody writes: only a snapshot helps. */
   @Test
   void aSnapshotThatRotsWhileItsLeaderRunsIsTakenAnew() throws Exception {
-    System.out.println("RotTest seed; repeat: mvn test -Dtest=RotTest -Dseed=" + SEED);
-    Random seeds = new Random(SEED);
+    Random seeds = new Random(seed);
     for (int run = 0; run < 10; run++) {
       random = new Random(seeds.nextLong());
       begin(run % 2 == 0 ? 1 : 40); // With 1, nothing has happened since the newest.
@@ -113,7 +113,7 @@ class RotTest {
   /** All that is left: the last batch, with nothing behind it because the power went. */
   @Test
   void aMemberThatForgotWhatItAcknowledgedIsStoppedByItsLeader() throws Exception {
-    random = new Random(SEED);
+    random = new Random(seed);
     begin(1_000_000);
     EngineMember member = cluster.follower();
     write(1);
@@ -179,7 +179,7 @@ class RotTest {
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(
           "%s of member %d, %s; repeat: mvn test -Dtest=RotTest -Dseed=%d"
-              .formatted(flip, member.id, where, SEED),
+              .formatted(flip, member.id, where, seed),
           e);
     }
     String key = "key" + random.nextInt(written);

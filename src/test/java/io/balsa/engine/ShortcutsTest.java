@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 
 /** The messages that one request takes between whole engines. No time passes unless it says so. */
 class ShortcutsTest {
-  private static final long SEED = Seed.of(ShortcutsTest.class);
   private static final Bytes KEY = Bytes.utf8("key");
   private static final Request PUT = new Request.Write(Op.Put.of(KEY, Bytes.utf8("value"), 0));
   private static final Request GET =
       new Request.Read(Op.Range.of(KeyRange.of(KEY), 0, 0, false), false);
   private static final Request WATCH = new Request.WatchOpen(1, KeyRange.ALL, 0, false, 1 << 20);
 
-  private final EngineCluster cluster = new EngineCluster(SEED);
+  private final long seed = Seed.of(ShortcutsTest.class);
+  private final EngineCluster cluster = new EngineCluster(seed);
   private final List<Message> sent = new ArrayList<>();
   private EngineMember leader;
   private EngineMember follower;

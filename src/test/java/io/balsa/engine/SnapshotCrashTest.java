@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Test;
  * all that was acknowledged, and comes to the same state as the others.
  */
 class SnapshotCrashTest {
-  private static final long SEED = Seed.of(SnapshotCrashTest.class);
   private static final int TAKING_STRIDE = Integer.getInteger("crash.stride", 7);
 
+  private final long seed = Seed.of(SnapshotCrashTest.class);
   private static final long NEVER = 1L << 40;
 
   private EngineCluster cluster;
   private int written;
 
   private void begin(int snapshotEntries) throws StorageException {
-    cluster = new EngineCluster(SEED);
+    cluster = new EngineCluster(seed);
     cluster.catchUpEntries = 5;
     cluster.catchUpBytes = 200; // Who lags by more than a few entries needs a snapshot.
     cluster.snapshotEntries = snapshotEntries;
@@ -65,7 +65,7 @@ class SnapshotCrashTest {
 
   @Test
   void aLeaderThatTakesSnapshotsAndReleasesItsLog() throws Exception {
-    int call = 1 + new Random(SEED).nextInt(TAKING_STRIDE);
+    int call = 1 + new Random(seed).nextInt(TAKING_STRIDE);
     int runs = 0;
     for (boolean powerLost = true; powerLost; call += TAKING_STRIDE) {
       begin(10);
@@ -97,7 +97,7 @@ class SnapshotCrashTest {
   /** Each start puts off the snapshot of a large store, but not beyond the replay limit. */
   @Test
   void aMemberThatIsKilledSoonAfterEachStartReplaysABoundedLog() throws Exception {
-    cluster = new EngineCluster(SEED);
+    cluster = new EngineCluster(seed);
     cluster.snapshotEntries = 10;
     cluster.replayEntries = 40;
     cluster.founders(3);
@@ -114,7 +114,7 @@ class SnapshotCrashTest {
       replayedMax = Math.max(replayedMax, last - found.snapshot().last().index());
     }
 
-    assertThat(replayedMax).as("entries replayed, seed %d", SEED).isBetween(30L, 50L);
+    assertThat(replayedMax).as("entries replayed, seed %d", seed).isBetween(30L, 50L);
     assertAllIsWell(member, "killed again and again");
   }
 
@@ -182,7 +182,7 @@ class SnapshotCrashTest {
       assertThat(hashes.stream().distinct()).as("state hashes %s", hashes).hasSize(1);
     } catch (StorageException | RuntimeException | AssertionError e) {
       throw new AssertionError(
-          what + "; repeat: mvn test -Dtest=SnapshotCrashTest -Dseed=" + SEED, e);
+          what + "; repeat: mvn test -Dtest=SnapshotCrashTest -Dseed=" + seed, e);
     }
   }
 

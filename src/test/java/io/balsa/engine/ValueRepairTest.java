@@ -1,5 +1,6 @@
 package io.balsa.engine;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -22,16 +23,15 @@ import org.junit.jupiter.api.Test;
 
 /** Values are corrupt on the disk of one member of three, which has no cache. */
 class ValueRepairTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
   private static final int KEYS = 30;
 
+  private final long seed = Seed.of(ValueRepairTest.class);
   private EngineCluster cluster;
   private EngineMember member;
 
   @BeforeEach
   void begin() throws StorageException {
-    System.out.println("ValueRepairTest seed; repeat: -Dtest=ValueRepairTest -Dseed=" + SEED);
-    cluster = new EngineCluster(SEED);
+    cluster = new EngineCluster(seed);
     cluster.snapshotEntries = 10;
     cluster.founders(3);
     for (int i = 0; i < KEYS; i++) {

@@ -1,5 +1,6 @@
 package io.balsa.engine;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -25,7 +26,7 @@ class ValueSweepTest {
 
   private static final long NEVER = 1L << 40;
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seed.of(ValueSweepTest.class);
   private final Random random = new Random(seed);
   private EngineCluster cluster;
   private EngineMember member;

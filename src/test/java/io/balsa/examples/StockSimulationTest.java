@@ -1,5 +1,6 @@
 package io.balsa.examples;
 
+import io.balsa.kit.Seed;
 import io.balsa.examples.Stock.Available;
 import io.balsa.examples.Stock.Command;
 import io.balsa.examples.Stock.Deliver;
@@ -15,13 +16,14 @@ import org.junit.jupiter.api.Test;
 class StockSimulationTest {
   @Test
   void everyNailIsAvailableOrReserved() {
-    Simulation.of(Stock.class)
+    var simulation = Simulation.of(Stock.class)
         .setUp(List.of(new Deliver("nails", 20)))
         .commands(StockSimulationTest::anyCommand)
         .queries(random -> new Available("nails"))
         .invariant("never negative", view -> available(view) >= 0)
-        .invariant("none is lost", view -> available(view) + reserved(view) == 20)
-        .run(1);
+        .invariant("none is lost", view -> available(view) + reserved(view) == 20);
+
+    simulation.repeat(Seed.of(StockSimulationTest.class));
   }
 
   static Command anyCommand(Random random) {

@@ -1,5 +1,6 @@
 package io.balsa.fuzz;
 
+import io.balsa.kit.Seed;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -47,7 +48,7 @@ public final class Fuzzer<T> {
   private long allocationPerByte = 100;
   private int inputs = INPUTS;
 
-  private final long seed = Long.getLong("seed", new Random().nextInt(1_000_000));
+  private final long seed;
   private volatile long tried;
   private volatile byte[] current = {};
   private volatile AssertionError failure;
@@ -63,6 +64,7 @@ public final class Fuzzer<T> {
   public Fuzzer(
       Class<?> test, String name, Class<? extends Exception> refusal, Decoder<T> decoder) {
     this.test = test;
+    this.seed = Seed.of(test);
     this.name = name;
     this.refusal = refusal;
     this.decoder = decoder;

@@ -1,5 +1,6 @@
 package io.balsa.history;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -188,7 +189,7 @@ class LinearizabilityTest {
 
   @Test
   void agreesWithBruteForce() {
-    long seed = Long.getLong("seed", new Random().nextInt(1_000_000));
+    long seed = Seed.of(LinearizabilityTest.class);
     int right = 0;
     int wrong = 0;
     for (int i = 0; i < 20_000; i++) {

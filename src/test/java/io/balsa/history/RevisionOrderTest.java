@@ -1,5 +1,6 @@
 package io.balsa.history;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -22,7 +23,7 @@ class RevisionOrderTest {
 
   @Test
   void acceptsWhatAStoreAnswers() {
-    for (int seed = 0; seed < 200; seed++) {
+    for (long seed : Seed.rounds(RevisionOrderTest.class, 200)) {
       List<Operation> history = new RandomHistory(new Random(seed), 5, 3, 100, 10).generate(200);
       assertThat(RevisionOrder.check(history)).as("seed %d", seed).isEmpty();
     }

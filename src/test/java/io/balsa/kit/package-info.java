@@ -3,6 +3,7 @@
  *
  * <ul>
  *   <li>{@link io.balsa.kit.Await} waits for a future or a condition. Tests never sleep.
+ *   <li>{@link io.balsa.kit.TimeLimits} has every upper bound on real time.
  *   <li>{@link io.balsa.kit.TempVertx} gives a test a Vert.x from vertx-junit5. Only a test of a
  *       special Vert.x makes its own, and {@code LayeringTest} must name it.
  *   <li>{@link io.balsa.kit.TempMember} gives it a real member in this JVM; {@link

@@ -1,5 +1,6 @@
 package io.balsa.member;
 
+import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -326,7 +327,7 @@ class DiscoveredJoiningTest {
     request(formed.get(0), "DELETE", "/v1/members/n3");
 
     assertThat(slowest)
-        .allSatisfy(took -> assertThat(took.join()).isLessThan(Duration.ofSeconds(3)));
+        .allSatisfy(took -> assertThat(took.join().toMillis()).isLessThan(TimeLimits.of(3_000)));
   }
 
   /** Puts one after the other until one is not taken. Returns how long that one took. */

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Test;
 
 /** A real etcd moves into Balsa. */
 class MigrationTest {
-  private static final long SEED = Seed.of(MigrationTest.class);
   private static final int KEYS = 500;
   private static final long LEASE = 0x77;
 
-  private final Random random = new Random(SEED);
+  private final long seed = Seed.of(MigrationTest.class);
+  private final Random random = new Random(seed);
   private final List<String> told = new CopyOnWriteArrayList<>();
   private Twins twins;
   private EtcdStore from;

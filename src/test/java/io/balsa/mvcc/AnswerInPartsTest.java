@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -23,7 +24,7 @@ class AnswerInPartsTest {
   private static final ItemBytes BYTES = (item, length) -> 10 + item.key().length() + length;
   private static final Answer.Limits IN_PARTS = new Answer.Limits(-1, Long.MAX_VALUE, BYTES);
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seed.of(AnswerInPartsTest.class);
   private final Random random = new Random(seed);
   private final RandomCommands commands = new RandomCommands(random, 60);
   private final Store store = new Store(new ScarceValues(random, 5));

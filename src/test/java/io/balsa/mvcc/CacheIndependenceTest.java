@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Refusal;
@@ -27,7 +28,7 @@ class CacheIndependenceTest {
   private Random random;
 
   static LongStream seeds() {
-    long first = Long.getLong("seed", System.nanoTime());
+    long first = Seed.of(CacheIndependenceTest.class);
     return LongStream.range(first, first + 4);
   }
 

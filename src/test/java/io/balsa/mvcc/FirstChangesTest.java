@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -11,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class FirstChangesTest {
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seed.of(FirstChangesTest.class);
   private final Random random = new Random(seed);
   private final Store store = new Store();
 

@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class KeyHeadsTest {
   private static final int[] EDGES = {0, 1, 0x7f, 0x80, 0xff};
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seed.of(KeyHeadsTest.class);
   private final Random random = new Random(seed);
 
   /** At least so many bytes of the stem, then a few others. */

@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -32,7 +33,7 @@ class KeyTreeTest {
   private final KeyTree tree = new KeyTree();
   private final History history = new History(0, 1);
   private final NavigableMap<Bytes, Version> model = new TreeMap<>();
-  private final Random random = new Random(4711);
+  private final Random random = Seed.random(KeyTreeTest.class);
   private long revision = 1;
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -87,7 +88,7 @@ class StoreHashTest {
 
   @Test
   void whatIsSweptAndHowTheStateCameDoesNotCount() throws Exception {
-    long seed = System.nanoTime();
+    long seed = Seed.of(StoreHashTest.class);
     Random random = new Random(seed);
     RandomCommands commands = new RandomCommands(random, 30);
     Store swept = new Store();

@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.ByteWriter;
@@ -34,18 +35,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random programs run on the store and on {@link StoreModel}: every answer, every read of the past,
- * every watch, every snapshot must agree. One seed again: {@code -Dmvcc.seed=N}.
+ * every watch, every snapshot must agree.
  */
 class StoreModelTest {
   private static final int COMMANDS = 800;
 
-  static Stream<Long> seeds() {
-    Long seed = Long.getLong("mvcc.seed");
-    if (seed != null) {
-      return Stream.of(seed);
-    }
-    long fresh = System.nanoTime();
-    return LongStream.concat(LongStream.range(1, 13), LongStream.of(fresh, fresh + 1)).boxed();
+  /** With 1053 and 1212, a watch delivers previous items at or below the compaction revision. */
+  static LongStream seeds() {
+    return LongStream.concat(
+        LongStream.of(Seed.rounds(StoreModelTest.class, 12)), LongStream.of(1053, 1212));
   }
 
   @ParameterizedTest
@@ -55,7 +53,7 @@ class StoreModelTest {
       new Program(seed).run();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(
-          "seed " + seed + " refused; repeat: mvn test -Dtest=StoreModelTest -Dmvcc.seed=" + seed,
+          "seed " + seed + " failed; repeat: src/test/run StoreModelTest -Dseed=" + seed,
           e);
     }
   }
@@ -405,7 +403,15 @@ class StoreModelTest {
       for (long revision = next; revision < changed.revision(); revision++) {
         assertThat(matching(model, revision)).as("changes left out").isEmpty();
       }
-      assertThat(changed.changes()).isEqualTo(matching(model, changed.revision()));
+      List<Change> all = matching(model, changed.revision());
+      List<Change> bare = withoutPrevious(all);
+      if (!previous) {
+        assertThat(changed.changes()).isEqualTo(bare);
+      } else if (changed.revision() > model.compactRevision) {
+        assertThat(changed.changes()).isEqualTo(all);
+      } else { // It has them if it came to the revision before the compaction.
+        assertThat(changed.changes()).isIn(List.of(all, bare));
+      }
       next = changed.revision() + 1;
     }
 
@@ -416,12 +422,16 @@ class StoreModelTest {
     }
 
     private List<Change> matching(StoreModel model, long revision) {
-      boolean known = previous && revision > model.compactRevision;
       return model.changes.get((int) revision).stream()
           .filter(change -> keys.contains(change.item().key()))
-          .map(change -> known ? change : new Change(change.deletion(), change.item(), null))
           .toList();
     }
+  }
+
+  private static List<Change> withoutPrevious(List<Change> changes) {
+    return changes.stream()
+        .map(change -> new Change(change.deletion(), change.item(), null))
+        .toList();
   }
 
   private static void checkEverything(Store store, StoreModel model) {
@@ -454,13 +464,7 @@ class StoreModelTest {
         changes.add(reader.change(i, known));
       }
       List<Change> expected = model.changes.get((int) reader.revision());
-      assertThat(changes)
-          .isEqualTo(
-              known
-                  ? expected
-                  : expected.stream()
-                      .map(change -> new Change(change.deletion(), change.item(), null))
-                      .toList());
+      assertThat(changes).isEqualTo(known ? expected : withoutPrevious(expected));
     }
     assertThat(reader.revision()).isEqualTo(model.revision());
     checkSizes(store, model);

@@ -1,5 +1,6 @@
 package io.balsa.mvcc;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -294,7 +295,7 @@ class StoreSnapshotTest {
   @Test
   void hostileSlicesEndInAMalformedExceptionOrAStore() {
     List<Bytes> slices = someSlices();
-    long seed = System.nanoTime();
+    long seed = Seed.of(StoreSnapshotTest.class);
     Random random = new Random(seed);
     int refused = 0;
     for (int i = 0; i < 4_000; i++) {

@@ -1,5 +1,6 @@
 package io.balsa.parity;
 
+import io.balsa.kit.Seed;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -7,23 +8,24 @@ import org.junit.jupiter.api.Test;
 /** A random program over gRPC: the answers are equal, field by field. */
 class GrpcParityTest {
   private static final String NAME = "GrpcParityTest";
-  private static final long SEED = Long.getLong("seed", new Random().nextInt(1_000_000));
+
+  private final long seed = Seed.of(GrpcParityTest.class);
 
   @Test
   void aRandomProgramIsAnsweredAsByEtcd() throws Exception {
-    run(SEED, Integer.getInteger("parity.calls", 1_500), true);
+    run(seed, Integer.getInteger("parity.calls", 1_500), true);
   }
 
   @Test
   void aRandomProgramIsAnsweredAsByEtcdWithoutACache() throws Exception {
-    run(SEED, Integer.getInteger("parity.calls", 1_500), false);
+    run(seed, Integer.getInteger("parity.calls", 1_500), false);
   }
 
   @Test
   @Tag("slow")
   void longProgramsAreAnsweredAsByEtcd() throws Exception {
     int calls = Integer.getInteger("parity.calls", 5_000);
-    LongPrograms.run(SEED, seed -> run(seed, calls, seed % 2 == 0));
+    LongPrograms.run(seed, each -> run(each, calls, each % 2 == 0));
   }
 
   private static void run(long seed, int calls, boolean hasCache) throws Exception {

@@ -1,5 +1,6 @@
 package io.balsa.parity;
 
+import io.balsa.kit.Seed;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -10,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /** The same random program by the JSON gateway. */
 class JsonParityTest {
   private static final String NAME = "JsonParityTest";
-  private static final long SEED = Long.getLong("seed", new Random().nextInt(1_000_000));
+
+  private final long seed = Seed.of(JsonParityTest.class);
 
   /** What came back, without what two clusters differ in. */
   private record Response(int status, String type, Object body) {
@@ -33,19 +35,19 @@ class JsonParityTest {
 
   @Test
   void aRandomProgramIsAnsweredAsByEtcd() throws Exception {
-    run(SEED, Integer.getInteger("parity.calls", 600), true);
+    run(seed, Integer.getInteger("parity.calls", 600), true);
   }
 
   @Test
   void aRandomProgramIsAnsweredAsByEtcdWithoutACache() throws Exception {
-    run(SEED, Integer.getInteger("parity.calls", 600), false);
+    run(seed, Integer.getInteger("parity.calls", 600), false);
   }
 
   @Test
   @Tag("slow")
   void longProgramsAreAnsweredAsByEtcd() throws Exception {
     int calls = Integer.getInteger("parity.calls", 1_000);
-    LongPrograms.run(SEED, seed -> run(seed, calls, seed % 2 == 0));
+    LongPrograms.run(seed, each -> run(each, calls, each % 2 == 0));
   }
 
   private static void run(long seed, int calls, boolean hasCache) throws Exception {

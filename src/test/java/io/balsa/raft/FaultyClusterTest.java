@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -38,7 +39,7 @@ class FaultyClusterTest {
 
   @Test
   void noFaultBreaksSafetyAndTheClusterHealsAfterwards() {
-    long first = Long.getLong("sim.seed", 1);
+    long first = Seed.of(FaultyClusterTest.class);
     int runs = Integer.getInteger("sim.runs", RUNS);
     Counts counts = new Counts();
     for (long seed = first; seed < first + runs; seed++) {
@@ -48,7 +49,7 @@ class FaultyClusterTest {
         throw new AssertionError(
             "seed "
                 + seed
-                + " failed; repeat: mvn test -Dtest=FaultyClusterTest -Dsim.runs=1 -Dsim.seed="
+                + " failed; repeat: mvn test -Dtest=FaultyClusterTest -Dseed="
                 + seed,
             e);
       }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.kit.Seed;
 import static io.balsa.raft.Core.at;
 import static io.balsa.raft.Core.core;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,7 +33,7 @@ class RawNodeTest {
   private static List<String> outputs(long seed) {
     Core core = core(1).seed(seed).build();
     List<String> outputs = new ArrayList<>();
-    Random inputs = new Random(7);
+    Random inputs = Seed.random(RawNodeTest.class);
     for (int i = 0; i < 2000; i++) {
       long from = 2L + inputs.nextInt(2);
       switch (inputs.nextInt(6)) {

@@ -1,5 +1,6 @@
 package io.balsa.sim;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * tries fresh seeds for so long on all processors. The build does so for some seconds on one.
  */
 class SimulationTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
   private static final double MINUTES =
       Double.parseDouble(System.getProperty("sim.minutes", "0.2"));
   private static final int THREADS =
@@ -24,13 +24,15 @@ class SimulationTest {
   private static final long SAME_IN_EACH_BUILD = 39;
   private static final Long ONE = Long.getLong("sim.seed");
 
+  private final long seed = Seed.of(SimulationTest.class);
+
   @Test
   void freshSeeds() throws Exception {
     if (ONE != null) {
       repeat(ONE);
       return;
     }
-    long first = SEED & Long.MAX_VALUE >>> 1;
+    long first = seed & Long.MAX_VALUE >>> 1;
     System.out.printf(
         "simulating with seeds from %d for %s minutes; one again: -Dsim.seed=N%n", first, MINUTES);
     Campaign campaign = Campaign.run(first, (long) (MINUTES * 60e9), THREADS);

@@ -1,5 +1,6 @@
 package io.balsa.storage;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * fails, at every single call to the file system: all that was acknowledged is there afterwards,
  * and nothing that was never asked for.
  *
- * <p>A failure names its seed and call; {@code -Dstorage.seed=N} runs that seed alone.
+ * <p>A failure names its seed and call; {@code -Dseed=N} begins with that seed.
  */
 class CrashTest {
   private static final Path ROOT = Path.of("/data");
@@ -32,18 +33,9 @@ class CrashTest {
   private static final Identity IDENTITY = new Identity(7, 1, "n1");
   private static final int STEPS = 25;
 
-  private static List<Long> seeds(int count) {
-    Long only = Long.getLong("storage.seed");
-    List<Long> seeds = new ArrayList<>();
-    for (long seed = 1; seed <= count; seed++) {
-      seeds.add(only == null ? seed : only);
-    }
-    return only == null ? seeds : List.of(only);
-  }
-
   @Test
   void losesNothingAcknowledgedWhenThePowerGoesAtAnyCall() {
-    for (long seed : seeds(2)) {
+    for (long seed : Seed.rounds(CrashTest.class, 2)) {
       long calls = runWithoutFault(seed);
       for (long call = 1; call <= calls; call++) {
         run(seed, call, false, call % 3 / 2.0);
@@ -53,7 +45,7 @@ class CrashTest {
 
   @Test
   void losesNothingAcknowledgedWhenAnyCallFails() {
-    for (long seed : seeds(2)) {
+    for (long seed : Seed.rounds(CrashTest.class, 2)) {
       long calls = runWithoutFault(seed);
       for (long call = 1; call <= calls; call++) {
         run(seed, call, true, call % 3 / 2.0);
@@ -63,7 +55,7 @@ class CrashTest {
 
   @Test
   void whatIsFoundAfterTheEndOfAProcessSurvivesALossOfPower() {
-    for (long seed : seeds(2)) {
+    for (long seed : Seed.rounds(CrashTest.class, 2)) {
       long calls = runWithoutFault(seed);
       for (long call = 1; call <= calls; call++) {
         runTwice(seed, call, false);
@@ -90,7 +82,7 @@ class CrashTest {
       scenario.recover();
     } catch (StorageException | RuntimeException | AssertionError e) {
       fail(
-          "seed %d failed at call %d, %s; repeat: mvn test -Dtest=CrashTest -Dstorage.seed=%d"
+          "seed %d failed at call %d, %s; repeat: mvn test -Dtest=CrashTest -Dseed=%d"
               .formatted(seed, call, failing ? "failing" : "killed", seed),
           e);
     }
@@ -106,7 +98,7 @@ class CrashTest {
       scenario.recover();
       return calls;
     } catch (StorageException | RuntimeException | AssertionError e) {
-      return fail("seed " + seed + " failed without a fault; -Dstorage.seed=" + seed, e);
+      return fail("seed " + seed + " failed without a fault; -Dseed=" + seed, e);
     }
   }
 
@@ -130,7 +122,7 @@ class CrashTest {
       scenario.recover();
     } catch (StorageException | RuntimeException | AssertionError e) {
       fail(
-          "seed %d failed at call %d, %s, survival %.1f; repeat: mvn test -Dtest=CrashTest -Dstorage.seed=%d"
+          "seed %d failed at call %d, %s, survival %.1f; repeat: mvn test -Dtest=CrashTest -Dseed=%d"
               .formatted(seed, call, failing ? "failing" : "power lost", survival, seed),
           e);
     }

@@ -1,5 +1,6 @@
 package io.balsa.wire;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,7 +33,7 @@ class WireTest {
   @Test
   void bringsBackEveryKindOfMessage() throws Exception {
     for (int kind = 0; kind < Samples.KINDS; kind++) {
-      for (int seed = 0; seed < 200; seed++) {
+      for (long seed : Seed.rounds(WireTest.class, 200)) {
         Message message = new Samples(new Random(seed)).message(kind);
         Frame frame = new Frame.Batch(List.of(message));
         assertThat(Wire.decode(Wire.encode(frame))).as("seed %d", seed).isEqualTo(frame);
@@ -53,7 +54,7 @@ class WireTest {
 
   @Test
   void bringsBackEveryKindOfFrame() throws Exception {
-    for (int seed = 0; seed < ROUNDS; seed++) {
+    for (long seed : Seed.rounds(WireTest.class, ROUNDS)) {
       Frame frame = new Samples(new Random(seed)).frame();
       assertThat(Wire.decode(Wire.encode(frame))).as("seed %d", seed).isEqualTo(frame);
     }
@@ -61,7 +62,7 @@ class WireTest {
 
   @Test
   void writesWhatTheGeneratedClassesWrite() throws Exception {
-    for (int seed = 0; seed < ROUNDS; seed++) {
+    for (long seed : Seed.rounds(WireTest.class, ROUNDS)) {
       byte[] ours = bytes(Wire.encode(new Samples(new Random(seed)).frame()));
       io.balsa.wire.proto.Frame generated = io.balsa.wire.proto.Frame.parseFrom(ours);
       assertThat(generated.getUnknownFields().asMap()).as("seed %d", seed).isEmpty();
@@ -100,7 +101,7 @@ class WireTest {
 
   @Test
   void reservesEnoughForEveryBatch() {
-    for (int seed = 0; seed < ROUNDS; seed++) {
+    for (long seed : Seed.rounds(WireTest.class, ROUNDS)) {
       Message message = new Samples(new Random(seed)).message();
       int length = Wire.encode(new Frame.Batch(List.of(message))).remaining();
       if (!(message instanceof Message.InstallSnapshot)) {
@@ -112,7 +113,7 @@ class WireTest {
   /** What raft counts must bound what the transport counts, or it would drop what raft repeats. */
   @Test
   void entriesTakeNoMoreThanRaftCountsForThem() {
-    for (int seed = 0; seed < ROUNDS; seed++) {
+    for (long seed : Seed.rounds(WireTest.class, ROUNDS)) {
       Random random = new Random(seed);
       List<Entry> entries = new ArrayList<>();
       long term = random.nextLong(1, 1L << random.nextInt(1, 29));
@@ -177,7 +178,7 @@ class WireTest {
 
   @Test
   void readsOrRefusesDamagedFramesButNeverBreaks() {
-    for (int seed = 0; seed < 20_000; seed++) {
+    for (long seed : Seed.rounds(WireTest.class, 20_000)) {
       Random random = new Random(seed);
       byte[] bytes = bytes(Wire.encode(new Samples(random).frame()));
       for (int i = random.nextInt(4); i >= 0; i--) {
@@ -189,7 +190,7 @@ class WireTest {
 
   @Test
   void readsOrRefusesNoiseButNeverBreaks() {
-    for (int seed = 0; seed < 20_000; seed++) {
+    for (long seed : Seed.rounds(WireTest.class, 20_000)) {
       Random random = new Random(seed);
       byte[] bytes = new byte[random.nextInt(200)];
       random.nextBytes(bytes);
@@ -256,7 +257,7 @@ class WireTest {
         .hasMessageContaining("name: must be one line");
   }
 
-  private static void decodeHostile(int seed, byte[] bytes) {
+  private static void decodeHostile(long seed, byte[] bytes) {
     try {
       Wire.decode(ByteBuffer.wrap(bytes));
     } catch (MalformedException expected) {

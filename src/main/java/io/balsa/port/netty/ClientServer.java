@@ -46,6 +46,7 @@ public final class ClientServer {
    * @param tls null for cleartext
    * @param streamsMax calls at once on one HTTP/2 connection
    * @param idleMillis closes connections without traffic
+   * @param stayMillis how long idle connections stay once the server stops
    * @param connected called for each connection, before its first request
    */
   public static PortServer create(
@@ -53,22 +54,24 @@ public final class ClientServer {
       ServerSSLOptions tls,
       long streamsMax,
       long idleMillis,
+      long stayMillis,
       ConnectionMemory memory,
       Handler<HttpConnection> connected) {
     return create(
-        vertx, options(tls, streamsMax, idleMillis), DescriptorReserve.PROCESS, memory, connected);
+        vertx, options(tls, streamsMax, idleMillis), stayMillis, DescriptorReserve.PROCESS, memory, connected);
   }
 
   static PortServer create(
       Vertx vertx,
       HttpServerOptions options,
+      long stayMillis,
       DescriptorReserve descriptors,
       ConnectionMemory memory,
       Handler<HttpConnection> connected) {
     boolean secure = options.isSsl();
     PortServer server =
         AcceptedConnections.server(
-            vertx, options, channel -> descriptors.hasRoom() && accept(channel, memory, secure));
+            vertx, options, channel -> descriptors.hasRoom() && accept(channel, memory, secure, stayMillis));
     server
         .exceptionHandler(secure ? logged -> {} : REFUSED) // By REFUSED.watch.
         .invalidRequestHandler(ClientServer::refuseUndecodable)
@@ -76,12 +79,12 @@ public final class ClientServer {
     return server;
   }
 
-  private static boolean accept(Channel channel, ConnectionMemory memory, boolean secure) {
+  private static boolean accept(Channel channel, ConnectionMemory memory, boolean secure, long stayMillis) {
     if (!memory.tryAccept(channel, secure)) {
       return false;
     }
     ReadShare.install(channel);
-    LastRequests.install(channel);
+    LastRequests.install(channel, stayMillis);
     if (secure) {
       REFUSED.watch(channel);
     } else {

@@ -23,31 +23,31 @@ import java.util.concurrent.TimeUnit;
  * {@link LastStreams} does this for HTTP/2.
  */
 final class LastRequests extends ChannelDuplexHandler {
-  /** Longer than writes pause while another member takes over the lead. */
-  private static final long STAY_MILLIS = 500;
-
+  private final long stayMillis;
   private ShutdownEvent shutdown; // Null until the server stops.
   private boolean isLastAnswer;
 
-  private LastRequests() {}
+  private LastRequests(long stayMillis) {
+    this.stayMillis = stayMillis;
+  }
 
   /** Call this for a connection that was just accepted: its first request may be on its way. */
-  static void install(Channel accepted) {
-    accepted.pipeline().addFirst(new LastRequests());
+  static void install(Channel accepted, long stayMillis) {
+    accepted.pipeline().addFirst(new LastRequests(stayMillis));
   }
 
   /** Once the version of HTTP is known, puts its handler in front of that of Vert.x. */
   static void reinstall(HttpConnection connection, ChannelHandlerContext vertx) {
     ChannelPipeline pipeline = vertx.pipeline();
-    ShutdownEvent delayed = pipeline.remove(LastRequests.class).shutdown;
+    LastRequests first = pipeline.remove(LastRequests.class);
     pipeline.addBefore(
         vertx.name(),
         null,
         connection.protocolVersion() == HttpVersion.HTTP_2
-            ? new LastStreams(connection, STAY_MILLIS)
-            : new LastRequests());
-    if (delayed != null) {
-      pipeline.fireUserEventTriggered(delayed);
+            ? new LastStreams(connection, first.stayMillis)
+            : new LastRequests(first.stayMillis));
+    if (first.shutdown != null) {
+      pipeline.fireUserEventTriggered(first.shutdown);
     }
   }
 
@@ -58,7 +58,7 @@ final class LastRequests extends ChannelDuplexHandler {
       context
           .executor()
           .schedule(
-              () -> context.fireUserEventTriggered(event), STAY_MILLIS, TimeUnit.MILLISECONDS);
+              () -> context.fireUserEventTriggered(event), stayMillis, TimeUnit.MILLISECONDS);
     } else {
       context.fireUserEventTriggered(event);
     }

@@ -1,5 +1,7 @@
 package io.balsa.api.etcd;
 
+import io.balsa.kit.TimeLimits;
+import java.time.Duration;
 import static io.balsa.api.etcd.EtcdEndpoint.bytes;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
@@ -219,11 +221,9 @@ class LockCallsTest {
   void aMemberThatStopsWaitsForNobody() throws Exception {
     lock("q", 1);
     Future<Answer<LockResponse>> waiting = enter("q", 2, 2).answer();
-    long start = System.nanoTime();
 
-    etcd.stopMember();
+    TimeLimits.within(Duration.ofSeconds(4), etcd::stopMember);
 
-    assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isLessThan(4_000);
     await(waiting).refused(GrpcStatus.UNAVAILABLE, "etcdserver: server stopped");
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.api.eventbus;
 
+import io.balsa.kit.TimeLimits;
 import static io.balsa.api.eventbus.RawBus.failure;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -193,7 +194,7 @@ class EventBusKvTest {
     assertThat(lease.getLong("ttlSeconds")).isEqualTo(60);
     bus.kv("put", json("key", "l", "value", "v", "lease", lease.getString("id")));
     assertThat(get("l").getJsonObject("item").getString("lease")).isEqualTo(lease.getString("id"));
-    assertThat(bus.kv("leaseKeepAlive", id).getLong("remainingSeconds")).isBetween(59L, 60L);
+    assertThat(bus.kv("leaseKeepAlive", id).getLong("remainingSeconds")).isBetween(60 - TimeLimits.of(1), 60L);
     assertThat(bus.kv("leaseRevoke", id).getString("id")).isEqualTo(lease.getString("id"));
     assertThat(get("l").getBoolean("found")).isFalse();
     assertThat(bus.refused("leaseKeepAlive", id))

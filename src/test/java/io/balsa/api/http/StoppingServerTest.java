@@ -1,5 +1,7 @@
 package io.balsa.api.http;
 
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static io.balsa.kit.Http2Frames.headers;
@@ -24,11 +26,9 @@ class StoppingServerTest {
 
   @Test
   void answersRequestsThatWereOnTheirWayAndThenEndsTheConnection() throws IOException {
-    try (ApiServer server = ApiServer.start(vertx);
-        RawHttp busy = server.client();
-        RawHttp idle = server.client()) {
+    try (ApiServer server = patientServer();
+        RawHttp busy = server.client()) {
       assertThat(busy.send("GET", "/version").header("connection")).isNull();
-      assertThat(idle.send("GET", "/version").status()).isEqualTo(200);
 
       Future<Void> stopped = server.undeploy();
       RawHttp.Answer answer;
@@ -39,14 +39,30 @@ class StoppingServerTest {
 
       assertThat(answer.header("connection")).isEqualTo("close");
       assertThat(busy.isClosedByServer()).isTrue();
-      assertThat(idle.isClosedByServer()).isTrue();
       await(stopped);
     }
   }
 
   @Test
-  void answersTheFirstRequestOfAConnectionThatItHadAccepted() throws IOException {
+  void endsIdleConnectionsWhoseClientsDoNotReact() throws IOException {
     try (ApiServer server = ApiServer.start(vertx);
+        RawHttp idle = server.client();
+        RawHttp2 idleHttp2 = new RawHttp2(server.port)) {
+      assertThat(idle.send("GET", "/version").status()).isEqualTo(200);
+      idleHttp2.request(1, headers("GET", "/version", "text/plain"));
+      idleHttp2.next(1);
+
+      await(server.undeploy());
+
+      assertThat(idle.isClosedByServer()).isTrue();
+      assertThat(lastStream(idleHttp2)).isEqualTo(Integer.MAX_VALUE);
+      assertThat(lastStream(idleHttp2)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void answersTheFirstRequestOfAConnectionThatItHadAccepted() throws IOException {
+    try (ApiServer server = patientServer();
         RawHttp fresh = server.client();
         RawHttp2 freshHttp2 = new RawHttp2(server.port);
         RawHttp busy = server.client()) {
@@ -60,6 +76,7 @@ class StoppingServerTest {
       assertThat(answer.status()).isEqualTo(200);
       assertThat(answer.header("connection")).isEqualTo("close");
       assertThat(lastStream(freshHttp2)).isEqualTo(Integer.MAX_VALUE);
+      answerPing(freshHttp2);
       assertThat(lastStream(freshHttp2)).isEqualTo(1);
       await(stopped);
     }
@@ -72,7 +89,11 @@ class StoppingServerTest {
     try (RawHttp client = new RawHttp(port)) {
       client.send("GET", "/version");
       Future<Void> stopped = member.balsa().stop();
-      awaitLastAnswer(client);
+      try {
+        awaitLastAnswer(client);
+      } catch (UncheckedIOException late) { // A member keeps idle connections only for 0.5 s.
+        assertThat(client.isClosedByServer()).isTrue();
+      }
 
       assertThatThrownBy(() -> new RawHttp(port).close())
           .hasCauseInstanceOf(ConnectException.class);
@@ -87,7 +108,7 @@ class StoppingServerTest {
   @Test
   void announcesItsEndOverHttp2BeforeItRefusesAStream() throws IOException {
     String[] version = headers("GET", "/version", "text/plain");
-    try (ApiServer server = ApiServer.start(vertx);
+    try (ApiServer server = patientServer();
         RawHttp2 client = new RawHttp2(server.port)) {
       client.request(1, version);
       client.next(1);
@@ -95,10 +116,21 @@ class StoppingServerTest {
       Future<Void> stopped = server.undeploy();
       assertThat(lastStream(client)).isEqualTo(Integer.MAX_VALUE);
       client.request(3, version); // Was on its way.
+      answerPing(client);
 
       assertThat(lastStream(client)).isEqualTo(3);
       await(stopped);
     }
+  }
+
+  /** Keeps idle connections for longer than a test takes. */
+  private static ApiServer patientServer() {
+    return ApiServer.start(vertx, options -> options.withDrain(Duration.ofHours(1).toMillis()));
+  }
+
+  private static void answerPing(RawHttp2 client) throws IOException {
+    byte[] payload = client.next(frame -> frame.type() == RawHttp2.PING).payload();
+    client.frame(RawHttp2.PING, RawHttp2.ACK, 0, payload);
   }
 
   private static int lastStream(RawHttp2 client) throws IOException {

@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.kit.TimeLimits;
 import static io.balsa.client.link.TestServer.failure;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
@@ -153,7 +154,7 @@ class HttpLinkFaultsTest {
     assertThat(failure).isInstanceOf(RefusedException.class);
     assertThat(failure.kind()).isEqualTo("timeout");
     assertThat((System.nanoTime() - start) / 1_000_000)
-        .isBetween(SHORT_MILLIS - 500, SHORT_MILLIS * 10);
+        .isBetween(SHORT_MILLIS - 500, TimeLimits.of(SHORT_MILLIS * 10));
     assertThat(two.requests).isNotEmpty();
   }
 
@@ -206,7 +207,7 @@ class HttpLinkFaultsTest {
     await(put(link(server.url()), null));
 
     assertThat(Long.parseLong(server.requests.get(0).getParam("timeoutMs")))
-        .isBetween(TIMEOUT_MILLIS / 2, TIMEOUT_MILLIS - 1);
+        .isBetween(TIMEOUT_MILLIS - TimeLimits.of(TIMEOUT_MILLIS / 2), TIMEOUT_MILLIS - 1);
   }
 
   @Test

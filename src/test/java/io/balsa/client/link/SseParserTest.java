@@ -1,5 +1,6 @@
 package io.balsa.client.link;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +41,7 @@ class SseParserTest {
 
   @Test
   void readsTheSameWhenItIsReadLate() {
-    long seed = System.nanoTime();
+    long seed = Seed.of(SseParserTest.class);
     Random random = new Random(seed);
     SseParser parser = new SseParser(1_000);
     List<SseEvent> events = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.balsa.engine.backup;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -119,7 +120,7 @@ class EtcdBackupReaderTest {
   @Test
   void damageIsRefusedWithItsPlaceOrLeavesTheKeysThatItMisses() throws Exception {
     byte[] whole = file(NEWEST).toArray();
-    Random random = new Random(19);
+    Random random = Seed.random(EtcdBackupReaderTest.class);
     int refused = 0;
     for (int i = 0; i < 1_000; i++) {
       byte[] broken = whole.clone();

@@ -1,5 +1,6 @@
 package io.balsa.engine.backup;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -103,7 +104,7 @@ class EtcdBackupWriterTest {
 
   @Test
   void readsWhatItWroteWhileTheStoreGoesOn() throws Exception {
-    for (int seed = 0; seed < 60; seed++) {
+    for (long seed : Seed.rounds(EtcdBackupWriterTest.class, 60)) {
       begin(seed);
       for (int i = random.nextInt(3_000); i > 0; i--) {
         change();

@@ -1,5 +1,6 @@
 package io.balsa.engine.disk;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class PlaceTableTest {
   @Test
   void agreesWithAMapWhileItGrowsAndShrinks() {
-    long seed = System.nanoTime();
+    long seed = Seed.of(PlaceTableTest.class);
     Random random = new Random(seed);
     PlaceTable table = new PlaceTable();
     long emptyBytes = table.bytes();

@@ -1,5 +1,6 @@
 package io.balsa.engine.disk;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RecentValuesTest {
   private static final long MIB = 1 << 20;
 
-  private final long seed = System.nanoTime();
+  private final long seed = Seed.of(RecentValuesTest.class);
   private final Random random = new Random(seed);
   private final List<Bytes> added = new ArrayList<>(); // Each at its index and one as its place.
   private long addedBytes;

@@ -1,5 +1,6 @@
 package io.balsa.engine.disk;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class StoredValuesTest {
   private static final int MIB = 1 << 20;
 
-  private final long seed = System.nanoTime();
+  private final long seed = Seed.of(StoredValuesTest.class);
   private final Random random = new Random(seed);
   private final SimulatedFileSystem disk = new SimulatedFileSystem(random);
   private final ValueFiles files;

@@ -1,5 +1,6 @@
 package io.balsa.mvcc.auth;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -110,7 +111,7 @@ class AuthTest {
 
   @Test
   void theUnionOfRangesHoldsTheKeysOfEach() {
-    long seed = new Random().nextLong();
+    long seed = Seed.of(AuthTest.class);
     Random random = new Random(seed);
     for (int round = 0; round < 2_000; round++) {
       List<KeyRange> ranges = new ArrayList<>();

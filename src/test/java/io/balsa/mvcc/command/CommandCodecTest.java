@@ -1,5 +1,6 @@
 package io.balsa.mvcc.command;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,7 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class CommandCodecTest {
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seed.of(CommandCodecTest.class);
   private final Random random = new Random(seed);
   private final RandomCommands commands = new RandomCommands(random, 20);
 

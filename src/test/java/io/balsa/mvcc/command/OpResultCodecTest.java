@@ -1,5 +1,6 @@
 package io.balsa.mvcc.command;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class OpResultCodecTest {
   private static final KeyValue ITEM = new KeyValue(Bytes.utf8("k"), Bytes.utf8("v"), 2, 300, 4, 5);
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seed.of(OpResultCodecTest.class);
   private final Random random = new Random(seed);
 
   @Test

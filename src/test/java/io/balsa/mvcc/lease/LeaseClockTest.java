@@ -1,5 +1,6 @@
 package io.balsa.mvcc.lease;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.mvcc.lease.LeaseClock.Due;
@@ -207,7 +208,7 @@ class LeaseClockTest {
 
   @Test
   void agreesWithLookingAtAllLeases() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seed.of(LeaseClockTest.class);
     Random random = new Random(seed);
     Map<Long, long[]> model = new TreeMap<>(); // By id: ttl, wake, renewals.
     long now = 0;

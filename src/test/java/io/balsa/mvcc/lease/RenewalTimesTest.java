@@ -1,5 +1,6 @@
 package io.balsa.mvcc.lease;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -59,7 +60,7 @@ class RenewalTimesTest {
 
   @Test
   void fewMarksDateARenewalNeverTooEarlyAndLateByASixteenthOfItsAge() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seed.of(RenewalTimesTest.class);
     Random random = new Random(seed);
     List<Long> happened = new ArrayList<>(); // By renewals, from 1 on.
     long now = seed; // The clock may begin anywhere, and overflow.

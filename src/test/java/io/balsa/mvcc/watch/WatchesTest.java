@@ -1,5 +1,6 @@
 package io.balsa.mvcc.watch;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -238,7 +239,7 @@ class WatchesTest {
 
   @Test
   void manyWatchesOfManyKindsEachGetTheirOwn() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seed.of(WatchesTest.class);
     Random random = new Random(seed);
     List<KeyRange> ranges = new ArrayList<>();
     for (int i = 0; i < 2000; i++) {

@@ -31,7 +31,7 @@ class ConnectionMemoryTest {
 
   @Test
   void aConnectionBeyondTheLimitIsClosedUntilAnotherHasLeft() throws Exception {
-    int port = listen(ClientServer.create(vertx, null, 100, 60_000, memory, each -> {}));
+    int port = listen(ClientServer.create(vertx, null, 100, 60_000, 0, memory, each -> {}));
     try (RawHttp first = new RawHttp(port)) {
       assertThat(first.send("GET", "/").status()).isEqualTo(429);
       try (Socket second = new Socket(InetAddress.getLoopbackAddress(), port)) {

@@ -70,7 +70,7 @@ class DescriptorReserveTest {
     HttpServer server =
         ClientServer.create(
                 vertx,
-                new HttpServerOptions(),
+                new HttpServerOptions(), 0,
                 descriptors,
                 new ConnectionMemory(1 << 30),
                 each -> {})

@@ -1,5 +1,6 @@
 package io.balsa.raft.confchange;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.message.ConfChange.Operation;
@@ -18,7 +19,7 @@ class ChangerTest {
 
   @Test
   void restoredConfigurationIsTheOneThatWasStoredWhateverLedToIt() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seed.of(ChangerTest.class);
     Random random = new Random(seed);
     ProgressTracker tracker = Changer.restore(ConfState.ofVoters(List.of(1L)), 1, LIMITS);
     int joint = 0;

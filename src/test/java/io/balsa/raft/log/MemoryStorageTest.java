@@ -1,5 +1,6 @@
 package io.balsa.raft.log;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -137,7 +138,7 @@ class MemoryStorageTest {
 
   @Test
   void anyOrderOfAppendsAndCompactionsKeepsTheSameEntriesAsAPlainList() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seed.of(MemoryStorageTest.class);
     Random random = new Random(seed);
     List<Entry> expected = new ArrayList<>(List.of(entry(4, 4), entry(5, 5), entry(6, 6)));
     for (int i = 0; i < 20_000; i++) {

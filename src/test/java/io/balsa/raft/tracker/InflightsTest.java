@@ -1,5 +1,6 @@
 package io.balsa.raft.tracker;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,7 +52,7 @@ class InflightsTest {
 
   @Test
   void ringBehavesAsAQueue() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seed.of(InflightsTest.class);
     Random random = new Random(seed);
     Inflights inflights = new Inflights(37, Long.MAX_VALUE);
     ArrayDeque<Long> expected = new ArrayDeque<>();

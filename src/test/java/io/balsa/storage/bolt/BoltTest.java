@@ -1,5 +1,6 @@
 package io.balsa.storage.bolt;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -76,7 +77,7 @@ class BoltTest {
 
   @Test
   void readsWhatItWrote() throws Exception {
-    for (int seed = 0; seed < 100; seed++) {
+    for (long seed : Seed.rounds(BoltTest.class, 100)) {
       Map<String, TreeMap<Bytes, Bytes>> buckets = random(new Random(seed));
       Bytes file = write(buckets);
       BoltReader reader = new BoltReader(new MemoryFile(file), file.length());
@@ -95,7 +96,7 @@ class BoltTest {
   @Test
   void refusesDamageOrReadsOtherBytesOfTheSameLength() throws Exception {
     int refused = 0;
-    for (int seed = 0; seed < 500; seed++) {
+    for (long seed : Seed.rounds(BoltTest.class, 500)) {
       Random random = new Random(seed);
       Map<String, TreeMap<Bytes, Bytes>> buckets = random(new Random(seed % 50));
       byte[] file = write(buckets).toArray();

@@ -1,5 +1,6 @@
 package io.balsa.storage.file;
 
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,12 +61,14 @@ class LocalFileSystemTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the /proc of Linux")
   void aDiskOfUnknownSizeIsNotFull() throws IOException {
     // No mount point either, as in a chroot.
     assertThat(files.usableBytes(Path.of("/proc/self"))).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the /proc of Linux")
   void passesOverDirectoriesThatCannotBeSynced() throws IOException {
     files.syncDirectory(Path.of("/proc"));
   }

@@ -1,5 +1,6 @@
 package io.balsa.storage.values;
 
+import io.balsa.kit.Seed;
 import static io.balsa.storage.values.WrittenValues.random;
 import static io.balsa.storage.values.WrittenValues.read;
 import static io.balsa.storage.values.WrittenValues.values;
@@ -31,9 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real files, and several threads. */
 class LocalValueFilesTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
   private static final Bytes VALUE = Bytes.utf8("value");
 
+  private final long seed = Seed.of(LocalValueFilesTest.class);
   @TempDir Path root;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private ValueFiles files;
@@ -51,7 +52,7 @@ class LocalValueFilesTest {
 
   @Test
   void readsWhatWasWritten() throws StorageException {
-    Random random = new Random(SEED);
+    Random random = new Random(seed);
     WrittenValues written = open(new LocalFileSystem());
     for (int i = 0; i < 30; i++) {
       List<Bytes> values = new ArrayList<>();
@@ -69,10 +70,10 @@ class LocalValueFilesTest {
 
     for (Written each : written.all) {
       assertThat(files.read(each.place(), each.length()).equals(each.value()))
-          .as("-Dseed=%d", SEED)
+          .as("-Dseed=%d", seed)
           .isTrue();
     }
-    assertThat(read(files, written.all).equals(values(written.all))).as("-Dseed=%d", SEED).isTrue();
+    assertThat(read(files, written.all).equals(values(written.all))).as("-Dseed=%d", seed).isTrue();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.balsa.storage.values;
 
+import io.balsa.kit.Seed;
 import static io.balsa.storage.values.WrittenValues.random;
 import static io.balsa.storage.values.WrittenValues.read;
 import static io.balsa.storage.values.WrittenValues.values;
@@ -29,11 +30,11 @@ import org.junit.jupiter.api.Test;
 
 /** On a simulated disk. */
 class ValueFilesTest {
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
   private static final Path DIRECTORY = Path.of("/member/values");
   private static final Path SEGMENT_1 = DIRECTORY.resolve("0000000000000001.values");
   private static final Bytes VALUE = Bytes.utf8("value");
 
+  private final long seed = Seed.of(ValueFilesTest.class);
   private final SimulatedFileSystem disk = new SimulatedFileSystem(new SplittableRandom(1));
   private ValueFiles files;
   private WrittenValues written;
@@ -63,14 +64,14 @@ class ValueFilesTest {
   @Test
   void findsEveryFlippedBit() throws Exception {
     for (int length : new int[] {1, 3, 7, 64, 300}) {
-      Written value = written.write(random(new SplittableRandom(SEED), length));
+      Written value = written.write(random(new SplittableRandom(seed), length));
       long start = ValueRecord.offset(value.place());
       for (int bit = 0; bit < 8 * ValueRecord.sizeOf(length); bit++) {
         disk.flip(SEGMENT_1, start + bit / 8, 1 << bit % 8);
         DamagedException damage =
             catchThrowableOfType(
                 DamagedException.class, () -> files.read(value.place(), value.length()));
-        assertThat(damage).as("-Dseed=%d, length %d, bit %d", SEED, length, bit).isNotNull();
+        assertThat(damage).as("-Dseed=%d, length %d, bit %d", seed, length, bit).isNotNull();
         assertThat(damage.file()).isEqualTo("0000000000000001.values");
         assertThat(damage.offset()).isEqualTo(start);
         disk.flip(SEGMENT_1, start + bit / 8, 1 << bit % 8);
@@ -131,7 +132,7 @@ class ValueFilesTest {
 
   @Test
   void readsABatchAsOneByOne() throws Exception {
-    Random random = new Random(SEED);
+    Random random = new Random(seed);
     for (int segment = 1; segment <= 3; segment++) {
       written.begin(segment);
       for (int i = 0; i < 40; i++) {
@@ -145,10 +146,10 @@ class ValueFilesTest {
       some = some.subList(0, random.nextInt(some.size()));
       some.addAll(some.subList(0, some.size() / 10)); // Nobody says that they differ.
 
-      assertThat(read(files, some).equals(values(some))).as("-Dseed=%d", SEED).isTrue();
+      assertThat(read(files, some).equals(values(some))).as("-Dseed=%d", seed).isTrue();
       for (Written each : some.subList(0, some.size() / 5)) {
         assertThat(files.read(each.place(), each.length()).equals(each.value()))
-            .as("-Dseed=%d", SEED)
+            .as("-Dseed=%d", seed)
             .isTrue();
       }
     }

@@ -1,5 +1,7 @@
 package io.balsa.verticle.peer;
 
+import io.balsa.kit.TimeLimits;
+import java.time.Duration;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -64,11 +66,9 @@ class PeerDirectoryTest {
     NetServer mute =
         await(vertx.createNetServer().connectHandler(socket -> {}).listen(0, "127.0.0.1"));
     String url = "http://127.0.0.1:" + mute.actualPort();
-    long start = System.nanoTime();
 
-    assertFails(
-        describe(vertx, url, 200), Kind.NO_ANSWER, "peer " + url + ": no response within 200 ms");
-    assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(5));
+    TimeLimits.within(Duration.ofSeconds(5), () -> assertFails(
+        describe(vertx, url, 200), Kind.NO_ANSWER, "peer " + url + ": no response within 200 ms"));
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.balsa.verticle.peer;
 
+import io.balsa.kit.TimeLimits;
+import java.time.Duration;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.peer.TestPeer.append;
@@ -602,12 +604,8 @@ class PeerVerticleTest {
       one.send(append(1, 2, i, 64 * 1024));
       two.send(append(2, 1, i, 64 * 1024));
     }
-    long start = System.nanoTime();
 
-    one.stop();
-    two.stop();
-
-    assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(3));
+    TimeLimits.within(Duration.ofSeconds(3), () -> List.of(one, two).forEach(TestPeer::stop));
   }
 
   @Test
@@ -621,12 +619,8 @@ class PeerVerticleTest {
     for (int i = 1; i <= 400; i++) {
       one.send(append(1, 2, i, 64 * 1024));
     }
-    long start = System.nanoTime();
 
-    one.stop();
-    two.stop();
-
-    assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(3));
+    TimeLimits.within(Duration.ofSeconds(3), () -> List.of(one, two).forEach(TestPeer::stop));
     proxy.stop();
   }
 }

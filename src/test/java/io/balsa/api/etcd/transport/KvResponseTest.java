@@ -19,12 +19,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KvResponseTest {
-  private static final long SEED = Seed.of(KvResponseTest.class);
   private static final OpResult READ = new OpResult.Ranged(List.of(), 0, false);
   private static final OpResult PUT = new OpResult.Put(8, 1, null);
   private static final OpResult NOTHING_DELETED = new OpResult.Deleted(0, List.of());
 
-  private final Random random = new Random(SEED);
+  private final long seed = Seed.of(KvResponseTest.class);
+  private final Random random = new Random(seed);
 
   @Test
   void eachPartOfATransactionCarriesTheRevisionThatItSaw() throws Exception {

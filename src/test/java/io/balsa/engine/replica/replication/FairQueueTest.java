@@ -1,5 +1,6 @@
 package io.balsa.engine.replica.replication;
 
+import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
@@ -91,7 +92,7 @@ class FairQueueTest {
 
   @Test
   void givesEachItemOnceAndThoseOfAClientInTheirOrder() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seed.of(FairQueueTest.class);
     Random random = new Random(seed);
     Map<Client, Integer> last = new HashMap<>();
     ArrayDeque<Item> open = new ArrayDeque<>();

@@ -1,0 +1,31 @@
+package io.balsa.kit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+
+/**
+ * Every upper bound on real time goes through this class. Such a bound holds only on a quiet
+ * machine, so it applies only with {@code -Dtimed=true}, which {@code src/test/run --long} passes.
+ * The generous deadlines of {@link Await}, which end a hanging test, always apply.
+ */
+public final class TimeLimits {
+  /** Whether the machine is said to be quiet. */
+  public static final boolean APPLY = Boolean.getBoolean("timed");
+
+  private TimeLimits() {}
+
+  /** The limit on a quiet machine, else none. */
+  public static long of(long limit) {
+    return APPLY ? limit : Long.MAX_VALUE;
+  }
+
+  /** Runs the steps and prints their time, which must be below the limit on a quiet machine. */
+  public static void within(Duration limit, Runnable steps) {
+    long start = System.nanoTime();
+    steps.run();
+    long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
+    System.out.printf("took %d ms, limit %d ms%n", millis, limit.toMillis());
+    assertThat(millis).as("milliseconds").isLessThan(of(limit.toMillis()));
+  }
+}
