@@ -4,7 +4,7 @@
 
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>jar</packaging>
   <name>Balsa</name>
   <description>A strongly consistent key-value store for the JVM: an etcd you can embed.</description>
@@ -30,7 +30,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <vertx.version>5.2.3</vertx.version>
-    <!-- The repository does not have the version of the stack. -->
+    <!-- Older than Vert.x; only the clients that it generates are used. -->
     <vertx-grpc-plugin.version>5.0.7</vertx-grpc-plugin.version>
     <protobuf.version>4.36.2</protobuf.version>
     <!-- The protobuf of grpc-java. Code that is generated and compiled with it also runs with newer
@@ -46,10 +46,17 @@
     <!-- The files of io.balsa:balsa-shaded: see package io.balsa.build in src/main/build. -->
     <shaded.directory>${project.build.directory}/shaded</shaded.directory>
     <shaded.name>${shaded.directory}/balsa-shaded-${project.version}</shaded.name>
-    <shaded.kit.file>${shaded.name}-testkit.jar</shaded.kit.file>
-    <shaded.kit.classifier>testkit</shaded.kit.classifier>
-    <shaded.kit.type>jar</shaded.kit.type>
     <shaded.api>io/balsa/jdk/*.java,io/balsa/machine/*.java,io/balsa/spring/*.java,io/balsa/client/*Exception.java,io/balsa/client/ErrorKinds.java</shaded.api>
+    <!-- The test kit: see src/main/testkit. Both libraries have the same Javadoc for it. -->
+    <testkit.sources>${project.basedir}/src/main/testkit/java</testkit.sources>
+    <testkit.classes>${project.build.directory}/testkit-classes</testkit.classes>
+    <testkit.javadoc>${project.build.directory}/balsa-${project.version}-testkit-javadoc.jar</testkit.javadoc>
+    <!-- Parts of the build that the profiles server and without-tests leave out. -->
+    <libraries.skip>false</libraries.skip>
+    <archive.skip>false</archive.skip>
+    <maven.test.skip>false</maven.test.skip>
+    <!-- When the sources and Javadoc jars are built: only for those who install or publish them. -->
+    <documentation.phase>install</documentation.phase>
     <!-- The repository that mvn deploy writes both artifacts to, and its id in settings.xml. -->
     <deploy.url>${project.baseUri}target/repository</deploy.url>
     <deploy.id>balsa</deploy.id>
@@ -57,11 +64,8 @@
     <release.url/>
     <release.scm/>
     <release.developer/>
-    <!-- -DskipTests skips all tests; Failsafe alone would run those with real processes. -->
-    <skipTests>false</skipTests>
-    <skipITs>${skipTests}</skipITs>
-    <!-- Excluded from all test runs; src/test/run runs the slow suites. -->
-    <excludedGroups>slow</excludedGroups>
+    <!-- Not run by mvn verify: see src/test/suites. -->
+    <excludedGroups>extended,slow</excludedGroups>
     <!-- Heap of the unit tests; the state explorer needs more. -->
     <test.heap>1g</test.heap>
     <!-- Further JVM options of the tests, and the number of JVMs: see profile all-tests. -->
@@ -70,6 +74,7 @@
     <cluster.forks>1</cluster.forks>
     <!-- The tests that are compiled and run: see profile vertx-tests. -->
     <test.sources>src/test/java</test.sources>
+    <test.roots.skip>false</test.roots.skip>
     <test.classes>${project.build.directory}/test-classes</test.classes>
     <test.reports>${project.build.directory}/surefire-reports</test.reports>
     <!-- The jar that tests with real processes start: see src/test/run. -->
@@ -132,7 +137,7 @@
         <version>3.1.12</version>
       </dependency>
       <dependency>
-        <!-- For jetcd, in tests. The repository does not have the version of the stack. -->
+        <!-- Only for jetcd, in tests. -->
         <groupId>io.vertx</groupId>
         <artifactId>vertx-grpc</artifactId>
         <version>5.1.2</version>
@@ -153,6 +158,10 @@
       <artifactId>vertx-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
     </dependency>
@@ -165,6 +174,7 @@
       <artifactId>vertx-grpc-client</artifactId>
     </dependency>
     <dependency>
+      <!-- Balsa needs neither this nor vertx-codegen-json, but released programs may get them here. -->
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web-client</artifactId>
     </dependency>
@@ -319,8 +329,7 @@
     </dependency>
 
     <dependency>
-      <!-- For its backend in io.balsa.client.spi; its users have it. The repository does not have
-           the version of the stack. -->
+      <!-- For its backend in io.balsa.client.spi; its users bring their own version. -->
       <groupId>io.vertx</groupId>
       <artifactId>vertx-service-discovery</artifactId>
       <version>5.0.10</version>
@@ -523,12 +532,8 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Takes seconds, so a build of the jar alone skips it. -->
+            <!-- Not bound to a phase: see .ci/lint. -->
             <id>dependencies</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
             <configuration>
               <rules>
                 <!-- Each library gets at least the versions that it requires. -->
@@ -549,6 +554,7 @@
         </dependencies>
       </plugin>
       <plugin>
+        <!-- Not bound to a phase, since the formatter refuses newer JVMs: see .ci/lint. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
@@ -557,6 +563,8 @@
             <includes>
               <include>src/main/build/java/**/*.java</include>
               <include>src/main/java/**/*.java</include>
+              <include>src/main/testkit/java/**/*.java</include>
+              <include>src/test/bench/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
               <include>src/test/vertx/java/**/*.java</include>
             </includes>
@@ -569,12 +577,23 @@
             <enabled>true</enabled>
           </upToDateChecking>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.2</version>
         <executions>
           <execution>
-            <phase>verify</phase>
             <goals>
-              <goal>check</goal>
+              <goal>add-test-source</goal>
             </goals>
+            <configuration>
+              <skipAddTestSource>${test.roots.skip}</skipAddTestSource>
+              <sources>
+                <source>${testkit.sources}</source>
+                <source>src/test/bench/java</source>
+              </sources>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -739,6 +758,7 @@
               <goal>build-classpath</goal>
             </goals>
             <configuration>
+              <skip>${maven.test.skip}</skip>
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/runtime.classpath</outputFile>
             </configuration>
@@ -750,6 +770,7 @@
               <goal>build-classpath</goal>
             </goals>
             <configuration>
+              <skip>${maven.test.skip}</skip>
               <outputFile>${test.classes}.classpath</outputFile>
               <regenerateFile>true</regenerateFile>
             </configuration>
@@ -775,6 +796,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
+              <skip>${maven.test.skip}</skip>
               <outputDirectory>${project.build.directory}/old-libraries</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>4.5.27</version></artifactItem>
@@ -803,38 +825,6 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-install-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <id>shaded</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${shaded.name}.jar</file>
-              <pomFile>${shaded.directory}/pom.xml</pomFile>
-              <sources>${shaded.name}-sources.jar</sources>
-              <javadoc>${shaded.name}-javadoc.jar</javadoc>
-            </configuration>
-          </execution>
-          <execution>
-            <id>shaded-testkit</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${shaded.kit.file}</file>
-              <pomFile>${shaded.directory}/pom.xml</pomFile>
-              <classifier>${shaded.kit.classifier}</classifier>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>
         <version>3.2.0</version>
         <executions>
@@ -855,9 +845,9 @@
               <pomFile>${shaded.directory}/pom.xml</pomFile>
               <sources>${shaded.name}-sources.jar</sources>
               <javadoc>${shaded.name}-javadoc.jar</javadoc>
-              <files>${shaded.kit.file}</files>
-              <classifiers>${shaded.kit.classifier}</classifiers>
-              <types>${shaded.kit.type}</types>
+              <files>${shaded.name}-testkit.jar,${testkit.javadoc}</files>
+              <classifiers>testkit,testkit-javadoc</classifiers>
+              <types>jar,jar</types>
               <url>${deploy.url}</url>
               <repositoryId>${deploy.id}</repositoryId>
             </configuration>
@@ -879,13 +869,14 @@
           <excludes>
             <exclude>io/balsa/cluster/**</exclude>
             <exclude>io/balsa/bench/**</exclude>
+            <exclude>**/jmh_generated/**</exclude>
           </excludes>
           <excludedGroups>${excludedGroups}</excludedGroups>
           <forkCount>${unit.forks}</forkCount>
           <reportsDirectory>${test.reports}</reportsDirectory>
           <!-- The same order on every machine, with the long simulation first. -->
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-XX:+EnableDynamicAgentLoading -XX:MarkSweepDeadRatio=0 ${test.jvm} -Xmx${test.heap} -Dtest.fork=${surefire.forkNumber} -Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber} ${hazelcast.access}</argLine>
+          <argLine>-XX:+EnableDynamicAgentLoading -XX:MarkSweepDeadRatio=0 ${test.jvm} -Xmx${test.heap} -Dtest.fork=${surefire.forkNumber} "-Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber}" ${hazelcast.access}</argLine>
           <systemPropertyVariables>
             <balsa.jar>${test.jar}</balsa.jar>
             <balsa.version>${project.version}</balsa.version>
@@ -905,10 +896,9 @@
           <excludedGroups>${excludedGroups}</excludedGroups>
           <forkCount>${cluster.forks}</forkCount>
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-XX:+EnableDynamicAgentLoading ${test.jvm} -Xmx1g -Dtest.fork=${surefire.forkNumber} -Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber}</argLine>
+          <argLine>-XX:+EnableDynamicAgentLoading ${test.jvm} -Xmx1g -Dtest.fork=${surefire.forkNumber} "-Djava.io.tmpdir=${project.build.directory}/tmp/${surefire.forkNumber}"</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
-            <noisy>true</noisy> <!-- Two classes run at a time: see TimeLimits. -->
             <balsa.jar>${test.jar}</balsa.jar>
             <balsa.version>${project.version}</balsa.version>
             <maven.repository>${settings.localRepository}</maven.repository>
@@ -937,48 +927,28 @@
         </configuration>
         <executions>
           <execution>
-            <!-- io.balsa.machine.testkit and the simulator. TestKitJarTest checks the list. -->
             <id>testkit</id>
             <goals>
-              <goal>test-jar</goal>
+              <goal>jar</goal>
             </goals>
             <configuration>
               <classifier>testkit</classifier>
+              <classesDirectory>${testkit.classes}</classesDirectory>
+              <skipIfEmpty>true</skipIfEmpty> <!-- In the profile server. -->
               <archive combine.self="override">
                 <addMavenDescriptor>false</addMavenDescriptor>
               </archive>
-              <includes>
-                <include>io/balsa/machine/testkit/*.class</include>
-                <include>io/balsa/sim/*.class</include>
-                <include>io/balsa/history/*.class</include>
-                <include>io/balsa/engine/replica/EngineInsight*.class</include>
-                <include>io/balsa/mvcc/Whole.class</include>
-                <include>io/balsa/raft/RawNodeAccess.class</include>
-                <include>io/balsa/storage/file/MemoryFile*.class</include>
-                <include>io/balsa/storage/file/SimulatedFile*.class</include>
-              </includes>
-              <excludes>
-                <exclude>**/*Test.class</exclude>
-                <exclude>**/*Test$*.class</exclude>
-                <exclude>**/Campaign*.class</exclude>
-                <exclude>**/Churn*.class</exclude>
-                <exclude>io/balsa/sim/Client*.class</exclude>
-                <exclude>**/Shortening.class</exclude>
-                <exclude>**/BruteForce*.class</exclude>
-                <exclude>**/RandomHistory*.class</exclude>
-              </excludes>
             </configuration>
           </execution>
         </executions>
       </plugin>
       <plugin>
-        <!-- Sources and Javadoc: after the phase package, which stays quick, and before signing. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <version>3.4.0</version>
         <executions>
           <execution>
-            <phase>pre-integration-test</phase>
+            <phase>${documentation.phase}</phase>
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
@@ -986,7 +956,7 @@
           <execution>
             <!-- The other classes of the shaded jar have other names than their sources. -->
             <id>shaded</id>
-            <phase>pre-integration-test</phase>
+            <phase>${documentation.phase}</phase>
             <goals>
               <goal>jar-no-fork</goal>
             </goals>
@@ -1030,7 +1000,7 @@
         <executions>
           <execution>
             <id>plain</id>
-            <phase>pre-integration-test</phase>
+            <phase>${documentation.phase}</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -1059,7 +1029,7 @@
           </execution>
           <execution>
             <id>shaded</id>
-            <phase>pre-integration-test</phase>
+            <phase>${documentation.phase}</phase>
             <goals>
               <goal>jar</goal>
             </goals>
@@ -1069,6 +1039,82 @@
               <jarOutputDirectory>${shaded.directory}</jarOutputDirectory>
               <finalName>balsa-shaded-${project.version}</finalName>
               <attach>false</attach>
+            </configuration>
+          </execution>
+          <execution>
+            <id>testkit</id>
+            <phase>${documentation.phase}</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <sourcepath>${testkit.sources}</sourcepath>
+              <sourceFileIncludes>io/balsa/machine/testkit/*.java</sourceFileIncludes>
+              <additionalDependencies combine.children="append">
+                <additionalDependency>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${project.version}</version>
+                  <classifier>testkit</classifier>
+                </additionalDependency>
+              </additionalDependencies>
+              <outputDirectory>${project.build.directory}/testkit-javadoc</outputDirectory>
+              <classifier>testkit-javadoc</classifier>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- After the source and Javadoc plugins, which stand above. A default execution runs first. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>plain</id>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+          <execution>
+            <id>shaded</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${shaded.name}.jar</file>
+              <pomFile>${shaded.directory}/pom.xml</pomFile>
+              <sources>${shaded.name}-sources.jar</sources>
+              <javadoc>${shaded.name}-javadoc.jar</javadoc>
+            </configuration>
+          </execution>
+          <execution>
+            <id>shaded-testkit</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${shaded.name}-testkit.jar</file>
+              <pomFile>${shaded.directory}/pom.xml</pomFile>
+              <classifier>testkit</classifier>
+            </configuration>
+          </execution>
+          <execution>
+            <id>shaded-testkit-javadoc</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${testkit.javadoc}</file>
+              <pomFile>${shaded.directory}/pom.xml</pomFile>
+              <classifier>testkit-javadoc</classifier>
             </configuration>
           </execution>
         </executions>
@@ -1125,6 +1171,7 @@
             </goals>
             <configuration>
               <includedScopes>compile,runtime</includedScopes>
+              <excludedGroups>tools\.jackson\..*</excludedGroups>
               <outputDirectory>${project.build.directory}/licenses</outputDirectory>
               <addOutputDirectoryAsResourceDir>false</addOutputDirectoryAsResourceDir>
               <fileTemplate>${project.basedir}/src/main/licenses/third-party.ftl</fileTemplate>
@@ -1153,6 +1200,12 @@
             <configuration>
               <outputFile>${project.build.directory}/balsa.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <excludes>
+                  <!-- Jackson 3, which Vert.x adds to builds on JDK 21 and later. -->
+                  <exclude>tools.jackson.*:*</exclude>
+                </excludes>
+              </artifactSet>
               <filters>
                 <filter>
                   <artifact>org.webjars.npm:uplot</artifact>
@@ -1172,16 +1225,24 @@
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/DEPENDENCIES</exclude>
-                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/maven/**/pom.xml</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/versions/9/OSGI-INF/**</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
                   </excludes>
                 </filter>
                 <filter>
-                  <!-- A copy of Apache-2.0 with the name of another licence file of Jackson. -->
+                  <!-- The same as that for x86-64. -->
+                  <artifact>io.netty:netty-transport-native-epoll:jar:linux-aarch_64</artifact>
+                  <excludes>
+                    <exclude>META-INF/maven/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <!-- Files of its copy of Jackson, which have the same names as those of ours. -->
                   <artifact>com.hazelcast:hazelcast</artifact>
                   <excludes>
+                    <exclude>META-INF/maven/com.fasterxml.jackson.core/jackson-core/**</exclude>
                     <exclude>META-INF/FastDoubleParser-LICENSE</exclude>
                   </excludes>
                 </filter>
@@ -1200,6 +1261,10 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/THIRD-PARTY.txt</resource>
                   <file>${project.build.directory}/licenses/THIRD-PARTY.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/sbom/balsa.cdx.json</resource>
+                  <file>${project.build.directory}/balsa.cdx.json</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.balsa.Main</mainClass>
@@ -1231,6 +1296,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${maven.test.skip}</skip>
               <target>
                 <mkdir dir="${project.build.directory}/tmp/1"/>
                 <mkdir dir="${project.build.directory}/tmp/2"/>
@@ -1257,6 +1323,45 @@
             </configuration>
           </execution>
           <execution>
+            <!-- After the license plugin, which stands above. -->
+            <id>sbom</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <mkdir dir="${project.build.directory}/build-classes"/>
+                <javac srcdir="src/main/build/java" destdir="${project.build.directory}/build-classes" classpathref="maven.plugin.classpath" release="${maven.compiler.release}" encoding="UTF-8" includeantruntime="false">
+                  <compilerarg line="-proc:none -Xlint:all,-path -Werror"/>
+                </javac>
+                <java classname="io.balsa.build.Inventory" classpath="${project.build.directory}/build-classes" fork="true" failonerror="true">
+                  <arg file="${project.build.directory}/balsa.cdx.json"/>
+                  <arg value="${project.version}"/>
+                  <arg file="${project.build.directory}/licenses/THIRD-PARTY.txt"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Without the tests on its class path. They are compiled with a copy of their own. -->
+            <id>testkit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${libraries.skip}</skip>
+              <target>
+                <delete dir="${testkit.classes}"/>
+                <mkdir dir="${testkit.classes}"/>
+                <javac srcdir="${testkit.sources}" destdir="${testkit.classes}" classpathref="maven.compile.classpath" release="${maven.compiler.release}" encoding="UTF-8" debug="true" createMissingPackageInfoClass="false" includeantruntime="false">
+                  <compilerarg line="-proc:none -parameters -XDstringConcat=inline -Xlint:all,-classfile,-path,-serial -Werror"/>
+                </javac>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <!-- After the shade plugin, which stands above. -->
             <id>launcher</id>
             <phase>package</phase>
@@ -1278,6 +1383,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${libraries.skip}</skip>
               <target>
                 <tar destfile="${project.build.directory}/balsa-${project.version}.tar.gz" compression="gzip">
                   <tarfileset file="${project.build.directory}/balsa" prefix="balsa-${project.version}" filemode="755"/>
@@ -1295,12 +1401,10 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${libraries.skip}</skip>
               <target>
-                <mkdir dir="${shaded.directory}/classes"/>
-                <javac srcdir="src/main/build/java" destdir="${shaded.directory}/classes" classpathref="maven.plugin.classpath" release="${maven.compiler.release}" includeantruntime="false">
-                  <compilerarg line="-proc:none -Xlint:all,-path -Werror"/>
-                </javac>
-                <java classname="io.balsa.build.ShadedJar" classpath="${shaded.directory}/classes" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
+                <mkdir dir="${shaded.directory}"/>
+                <java classname="io.balsa.build.ShadedJar" classpath="${project.build.directory}/build-classes" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
                   <jvmarg line="-XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
                   <arg file="${shaded.name}.jar"/>
                   <arg value="${project.version}"/>
@@ -1327,6 +1431,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${archive.skip}</skip>
               <target>
                 <exec executable="${java.home}/bin/java" failonerror="false">
                   <arg line="-XX:TieredStopAtLevel=1 -jar"/>
@@ -1369,49 +1474,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- The files that compare the core with its reference are not part of the repository. Without
-           them the build prints a line; a skipped test would be a warning. -->
-      <id>without-conformance-files</id>
-      <activation>
-        <property>
-          <name>!conformance.dir</name>
-        </property>
-        <file>
-          <missing>${basedir}/../shared/conformance/FORMAT.md</missing>
-        </file>
-      </activation>
-      <properties>
-        <excludedGroups>slow,conformance</excludedGroups>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>say-what-is-skipped</id>
-                <phase>test</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <echo level="info">skipped: io.balsa.raft.conformance, no ../shared/conformance (-Dconformance.dir=DIR)</echo>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- Vert.x's own tests of a cluster manager, in place of the unit tests. Their jar registers a
            cluster manager and verticle factories, so no other test may have it on its class path. -->
       <id>vertx-tests</id>
       <properties>
         <test.sources>src/test/vertx/java</test.sources>
+        <test.roots.skip>true</test.roots.skip>
         <test.classes>${project.build.directory}/vertx-test-classes</test.classes>
       </properties>
       <dependencies>
@@ -1444,90 +1512,34 @@
       </build>
     </profile>
     <profile>
-      <!-- The test kit is compiled with the tests, so this build has none to install or deploy. -->
-      <id>without-test-classes</id>
+      <!-- A user's build, with -DskipTests: compiles no tests, and starts no server for an archive. -->
+      <id>without-tests</id>
       <activation>
         <property>
-          <name>maven.test.skip</name>
+          <name>skipTests</name>
           <value>true</value>
         </property>
       </activation>
       <properties>
-        <shaded.kit.file/>
-        <shaded.kit.classifier/>
-        <shaded.kit.type/>
+        <maven.test.skip>true</maven.test.skip>
+        <archive.skip>true</archive.skip>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-install-plugin</artifactId>
-            <executions>
-              <execution><id>shaded-testkit</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- The quick start: mvn -Pserver package builds target/balsa and target/balsa.jar alone. -->
       <id>server</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-resources-plugin</artifactId>
-            <executions>
-              <execution><id>default-testResources</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution><id>runtime-classpath</id><phase>none</phase></execution>
-              <execution><id>test-classpath</id><phase>none</phase></execution>
-              <execution><id>old-libraries</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution><id>default-testCompile</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution><id>default-test</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-jar-plugin</artifactId>
-            <executions>
-              <execution><id>testkit</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution><id>test-folder</id><phase>none</phase></execution>
-              <execution><id>say-what-is-skipped</id><phase>none</phase></execution>
-              <execution><id>distribution</id><phase>none</phase></execution>
-              <execution><id>shaded</id><phase>none</phase></execution>
-              <execution><id>class-archive</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <archive.skip>true</archive.skip>
+        <libraries.skip>true</libraries.skip>
+      </properties>
     </profile>
     <profile>
       <!-- Signs both artifacts, and writes the values that Maven Central requires into their POMs. -->
       <id>release</id>
+      <properties>
+        <documentation.phase>pre-integration-test</documentation.phase> <!-- Before signing. -->
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1603,9 +1615,9 @@
                   <pomFile>${shaded.directory}/pom.xml</pomFile>
                   <sources>${shaded.name}-sources.jar</sources>
                   <javadoc>${shaded.name}-javadoc.jar</javadoc>
-                  <files>${shaded.kit.file}</files>
-                  <classifiers>${shaded.kit.classifier}</classifiers>
-                  <types>${shaded.kit.type}</types>
+                  <files>${shaded.name}-testkit.jar,${testkit.javadoc}</files>
+                  <classifiers>testkit,testkit-javadoc</classifiers>
+                  <types>jar,jar</types>
                   <url>${deploy.url}</url>
                   <repositoryId>${deploy.id}</repositoryId>
                 </configuration>

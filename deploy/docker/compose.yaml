@@ -2,7 +2,7 @@
 name: balsa
 
 x-member: &member
-  image: balsa:0.4.0
+  image: balsa:0.5.0
   pull_policy: never
   environment:
     BALSA_LISTEN_CLIENT_URLS: http://0.0.0.0:2379

@@ -45,7 +45,7 @@ spec:
                     app.kubernetes.io/name: balsa
       containers:
         - name: balsa
-          image: balsa:0.4.0
+          image: balsa:0.5.0
           args:
             - server
             - --name=$(POD_NAME)

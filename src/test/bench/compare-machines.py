@@ -32,8 +32,9 @@ from groups import JRAFT, ROOT, balsa, jraft
 LINKS = ("embedded", "remote")
 WAYS = [(counter, link) for link in LINKS for counter in ("machine", "cas", "jraft")]
 TESTS = os.path.join(ROOT, "src", "test", "java", "io", "balsa")
+TALLY_PROGRAM = os.path.join(ROOT, "src", "test", "bench", "java", "io", "balsa", "bench", "TallyProgram.java")
 SOURCES = {  # The state machine first.
-    "balsa": [os.path.join(TESTS, "examples", "Tally.java"), os.path.join(TESTS, "bench", "TallyProgram.java")],
+    "balsa": [os.path.join(TESTS, "examples", "Tally.java"), TALLY_PROGRAM],
     "jraft": [os.path.join(JRAFT, "Counter%s.java" % part) for part in ("Machine", "Server", "Client")],
 }
 

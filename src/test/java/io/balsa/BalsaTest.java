@@ -33,6 +33,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -135,6 +136,7 @@ class BalsaTest {
   }
 
   @Test
+  @Tag("extended")
   void membersShareTheHazelcastOfTheApplicationAndARemovedOneClosesEverything() throws Exception {
     int port = Ports.free();
     HazelcastInstance application = hazelcast(port);

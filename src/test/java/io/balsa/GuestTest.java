@@ -24,6 +24,7 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Balsa in JVMs whose libraries an application has chosen: older ones, fewer, or as modules. The
  * build copies the older jars to {@code target/old-libraries}.
  */
+@Tag("extended")
 class GuestTest {
   // The artifacts that are needed at run time: docs/compatibility.md lets users exclude the others.
   private static final String CLIENT =

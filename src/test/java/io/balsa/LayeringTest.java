@@ -33,12 +33,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The arrows of the house: who may import whom. An entry ending in two dots stands for a package
  * and all below it, one with a capital letter for a single class.
  */
+@Tag("extended")
 class LayeringTest {
   private static final String ROOT = "io.balsa.";
 

@@ -159,7 +159,8 @@ public record ApiOptions(
   public ApiOptions withDrain(long millis) {
     return with(
         request,
-        new Timeouts(timeouts.requestMillis, timeouts.idleMillis, millis, timeouts.watchProgressMillis),
+        new Timeouts(
+            timeouts.requestMillis, timeouts.idleMillis, millis, timeouts.watchProgressMillis),
         inFlight);
   }
 

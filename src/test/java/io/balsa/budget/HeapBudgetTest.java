@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the heap that a member retains with what its budget has booked. Each load is measured
  * twice: while its requests are in flight, and while nobody reads their responses.
  */
+@Tag("extended")
 class HeapBudgetTest {
   /** The clients' sockets and newly loaded classes are in the same heap. */
   private static final long UNBOOKED_BYTES_MAX = 8 << 20;

@@ -30,11 +30,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Revision 32 of a real member deletes 3 MB of zeros, and 33 puts one of the keys again. */
 @Timeout(60)
+@Tag("extended")
 class CollectorTest {
   @TempVertx private static Vertx vertx;
   private static final Bookings BOOKINGS = new Bookings();

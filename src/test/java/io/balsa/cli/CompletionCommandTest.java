@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script of {@code completion}, in a real shell. */
+@Tag("extended")
 class CompletionCommandTest {
   @TempDir static Path dir;
 
@@ -29,7 +31,7 @@ class CompletionCommandTest {
   }
 
   private static String bash(String script) {
-    Output command = Subprocess.run("bash", "-c", "cd " + dir + "; PATH=.:$PATH; " + script);
+    Output command = Subprocess.run("bash", "-c", "cd \"$0\"; PATH=.:$PATH; " + script, dir.toString());
     command.ok();
     return command.out();
   }

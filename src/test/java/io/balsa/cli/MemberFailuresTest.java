@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Everything that lives long, at a member that fails in every way, over every link: each goes on
  * elsewhere or fails with a reason, in the time that the manual states.
  */
+@Tag("extended")
 class MemberFailuresTest {
   // The times of the manual.
   private static final long AT_ONCE = 0;

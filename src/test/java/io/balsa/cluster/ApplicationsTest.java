@@ -63,7 +63,7 @@ class ApplicationsTest {
       String name = artifact + "-" + version;
       assertThat(installed.files(artifact))
           .contains(name + ".pom", name + ".jar", name + "-sources.jar", name + "-javadoc.jar")
-          .contains(name + "-testkit.jar");
+          .contains(name + "-testkit.jar", name + "-testkit-javadoc.jar");
     }
   }
 

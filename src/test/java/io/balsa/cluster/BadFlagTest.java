@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A server that cannot be run as told says so in one line, and touches nothing. */
+@Tag("extended")
 class BadFlagTest {
   private static final String MANY_NINES = "9".repeat(40);
 

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Whatever is sent to a member, it says what is wrong with it and stays what it was. */
+@Tag("extended")
 class BadInputTest {
   private static final String MANY_NINES = "9".repeat(40);
   private static final int VALUE_BYTES_MAX = 1_572_864;

@@ -1,6 +1,5 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +15,7 @@ import io.balsa.history.RevisionOrder;
 import io.balsa.history.Violation;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
+import io.balsa.kit.TimeLimits;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;

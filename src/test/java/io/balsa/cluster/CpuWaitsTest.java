@@ -1,10 +1,12 @@
 package io.balsa.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class CpuWaitsTest {
   private static final long NOON = Instant.parse("2026-01-01T12:00:00Z").toEpochMilli();
   private static final String BLOCKED =

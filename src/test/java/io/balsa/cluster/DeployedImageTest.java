@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * probes, alerts and dashboard ask of it.
  */
 @Tag("packaged")
+@Tag("extended")
 class DeployedImageTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);

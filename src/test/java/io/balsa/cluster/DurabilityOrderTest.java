@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Nothing is promised before it is on the disk. The proof is from outside: syncs of one member are
  * held for ever, and what needs them must not happen, though it takes milliseconds otherwise.
  */
+@Tag("extended")
 class DurabilityOrderTest {
 
   /** Several election timeouts. */

@@ -23,9 +23,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * jars as any application would. They run by the page's commands, but on other ports.
  */
 @Tag("packaged")
+@Tag("extended")
 class EmbeddedApplicationTest {
   private static final Path PLAIN = Path.of("src/test/applications/plain");
-  private static final Path VERTX = Path.of("src/test/application");
+  private static final Path VERTX = Path.of("src/test/applications/vertx-5");
   private static final String RUN_PLAIN = "mvn -q compile exec:java";
   private static final String RUN_VERTX = "mvn -B -ntp compile exec:java";
   private static final String READ = "curl http://127.0.0.1:2379/v1/kv/greeting";

@@ -1,9 +1,10 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.Seed;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.Ports;
+import io.balsa.kit.Seed;
 import io.balsa.kit.Subprocess;
 import io.balsa.parity.EtcdProcess;
 import io.vertx.core.json.JsonArray;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Backups are the only way here: from an etcd to Balsa, and from Balsa to an etcd. */
+@Tag("extended")
 class EtcdBackupTest {
   private static final String LEASE = "4660";
 

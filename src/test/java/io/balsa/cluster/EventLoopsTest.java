@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.Await;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The two numbers of {@link Processors} give the two layouts of event loops. */
+@Tag("extended")
 class EventLoopsTest {
   private static final String LOG_WITH_THREADS =
       """

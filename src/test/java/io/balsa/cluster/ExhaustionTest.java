@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A server whose process runs out of what the machine gives it. */
+@Tag("extended")
 class ExhaustionTest {
   @RegisterExtension final Servers servers = new Servers();
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Members that nobody gave a list of addresses. How often the slow test of new members forms a
  * cluster is {@code -Dhazelcast.repeat=20}, once by default.
  */
+@Tag("extended")
 class HazelcastTest {
   // Hazelcast and three JVMs start on two cores.
   private static final Duration LIMIT = Duration.ofSeconds(150);

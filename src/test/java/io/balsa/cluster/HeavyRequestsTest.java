@@ -1,6 +1,5 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.until;
 import static io.vertx.core.http.HttpMethod.DELETE;
 import static io.vertx.core.http.HttpMethod.GET;
@@ -24,6 +23,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.WatchRequest;
 import io.balsa.cluster.CountingClient.Received;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempVertx;
+import io.balsa.kit.TimeLimits;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;

@@ -1,6 +1,5 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.until;
 import static io.balsa.kit.Http2Frames.headers;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.kit.Http2Frames;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.Seed;
+import io.balsa.kit.TimeLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A member with a heap of 256 MiB under attack: whatever strangers do to its ports, a client that
  * behaves is served meanwhile, memory stays bounded, and the log stays short and without traces.
  */
+@Tag("extended")
 class HostileClientsTest {
   private static final int VALUE_BYTES_MAX = 1_572_864;
   private static final long RESIDENT_MIB_MAX = 700; // A heap of 256 MiB, buffers, code, stacks.

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import io.vertx.core.json.JsonObject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who passes balsa.jar on passes on the licences and notices of all that is in it. */
 @Tag("packaged")
+@Tag("extended")
 class JarLicencesTest {
   private static final Path REPOSITORY = Path.of(System.getProperty("maven.repository"));
 
@@ -93,6 +95,23 @@ class JarLicencesTest {
             .containsPattern("(?m)^=+\n" + Pattern.quote(library.group()) + " \\(.+\\)\n=+\n\n\\S");
       }
     }
+  }
+
+  @Test
+  void scannersFindEachLibraryWithItsVersion() throws IOException {
+    JsonObject sbom = new JsonObject(text(balsa, "META-INF/sbom/balsa.cdx.json"));
+
+    assertThat(sbom.getString("bomFormat")).isEqualTo("CycloneDX");
+    assertThat(sbom.getJsonArray("components").stream().map(JsonObject.class::cast))
+        .map(component -> component.getString("purl"))
+        .doesNotHaveDuplicates()
+        .noneMatch(purl -> purl.matches(".*(assertj|spring|tools\\.jackson).*"))
+        .containsAll(
+            libraries.stream()
+                .map(each -> "pkg:maven/%s/%s@%s".formatted(each.group(), each.artifact(), each.version()))
+                .toList());
+    assertThat(text(balsa, "META-INF/maven/io.netty/netty-common/pom.properties"))
+        .contains("version=4.2.");
   }
 
   @Test

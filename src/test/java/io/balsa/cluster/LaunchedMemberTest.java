@@ -22,8 +22,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Members that {@code target/balsa} starts, as a service manager would. */
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs the /proc of Linux")
 @Tag("packaged")
+@Tag("extended")
 class LaunchedMemberTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String ACCENTED = "\"$(printf 'my donn\\303\\251es')\"";

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.Keys;
 
 /** The live page in a real browser, with real members. */
+@Tag("extended")
 class LivePageTest {
   private static final int HISTORY_MINUTES = 11;
   private static final long GROWTH_BYTES_MAX = 1 << 20;

@@ -1,6 +1,5 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import io.balsa.kit.Await;
 import io.balsa.kit.Seed;
 import io.balsa.kit.Subprocess;
 import io.balsa.kit.TempVertx;
+import io.balsa.kit.TimeLimits;
 import io.vertx.core.Vertx;
 import java.io.File;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cluster.FaultyMachine.Mistake;
 import io.balsa.kit.Await;
 import io.balsa.kit.Output;
+import io.balsa.kit.TimeLimits;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;

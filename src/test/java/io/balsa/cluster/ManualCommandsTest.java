@@ -8,6 +8,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the commands of the manual. */
 @Tag("packaged")
+@Tag("extended")
 class ManualCommandsTest {
   @RegisterExtension final Servers servers = new Servers();
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Ten watches on each of many gRPC streams, each of a key of its own, at one real member. */
+@Tag("extended")
 class ManyWatchesTest {
   private static final int PER_STREAM = 10;
   private static final int BATCH = 100;

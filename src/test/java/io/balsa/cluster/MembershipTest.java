@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Members fall behind, come, lead and go while a client writes all the time. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
 class MembershipTest {
   // How much log a leader keeps for who lags behind follows its heap.
   private static final List<String> SMALL_HEAP = List.of("-Xmx192m");

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static io.balsa.kit.Await.until;
 
 import io.balsa.kit.Ports;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A container that is made anew has its old name and another address. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "elsewhere 127.0.0.1 is the only loopback address")
+@Tag("extended")
 class MovedMemberTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -1,14 +1,16 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.TimeLimits;
+import org.junit.jupiter.api.Tag;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.TimeLimits;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The time to live of a lease goes on while its server is killed and stopped and started again. */
+@Tag("extended")
 class RestartedLeaseTest {
   private static final long SHORT_SECONDS = 4;
   private static final long LONG_SECONDS = 3_600;

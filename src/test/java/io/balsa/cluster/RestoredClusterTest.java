@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a cluster held goes on in another one. */
+@Tag("extended")
 class RestoredClusterTest {
   @RegisterExtension final Servers servers = new Servers();
 

@@ -1,9 +1,9 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.TimeLimits;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.until;
 
 import io.balsa.kit.Ports;
+import io.balsa.kit.TimeLimits;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** io.balsa:balsa-shaded shares nothing with the libraries of an application. */
 @Tag("packaged")
+@Tag("extended")
 class ShadedJarTest {
   private static final String VERSION = System.getProperty("balsa.version");
   private static final Path JAR =
@@ -235,6 +236,22 @@ class ShadedJarTest {
   }
 
   @Test
+  void membersRunInARuntimeImageOfJlink() throws Exception {
+    Path image = directory.resolve("image");
+    Subprocess.run(
+            System.getProperty("java.home") + "/bin/jlink",
+            "-J-XX:TieredStopAtLevel=1",
+            "--module-path=" + path(JAR, libraries("slf4j-api-.*")),
+            // The application's HTTP client, and the algorithms of its certificates.
+            "--add-modules=io.balsa,java.net.http,jdk.crypto.ec",
+            "--output=" + image)
+        .ok();
+
+    assertThat(run(image, "static", "-cp", application()).ok().lines())
+        .contains("replicated v", "authenticated v");
+  }
+
+  @Test
   void discoveryWithoutHazelcastIsRefusedWithTheCure() throws Exception {
     assertThat(runAsModule("hazelcast", application()).ok())
         .startsWith("refused: ")
@@ -254,8 +271,12 @@ class ShadedJarTest {
   }
 
   private Output run(String discovery, String... jvmOptions) throws Exception {
+    return run(Path.of(System.getProperty("java.home")), discovery, jvmOptions);
+  }
+
+  private Output run(Path javaHome, String discovery, String... jvmOptions) throws Exception {
     new TestAuthority(directory, "ca").issue("peer");
-    List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+    List<String> command = new ArrayList<>(List.of(javaHome + "/bin/java"));
     command.addAll(BalsaJar.JVM_OPTIONS);
     command.addAll(List.of(jvmOptions));
     command.addAll(List.of(ShadedApplication.class.getName(), discovery));

@@ -1,5 +1,6 @@
 package io.balsa.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a member says of its sizes, beside what is on its disk. */
+@Tag("extended")
 class StoreSizesTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final int VALUE_BYTES = 100_000;

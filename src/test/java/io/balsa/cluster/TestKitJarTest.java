@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The jars with the classifier {@code testkit}. */
 @Tag("packaged")
+@Tag("extended")
 class TestKitJarTest {
   private static final String VERSION = System.getProperty("balsa.version");
   private static final String KIT = "target/balsa-" + VERSION + "-testkit.jar";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code deploy/local/three-members.sh}, as a person runs it. */
 @Tag("packaged")
+@Tag("extended")
 class ThreeMembersScriptTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);

@@ -1,6 +1,5 @@
 package io.balsa.cluster;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.KVGrpcClient;
 import io.balsa.api.etcd.proto.etcdserverpb.PutRequest;
 import io.balsa.cluster.UnreadWatches.Way;
 import io.balsa.kit.TempVertx;
+import io.balsa.kit.TimeLimits;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.SocketAddress;

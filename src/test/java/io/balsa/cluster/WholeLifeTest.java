@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** From the first start to the last word. */
+@Tag("extended")
 class WholeLifeTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
 

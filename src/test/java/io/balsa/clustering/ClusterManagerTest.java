@@ -60,6 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class ClusterManagerTest {
   @TempMember(small = true)
   private static TestMember member;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Each HA verticle runs once: never beside its copy, and again after every fault. */
+@Tag("extended")
 class HighAvailabilityTest {
   private static final long TTL_SECONDS = 5;
   private static final Duration BEYOND_HA_TIMERS = Duration.ofMillis(2_500);

@@ -35,7 +35,7 @@ class ApiTest {
   @BeforeAll
   static void readTheClasses() throws Exception {
     Path folder = Path.of(Balsa.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    List<Class<?>> types = new ArrayList<>(List.of(Simulation.class)); // Lies among the tests.
+    List<Class<?>> types = new ArrayList<>(List.of(Simulation.class)); // Of the test kit.
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
         String name = folder.relativize(file).toString().replace(".class", "").replace('/', '.');

@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A configuration file with anything in it. */
+@Tag("extended")
 class ConfigFuzzTest {
   private static final List<String> SAMPLES =
       List.of(

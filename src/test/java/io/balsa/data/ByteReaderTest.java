@@ -1,9 +1,9 @@
 package io.balsa.data;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kit.Seed;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

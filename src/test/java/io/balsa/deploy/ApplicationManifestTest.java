@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The StatefulSet of an application that embeds its members. */
+@Tag("extended")
 class ApplicationManifestTest {
   private static final String PREFIX = "BALSA_MEMBER_";
 

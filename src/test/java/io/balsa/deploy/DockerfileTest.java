@@ -19,10 +19,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The image cannot be built here: what can be known without an engine is checked. */
+@Tag("extended")
 class DockerfileTest {
   private static final String TEXT = DeployFiles.text("docker/Dockerfile");
   private static final String LAYOUT = "/layout";

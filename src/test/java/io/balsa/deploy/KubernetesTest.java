@@ -33,8 +33,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class KubernetesTest {
   private static final String FOLDER = "kubernetes/";
   private static final String MAINTENANCE = "maintenance-pod.yaml";

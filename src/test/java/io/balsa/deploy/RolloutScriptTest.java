@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script that updates in Kubernetes, with a stand-in for kubectl whose objects are files. */
+@Tag("extended")
 class RolloutScriptTest {
   private static final String KUBECTL =
       """

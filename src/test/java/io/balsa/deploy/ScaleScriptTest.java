@@ -21,10 +21,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script that scales in Kubernetes, with a stand-in for kubectl and for the members. */
+@Tag("extended")
 class ScaleScriptTest {
   private static final int POLLS_TO_JOIN = 2;
   private static final int VOTERS_MAX = 4;

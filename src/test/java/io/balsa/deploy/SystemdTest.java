@@ -8,8 +8,10 @@ import io.balsa.kit.Subprocess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class SystemdTest {
   /** How long a member takes to find that it cannot start, on a slow machine. */
   private static final int START_SECONDS_MAX = 20;

@@ -1,5 +1,7 @@
 package io.balsa.discovery;
 
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,10 +30,12 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes in this process, which listen where their members do. */
+@Tag("extended")
 class HazelcastNodeTest {
   private static final String LOOPBACK = "127.0.0.1";
 
@@ -124,6 +128,7 @@ class HazelcastNodeTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has 127.0.0.2")
   void listensAtOneAddressOnly() throws IOException {
     try (Socket socket = new Socket(LOOPBACK, port)) {
       assertThat(socket.isConnected()).isTrue();

@@ -1,11 +1,11 @@
 package io.balsa.engine;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Op;
 import io.balsa.storage.file.StorageException;
 import org.junit.jupiter.api.BeforeEach;

@@ -33,6 +33,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What commands and queries may do, on three whole engines that cache no values. */
@@ -222,6 +223,7 @@ class MachineCommandsTest {
   }
 
   @Test
+  @Tag("extended")
   void limitsHoldEvenIfTheCodeCatchesEverything() throws StorageException {
     cluster.start();
     String large = "x".repeat(900_000);

@@ -1,6 +1,5 @@
 package io.balsa.engine;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Op;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;

@@ -12,6 +12,7 @@ import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * installs a snapshot of the leader's, or takes its own and releases its log: it starts again, has
  * all that was acknowledged, and comes to the same state as the others.
  */
+@Tag("extended")
 class SnapshotCrashTest {
   private static final int TAKING_STRIDE = Integer.getInteger("crash.stride", 7);
 

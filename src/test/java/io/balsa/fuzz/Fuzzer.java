@@ -1,10 +1,10 @@
 package io.balsa.fuzz;
 
-import io.balsa.kit.Seed;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.sun.management.ThreadMXBean;
+import io.balsa.kit.Seed;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.HexFormat;

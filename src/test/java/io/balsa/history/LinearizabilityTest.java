@@ -1,6 +1,5 @@
 package io.balsa.history;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -13,10 +12,12 @@ import io.balsa.history.Result.Deleted;
 import io.balsa.history.Result.NotMet;
 import io.balsa.history.Result.Value;
 import io.balsa.history.Violation.Kind;
+import io.balsa.kit.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -225,6 +226,7 @@ class LinearizabilityTest {
   @ParameterizedTest
   @CsvSource({"3, 5", "1000000, 5", "1000000, 40"})
   @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+  @Tag("extended")
   void judgesManyOperations(int values, int lost) {
     int keys = 10;
     List<Operation> history =

@@ -1,6 +1,5 @@
 package io.balsa.history;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
@@ -13,6 +12,7 @@ import io.balsa.history.Result.Deleted;
 import io.balsa.history.Result.NotMet;
 import io.balsa.history.Result.Value;
 import io.balsa.history.Violation.Kind;
+import io.balsa.kit.Seed;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;

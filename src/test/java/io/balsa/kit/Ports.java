@@ -4,27 +4,33 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Free ports of the loopback address. */
 public final class Ports {
+  /** How many JVMs can run tests side by side. */
+  public static final int FORKS_MAX = 3;
+
   // Below the range that the kernel gives to outgoing connections: one of those must not take the
   // port of a member that is down for a moment.
   private static final int FIRST = 12_000;
   private static final int COUNT = 6_000;
 
-  // Each of the JVMs that run tests side by side, three at most, has its own. A malformed
+  // Each of the JVMs that run tests side by side has its own. A malformed
   // number must fail: Maven turns a property that is only the fork's number into an empty string.
   private static final int FORK = Integer.parseInt(System.getProperty("test.fork", "1"));
 
-  private static final Set<Integer> given = new HashSet<>();
+  private static final Set<Integer> given = new LinkedHashSet<>();
 
   private Ports() {}
 
   /** Not from the test's seed: another run on this machine may hold the same ones. */
   public static synchronized int free() {
+    while (given.size() > COUNT / 2) { // In a soak. The oldest have long been free again.
+      given.remove(given.iterator().next());
+    }
     while (true) {
       int port = ThreadLocalRandom.current().nextInt(COUNT) + FIRST + (FORK - 1) * COUNT;
       if (!given.contains(port) && isFree(port)) {

@@ -23,7 +23,8 @@ public final class Seed {
   public static long of(Class<?> test) {
     long seed = Long.parseLong(System.getProperty(PROPERTY, "1"));
     String name = test.getSimpleName();
-    String line = "%s: seed %d; repeat: src/test/run %s -Dseed=%d".formatted(name, seed, name, seed);
+    String line =
+        "%s: seed %d; repeat: src/test/run %s -Dseed=%d".formatted(name, seed, name, seed);
     if (!line.equals(printed)) {
       printed = line;
       System.out.println(line);

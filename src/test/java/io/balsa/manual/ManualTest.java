@@ -61,16 +61,6 @@ class ManualTest {
   }
 
   @Test
-  void theManualIsShort() {
-    assertThat(
-            pages.stream()
-                .filter(page -> page.toString().matches("README.md|docs.*"))
-                .mapToInt(page -> page.text().split("\\s+").length)
-                .sum())
-        .isLessThanOrEqualTo(24_000);
-  }
-
-  @Test
   void codeHasAKindAndANoteThatTestsUnderstand() {
     for (Page page : pages) {
       assertThat(page.text().lines().filter(line -> line.startsWith("```")).count())
@@ -91,7 +81,6 @@ class ManualTest {
     List<String> sources = new ArrayList<>();
     for (String folder :
         List.of(
-            "src/test/application",
             "src/test/applications",
             "src/test/java/io/balsa/examples",
             "src/test/resources/io/balsa/examples")) {

@@ -1,5 +1,7 @@
 package io.balsa.manual;
 
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPackage;
 
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
@@ -26,6 +29,8 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /** {@code src/test/suites}: every test is run by {@code mvn verify} or by {@code .ci/full}. */
+@Tag("extended")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "src/test/run needs the Bash of Linux")
 class SuitesTest {
   private static final String SCRIPT = "src/test/run";
 
@@ -59,7 +64,7 @@ class SuitesTest {
     boolean isRunByVerify() {
       return className.endsWith("Test")
           && !className.startsWith("io.balsa.bench.")
-          && !hasTags("slow");
+          && !hasTags("slow | extended");
     }
 
     @Override
@@ -116,6 +121,7 @@ class SuitesTest {
         .filteredOn(method -> !method.isRunByVerify())
         .filteredOn(method -> !isRunBy("suite", method))
         .filteredOn(method -> method.className().endsWith("Test") || !isRunBy("benchmark", method))
+        .filteredOn(method -> !isRunBy("soak", method))
         .as("tests that nothing runs: add their classes to src/test/suites")
         .isEmpty();
   }
@@ -123,7 +129,7 @@ class SuitesTest {
   @Test
   void everyNameInASuiteSelectsATest() {
     for (Suite suite : suites) {
-      assertThat(suite.kind()).as(suite.name()).isIn("suite", "selection", "benchmark");
+      assertThat(suite.kind()).as(suite.name()).isIn("suite", "selection", "soak", "benchmark");
       assertThat(suite.patterns())
           .as(suite.name())
           .allMatch(pattern -> methods.stream().anyMatch(method -> suite.runs(method, pattern)));
@@ -133,8 +139,8 @@ class SuitesTest {
   @Test
   void everyOptionIsReadByATest() throws IOException {
     StringBuilder sources = new StringBuilder();
-    try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+    try (Stream<Path> files = Files.walk(Path.of("src/test"))) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
         sources.append(Files.readString(file));
       }
     }

@@ -1,6 +1,5 @@
 package io.balsa.member;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +19,7 @@ import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
+import io.balsa.kit.TimeLimits;
 import io.balsa.restore.LostMajority;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.file.LocalFileSystem;
@@ -48,10 +48,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members in this JVM that find each other by a list that changes, as Hazelcast's does. */
+@Tag("extended")
 class DiscoveredJoiningTest {
   private static final InitialCluster FOUNDERS =
       InitialCluster.ofNames("test", List.of("n1", "n2", "n3"));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.condition.OS;
 
 class MachineClockTest {
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the /proc of Linux")
   void isOneClockFromTheStartOfTheMachineOn() {
     assertThat(MachineClock.name())
         .matches("[0-9a-f-]{36}( time:\\[\\d+])?")

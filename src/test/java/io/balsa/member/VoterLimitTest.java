@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Discovered members in this JVM with a limit of three voters. */
+@Tag("extended")
 class VoterLimitTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String ON_EVENT_BUS = "n4";

@@ -27,10 +27,12 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A copy follows its source through failures. Both are members of Balsa in this process. */
+@Tag("extended")
 class FollowerTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long LEASE = 0x77;

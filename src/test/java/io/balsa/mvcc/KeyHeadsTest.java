@@ -1,9 +1,9 @@
 package io.balsa.mvcc;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.kit.Seed;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.Stream;

@@ -1,12 +1,12 @@
 package io.balsa.mvcc;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.CommandCodec;
@@ -29,7 +29,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -53,8 +52,7 @@ class StoreModelTest {
       new Program(seed).run();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError(
-          "seed " + seed + " failed; repeat: src/test/run StoreModelTest -Dseed=" + seed,
-          e);
+          "seed " + seed + " failed; repeat: src/test/run StoreModelTest -Dseed=" + seed, e);
     }
   }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may call what, of every method there is: the same on Balsa and on a real etcd. */
+@Tag("extended")
 class AuthRpcTest {
   @TempVertx private Vertx vertx;
   private final SoftAssertions softly = new SoftAssertions();

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users that are known by the common name of their certificates: the same on a real etcd. */
+@Tag("extended")
 class CertificateUserTest {
   private static final String INVALID = "16";
   private static final String DENIED = "7";

@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.opentest4j.TestAbortedException;
@@ -20,6 +21,7 @@ import org.opentest4j.TestAbortedException;
  * for most of its time; so the scripts are run at once. Others are in {@link
  * EtcdctlSlowParityTest}.
  */
+@Tag("extended")
 class EtcdctlParityTest {
   private static final List<String> SCRIPTS = List.of("hold", "watch", "lease");
 

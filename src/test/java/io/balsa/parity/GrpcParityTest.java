@@ -1,11 +1,11 @@
 package io.balsa.parity;
 
 import io.balsa.kit.Seed;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A random program over gRPC: the answers are equal, field by field. */
+@Tag("extended")
 class GrpcParityTest {
   private static final String NAME = "GrpcParityTest";
 

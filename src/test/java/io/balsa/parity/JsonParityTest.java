@@ -4,11 +4,11 @@ import io.balsa.kit.Seed;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same random program by the JSON gateway. */
+@Tag("extended")
 class JsonParityTest {
   private static final String NAME = "JsonParityTest";
 

@@ -42,6 +42,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every way into a member whose users are enforced, as the routers themselves list them: what is
  * new there is closed to strangers, or this test fails.
  */
+@Tag("extended")
 class StrangersTest {
   /** What answers everybody: health, versions, metrics, the protocol's description, the login. */
   private static final Set<String> OPEN =

@@ -1,10 +1,10 @@
 package io.balsa.raft;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.kit.Seed;
 import io.balsa.raft.log.MemoryStorage;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.Operation;
@@ -47,10 +47,7 @@ class FaultyClusterTest {
         new Cluster(seed, counts).run();
       } catch (Exception | AssertionError e) {
         throw new AssertionError(
-            "seed "
-                + seed
-                + " failed; repeat: mvn test -Dtest=FaultyClusterTest -Dseed="
-                + seed,
+            "seed " + seed + " failed; repeat: mvn test -Dtest=FaultyClusterTest -Dseed=" + seed,
             e);
       }
     }

@@ -1,12 +1,12 @@
 package io.balsa.raft;
 
-import io.balsa.kit.Seed;
 import static io.balsa.raft.Core.at;
 import static io.balsa.raft.Core.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
+import io.balsa.kit.Seed;
 import io.balsa.raft.log.MemoryStorage;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;

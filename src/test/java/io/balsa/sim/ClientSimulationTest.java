@@ -6,6 +6,7 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.kit.Seed;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,6 +46,7 @@ class ClientSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void oneSeedGivesOneRun() {
     long seed = 15; // An old cluster, whose quota fills, is restored.
     ClientWorld first = new ClientWorld(seed, ClientFlaw.NONE);
@@ -78,6 +80,7 @@ class ClientSimulationTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @Tag("extended")
   void findsAPlantedFlaw(ClientFlaw flaw) {
     Optional<String> found =
         LongStream.range(firstSeed(flaw), firstSeed(flaw) + SEEDS_MAX)

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The test of the simulator itself: it finds every flaw within a budget of seeds. */
+@Tag("extended")
 class FlawTest {
   private static final int SEEDS_MAX = 100;
 

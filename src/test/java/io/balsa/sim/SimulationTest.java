@@ -1,8 +1,8 @@
 package io.balsa.sim;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Seed;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -43,6 +43,7 @@ class SimulationTest {
 
   @Test
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  @Tag("extended")
   void fixedSeeds() {
     Coverage coverage = new Coverage();
     LongStream.of(2, 85).forEach(seed -> coverage.add(repeat(seed).coverage));
@@ -80,6 +81,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void oneSeedGivesOneRun() {
     Simulation first = repeat(SAME_IN_EACH_BUILD);
     Simulation second = Campaign.simulation(SAME_IN_EACH_BUILD, null);
@@ -90,6 +92,7 @@ class SimulationTest {
 
   @Test
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  @Tag("extended")
   void machinesNeedNotBeDeterministic() {
     for (Application application : List.of(Churn.ERRATIC, Churn.CLOCKED)) {
       Simulation simulation = Simulation.ofOnly(4, application, new Watchdog());

@@ -150,7 +150,8 @@ class Soak {
     ProcessBuilder java = Subprocess.java();
     java.command().addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     System.getProperties().stringPropertyNames().stream()
-        .filter(name -> !name.matches("(file|java|jdk|line|native|os|path|std...|sun|surefire)\\..*"))
+        .filter(
+            name -> !name.matches("(file|java|jdk|line|native|os|path|std...|sun|surefire)\\..*"))
         .forEach(name -> java.command().add("-D" + name + "=" + System.getProperty(name)));
     java.command().add("-Dtest.fork=" + fork);
     return java;

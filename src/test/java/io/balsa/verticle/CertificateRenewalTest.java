@@ -40,10 +40,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates whose files are replaced under a running member. */
+@Tag("extended")
 class CertificateRenewalTest {
   @TempVertx private static Vertx vertx;
   private static final Set<String> SHOWN_BY_MEMBER = ConcurrentHashMap.newKeySet();

@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.lang.model.SourceVersion;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.ModuleVisitor;
 import org.objectweb.asm.Opcodes;
@@ -38,11 +39,13 @@ final class Descriptor {
 
   private Descriptor() {}
 
-  static byte[] of(Classes classes, List<Library> libraries, String version) {
+  static byte[] of(Classes classes, Set<String> paths, List<Library> libraries, String version) {
     ClassWriter file = new ClassWriter(0);
     file.visit(Opcodes.V17, Opcodes.ACC_MODULE, "module-info", null, null, null);
     ModuleVisitor module = file.visitModule("io.balsa", 0, version);
-    SortedSet<String> packages = packages(classes.files().keySet());
+    // For jlink, a folder of resources is a package too, if its name is valid for one.
+    SortedSet<String> packages = packages(paths);
+    packages.removeIf(name -> !SourceVersion.isName(name));
     packages.forEach(name -> module.visitPackage(internal(name)));
 
     modulesOfJdk(classes).forEach(name -> module.visitRequire(name, 0, null));

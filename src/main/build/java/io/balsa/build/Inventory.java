@@ -2,17 +2,21 @@ package io.balsa.build;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
+import java.util.stream.Collectors;
 
 /**
- * Tells scanners what the shaded jar bundles under other names: in a CycloneDX SBOM, and in a
- * {@code pom.properties} for each library, which is what most of them read in a jar.
+ * Tells scanners what a jar bundles: in a CycloneDX SBOM, and in a {@code pom.properties} for each
+ * library, which is what most of them read in a jar. The server's jar keeps the libraries' own.
  */
-final class Inventory {
+public final class Inventory {
   private static final String COMPONENT =
       """
       {"type": "library", "group": "%1$s", "name": "%2$s", "version": "%3$s", \
@@ -30,35 +34,55 @@ final class Inventory {
       }
       """;
 
+  private record Artifact(String group, String name, String version) {
+    String component() {
+      return COMPONENT.formatted(group, name, version);
+    }
+  }
+
   private Inventory() {}
 
+  /** Writes the server's SBOM. Takes that file, the version, and its {@code THIRD-PARTY.txt}. */
+  public static void main(String[] arguments) throws IOException {
+    List<Artifact> libraries = libraries(Files.readString(Path.of(arguments[2])));
+    Files.write(
+        Path.of(arguments[0]), sbom(new Artifact("io.balsa", "balsa", arguments[1]), libraries));
+  }
+
   /**
-   * The files by path.
+   * The files of the shaded jar, by path.
    *
-   * @param thirdParty the {@code THIRD-PARTY.txt} of the shaded jar
+   * @param thirdParty its {@code THIRD-PARTY.txt}
    */
   static Map<String, byte[]> of(String version, String thirdParty) {
+    Artifact self = new Artifact("io.balsa", "balsa-shaded", version);
+    List<Artifact> artifacts = new ArrayList<>(libraries(thirdParty));
     Map<String, byte[]> files = new TreeMap<>();
-    List<String> components = new ArrayList<>();
-    for (String line : thirdParty.lines().toList()) {
-      Matcher library = Notices.LISTED.matcher(line);
-      if (library.matches()) {
-        components.add(add(files, library.group(1), library.group(2), library.group(3)));
-      }
+    files.put("META-INF/sbom/balsa-shaded.cdx.json", sbom(self, artifacts));
+    artifacts.add(self);
+    for (Artifact each : artifacts) {
+      files.put(
+          "META-INF/maven/" + each.group + "/" + each.name + "/pom.properties",
+          "artifactId=%s\ngroupId=%s\nversion=%s\n"
+              .formatted(each.name, each.group, each.version)
+              .getBytes(UTF_8));
     }
-    String self = add(files, "io.balsa", "balsa-shaded", version);
-    files.put(
-        "META-INF/sbom/balsa-shaded.cdx.json",
-        SBOM.formatted(self, String.join(",\n    ", components)).getBytes(UTF_8));
     return files;
   }
 
-  /** Adds the properties of an artifact, and returns its component. */
-  private static String add(Map<String, byte[]> files, String group, String name, String version) {
-    files.put(
-        "META-INF/maven/" + group + "/" + name + "/pom.properties",
-        ("artifactId=" + name + "\ngroupId=" + group + "\nversion=" + version + "\n")
-            .getBytes(UTF_8));
-    return COMPONENT.formatted(group, name, version);
+  private static List<Artifact> libraries(String thirdParty) {
+    return thirdParty
+        .lines()
+        .map(Notices.LISTED::matcher)
+        .filter(Matcher::matches)
+        .map(line -> new Artifact(line.group(1), line.group(2), line.group(3)))
+        .distinct() // A native library is listed for each platform.
+        .toList();
+  }
+
+  private static byte[] sbom(Artifact self, List<Artifact> libraries) {
+    String components =
+        libraries.stream().map(Artifact::component).collect(Collectors.joining(",\n    "));
+    return SBOM.formatted(self.component(), components).getBytes(UTF_8);
   }
 }

@@ -67,10 +67,7 @@ public final class ShadedJar {
       Files.delete(target);
       throw new IllegalStateException(target + " has " + bytes + " bytes, limit " + BYTES_MAX);
     }
-    Path kit = Path.of(arguments[6]);
-    if (Files.exists(kit)) { // It is compiled with the tests, which a build may skip.
-      write(Path.of(arguments[7]), classes.extend(Library.read(kit)), time);
-    }
+    write(Path.of(arguments[7]), classes.extend(Library.read(Path.of(arguments[6]))), time);
   }
 
   private static Map<String, byte[]> content(
@@ -80,7 +77,6 @@ public final class ShadedJar {
         "Manifest-Version: 1.0\r\nImplementation-Title: Balsa\r\nImplementation-Version: "
             + version;
     files.put("META-INF/MANIFEST.MF", (manifest + "\r\n\r\n").getBytes(UTF_8));
-    files.put("module-info.class", Descriptor.of(classes, libraries, version));
     files.putAll(classes.files());
     classes
         .services()
@@ -101,6 +97,7 @@ public final class ShadedJar {
     }
     files.putAll(Notices.of(balsa, bundled, thirdParty));
     files.putAll(Inventory.of(version, new String(files.get(Notices.THIRD_PARTY), UTF_8)));
+    files.put("module-info.class", Descriptor.of(classes, files.keySet(), libraries, version));
     return files;
   }
 

@@ -1,6 +1,7 @@
 /**
  * Builds {@code io.balsa:balsa-shaded}. Maven runs {@link io.balsa.build.ShadedJar} in its package
- * phase; nothing of this package is published.
+ * phase; nothing of this package is published. {@link io.balsa.build.Inventory} also writes the
+ * SBOM of the server's jar.
  *
  * <p>The shade plugin applies one set of rules to every class. This jar needs three: {@code
  * io.balsa.spring} refers to the application's Micrometer and must not change, the strings of

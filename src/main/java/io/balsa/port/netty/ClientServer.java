@@ -58,7 +58,12 @@ public final class ClientServer {
       ConnectionMemory memory,
       Handler<HttpConnection> connected) {
     return create(
-        vertx, options(tls, streamsMax, idleMillis), stayMillis, DescriptorReserve.PROCESS, memory, connected);
+        vertx,
+        options(tls, streamsMax, idleMillis),
+        stayMillis,
+        DescriptorReserve.PROCESS,
+        memory,
+        connected);
   }
 
   static PortServer create(
@@ -71,7 +76,9 @@ public final class ClientServer {
     boolean secure = options.isSsl();
     PortServer server =
         AcceptedConnections.server(
-            vertx, options, channel -> descriptors.hasRoom() && accept(channel, memory, secure, stayMillis));
+            vertx,
+            options,
+            channel -> descriptors.hasRoom() && accept(channel, memory, secure, stayMillis));
     server
         .exceptionHandler(secure ? logged -> {} : REFUSED) // By REFUSED.watch.
         .invalidRequestHandler(ClientServer::refuseUndecodable)
@@ -79,7 +86,8 @@ public final class ClientServer {
     return server;
   }
 
-  private static boolean accept(Channel channel, ConnectionMemory memory, boolean secure, long stayMillis) {
+  private static boolean accept(
+      Channel channel, ConnectionMemory memory, boolean secure, long stayMillis) {
     if (!memory.tryAccept(channel, secure)) {
       return false;
     }

@@ -57,8 +57,7 @@ final class LastRequests extends ChannelDuplexHandler {
       shutdown = first;
       context
           .executor()
-          .schedule(
-              () -> context.fireUserEventTriggered(event), stayMillis, TimeUnit.MILLISECONDS);
+          .schedule(() -> context.fireUserEventTriggered(event), stayMillis, TimeUnit.MILLISECONDS);
     } else {
       context.fireUserEventTriggered(event);
     }

@@ -67,6 +67,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users, roles and permissions over every way in, as etcd has them. */
+@Tag("extended")
 class AuthCallsTest {
   private static final String AUTH = "/etcdserverpb.Auth/";
   private static final String KV = "/etcdserverpb.KV/";

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Revision 202 of a real member deletes 20 MB; it is watched with previous values on each way. */
 @Timeout(120)
+@Tag("extended")
 class LargeRevisionWaysTest {
   private static final int KEYS = 200;
   private static final long DELETE = KEYS + 2;

@@ -1,7 +1,5 @@
 package io.balsa.api.etcd;
 
-import io.balsa.kit.TimeLimits;
-import java.time.Duration;
 import static io.balsa.api.etcd.EtcdEndpoint.bytes;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
@@ -20,6 +18,7 @@ import io.balsa.api.etcd.proto.v3lockpb.UnlockRequest;
 import io.balsa.kit.Http;
 import io.balsa.kit.RawHttp;
 import io.balsa.kit.TempMember;
+import io.balsa.kit.TimeLimits;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
@@ -27,9 +26,9 @@ import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.common.GrpcStatus;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

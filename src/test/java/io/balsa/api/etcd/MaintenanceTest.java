@@ -531,7 +531,7 @@ class MaintenanceTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the /proc of Linux")
   void metricsSayWhatMemoryIsHeldAsEtcdctlAsks() throws Exception {
     assertThat(send("/metrics", null).body())
         .containsPattern("\nprocess_resident_memory_bytes [1-9][0-9.]*E[789]\n");

@@ -1,6 +1,5 @@
 package io.balsa.api.eventbus;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.api.eventbus.RawBus.failure;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import io.balsa.data.Bookings;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
+import io.balsa.kit.TimeLimits;
 import io.balsa.verticle.EventBusApiVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -194,7 +194,8 @@ class EventBusKvTest {
     assertThat(lease.getLong("ttlSeconds")).isEqualTo(60);
     bus.kv("put", json("key", "l", "value", "v", "lease", lease.getString("id")));
     assertThat(get("l").getJsonObject("item").getString("lease")).isEqualTo(lease.getString("id"));
-    assertThat(bus.kv("leaseKeepAlive", id).getLong("remainingSeconds")).isBetween(60 - TimeLimits.of(1), 60L);
+    assertThat(bus.kv("leaseKeepAlive", id).getLong("remainingSeconds"))
+        .isBetween(60 - TimeLimits.of(1), 60L);
     assertThat(bus.kv("leaseRevoke", id).getString("id")).isEqualTo(lease.getString("id"));
     assertThat(get("l").getBoolean("found")).isFalse();
     assertThat(bus.refused("leaseKeepAlive", id))

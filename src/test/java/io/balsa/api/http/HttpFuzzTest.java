@@ -22,12 +22,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Requests to a served API: each is answered with success or with a refusal, never with a fault of
  * the server, and nothing fails inside it.
  */
+@Tag("extended")
 class HttpFuzzTest {
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 ([0-9]{3})");
   private static final Pattern INSIDE = Pattern.compile("Exception|\\bjava\\.|io\\.(vertx|netty)");

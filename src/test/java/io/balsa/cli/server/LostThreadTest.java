@@ -6,9 +6,11 @@ import io.balsa.kit.Output;
 import io.balsa.kit.Subprocess;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@Tag("extended")
 class LostThreadTest {
   @Test
   void anErrorThatEndsAThreadEndsTheProcessWithALineThatSaysWhy() throws Exception {

@@ -19,7 +19,7 @@ import org.slf4j.event.EventRecordingLogger;
 import org.slf4j.event.SubstituteLoggingEvent;
 import org.slf4j.helpers.SubstituteLogger;
 
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "systemd needs Linux")
 class SystemdTest {
   private final String name = "balsa-test-" + ProcessHandle.current().pid();
   private final Queue<SubstituteLoggingEvent> events = new ArrayDeque<>();

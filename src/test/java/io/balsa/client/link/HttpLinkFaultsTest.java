@@ -1,6 +1,5 @@
 package io.balsa.client.link;
 
-import io.balsa.kit.TimeLimits;
 import static io.balsa.client.link.TestServer.failure;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
@@ -17,6 +16,7 @@ import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.kit.TempVertx;
+import io.balsa.kit.TimeLimits;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -30,12 +30,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Against servers that misbehave: each of the three outcomes is told when it is true. */
+@Tag("extended")
 class HttpLinkFaultsTest {
   @TempVertx private static Vertx vertx;
   private static final Buffer KEY = Buffer.buffer("k");

@@ -25,10 +25,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Over TLS: both sides prove who they are, with files in PEM. */
+@Tag("extended")
 class HttpLinkTlsTest {
   @TempVertx private static Vertx vertx;
   private static final List<HttpVersion> VERSIONS = new CopyOnWriteArrayList<>();

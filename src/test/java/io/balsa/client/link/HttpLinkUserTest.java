@@ -27,10 +27,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On behalf of a user: the token is got, renewed, and what is refused for good ends. */
+@Tag("extended")
 class HttpLinkUserTest {
   private static final Buffer VALUE = Buffer.buffer("v");
   private static final String LOGIN = "/v3/auth/authenticate";

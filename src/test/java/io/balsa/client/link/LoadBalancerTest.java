@@ -19,9 +19,11 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client with one endpoint reaches another member only through a new connection. */
+@Tag("extended")
 class LoadBalancerTest {
   @TempVertx private static Vertx vertx;
 

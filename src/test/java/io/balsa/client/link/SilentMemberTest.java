@@ -17,9 +17,11 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lease of 2 s outlives the member that its client asks. */
+@Tag("extended")
 class SilentMemberTest {
   @TempVertx private static Vertx vertx;
   private static final Handler<HttpServerRequest> LEASE =

@@ -1,9 +1,9 @@
 package io.balsa.client.link;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kit.Seed;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.balsa.engine.backup;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.Whole;

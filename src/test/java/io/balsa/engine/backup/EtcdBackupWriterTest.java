@@ -1,9 +1,9 @@
 package io.balsa.engine.backup;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.ChangeReader;
 import io.balsa.mvcc.HeapValues;
 import io.balsa.mvcc.Store;

@@ -1,6 +1,5 @@
 package io.balsa.engine.disk;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.ValueIo;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.CorruptValueException;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The test kit finds each mistake that a machine can make, and names its cause. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
 class PlantedFaultsTest {
   // Fixed, because in a rare run faults keep the machine inactive until the end.
   private static final long SEED = 1;

@@ -1,6 +1,5 @@
 package io.balsa.mvcc.auth;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.KeyRange;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.balsa.mvcc.command;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +9,7 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.RandomCommands;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.balsa.mvcc.command;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.RandomCommands;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.Whole;

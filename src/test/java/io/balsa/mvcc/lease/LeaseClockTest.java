@@ -1,8 +1,8 @@
 package io.balsa.mvcc.lease;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.lease.LeaseClock.Due;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.balsa.mvcc.watch;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
+import io.balsa.kit.Seed;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Change;
 import io.balsa.mvcc.command.Command;

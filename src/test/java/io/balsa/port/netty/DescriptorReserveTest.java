@@ -70,7 +70,8 @@ class DescriptorReserveTest {
     HttpServer server =
         ClientServer.create(
                 vertx,
-                new HttpServerOptions(), 0,
+                new HttpServerOptions(),
+                0,
                 descriptors,
                 new ConnectionMemory(1 << 30),
                 each -> {})

@@ -46,7 +46,13 @@ class FlushTogetherTest {
     HttpServer server =
         await(
             ClientServer.create(
-                    vertx, null, REQUESTS, 60_000, 0, new ConnectionMemory(1 << 30), this::connected)
+                    vertx,
+                    null,
+                    REQUESTS,
+                    60_000,
+                    0,
+                    new ConnectionMemory(1 << 30),
+                    this::connected)
                 .requestHandler(request -> take(vertx, request))
                 .listen(0, "127.0.0.1"));
     HttpClient client = held(vertx.createHttpClient(RawGrpc.h2c()));

@@ -1,8 +1,8 @@
 package io.balsa.raft.confchange;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Seed;
 import io.balsa.raft.message.ConfChange.Operation;
 import io.balsa.raft.message.ConfChange.OperationType;
 import io.balsa.raft.message.ConfState;

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** See the package. How far the slow tests go: {@code -Dexplore.states=N}. */
+@Tag("extended")
 class ExplorerTest {
   private static final int STATES_MAX = 20_000;
   private static final int STATES_MAX_LARGE = Integer.getInteger("explore.states", 1_000_000);

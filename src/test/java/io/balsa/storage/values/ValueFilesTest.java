@@ -1,6 +1,5 @@
 package io.balsa.storage.values;
 
-import io.balsa.kit.Seed;
 import static io.balsa.storage.values.WrittenValues.random;
 import static io.balsa.storage.values.WrittenValues.read;
 import static io.balsa.storage.values.WrittenValues.values;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.data.Bytes;
+import io.balsa.kit.Seed;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.DiskFullException;
 import io.balsa.storage.file.SimulatedFileSystem;

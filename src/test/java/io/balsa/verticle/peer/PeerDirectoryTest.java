@@ -1,22 +1,21 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.kit.TimeLimits;
-import java.time.Duration;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.TempVertx;
+import io.balsa.kit.TimeLimits;
 import io.balsa.verticle.peer.DescribeException.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.net.NetServer;
 import io.vertx.grpc.server.GrpcServer;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PeerDirectoryTest {
@@ -67,8 +66,13 @@ class PeerDirectoryTest {
         await(vertx.createNetServer().connectHandler(socket -> {}).listen(0, "127.0.0.1"));
     String url = "http://127.0.0.1:" + mute.actualPort();
 
-    TimeLimits.within(Duration.ofSeconds(5), () -> assertFails(
-        describe(vertx, url, 200), Kind.NO_ANSWER, "peer " + url + ": no response within 200 ms"));
+    TimeLimits.within(
+        Duration.ofSeconds(5),
+        () ->
+            assertFails(
+                describe(vertx, url, 200),
+                Kind.NO_ANSWER,
+                "peer " + url + ": no response within 200 ms"));
   }
 
   @Test

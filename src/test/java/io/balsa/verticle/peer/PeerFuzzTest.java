@@ -25,9 +25,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A stream on the peer port whose frames, the first or the second, are anything. */
+@Tag("extended")
 class PeerFuzzTest {
   private static final ServiceMethod<Buffer, Buffer> MESSAGES = method("Messages");
   private static final ServiceMethod<Buffer, Buffer> SNAPSHOTS = method("Snapshots");

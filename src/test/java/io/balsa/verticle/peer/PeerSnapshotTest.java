@@ -16,8 +16,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class PeerSnapshotTest {
   private static final int CHUNK = 256 * 1024;
   private static final RaftInput DELIVERED = new RaftInput.SnapshotSent(2, true);

@@ -1,7 +1,5 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.kit.TimeLimits;
-import java.time.Duration;
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static io.balsa.verticle.peer.TestPeer.append;
@@ -13,6 +11,7 @@ import io.balsa.engine.RaftInput;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
+import io.balsa.kit.TimeLimits;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.EntryType;
@@ -23,6 +22,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.balsa.engine.replica.replication;
 
-import io.balsa.kit.Seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kit.Seed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -31,9 +31,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads of values that are on the disk, with the test as the disk. */
+@Tag("extended")
 class AnswerQueueTest {
   private static final int MIB = 1 << 20;
   private static final int KEYS = 150;

@@ -1,5 +1,5 @@
-// This package and io.balsa.sim lie among the tests so that only the testkit jars have them. They
-// must not use JUnit or AssertJ; pom.xml lists the classes of those jars.
+// This source root is the content of the testkit jars: this API, and the simulator behind it.
+// Balsa's tests are compiled together with it. It must not use them, JUnit or AssertJ.
 
 /**
  * Tests an application's machine in Balsa's deterministic simulator. Start with {@link

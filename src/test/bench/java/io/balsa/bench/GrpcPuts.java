@@ -216,8 +216,9 @@ public final class GrpcPuts {
                                 vertx,
                                 null,
                                 Integer.MAX_VALUE,
-                                60_000, 0,
- new ConnectionMemory(1 << 30),
+                                60_000,
+                                0,
+                                new ConnectionMemory(1 << 30),
                                 each -> {})
                             .requestHandler(path.open())
                             .listen(0, "127.0.0.1")
