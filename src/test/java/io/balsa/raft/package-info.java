@@ -5,17 +5,16 @@
  * {@link io.balsa.raft.FaultyClusterTest} lets chance do it. The rules of the paper and the thesis
  * are walked in their own order by {@code io.balsa.raft.paper}.
  *
- * <p>The table follows what the project is measured against: its capabilities (a), the points that
- * are easily got wrong (b), and the faults that no dialogue of the reference notices, with those
- * that some do (b2). Tests without a package are here or in {@code io.balsa}, others below it;
- * {@link io.balsa.raft.CapabilityTableTest} keeps the names true.
+ * <p>The table lists the core's capabilities, the safety points that are easy to get wrong, and
+ * faults that the tests must detect. Tests without a package are here or in {@code io.balsa},
+ * others below it; {@link io.balsa.raft.CapabilityTableTest} keeps the names true.
  *
  * <p>Below it stand the mutants that survive all tests ({@code src/test/run mutation}), each with
  * the reason.
  *
  * <table>
  * <caption>Capability and test</caption>
- * <tr><th colspan="2">a. Core state machine</th></tr>
+ * <tr><th colspan="2">Core state machine</th></tr>
  * <tr><td>deterministic core: no clock, thread or IO, and chance only from outside</td><td>{@code RawNodeTest#sameInputsAndTheSameChanceGiveTheSameOutputs}, {@code LayeringTest#thePurePackagesHaveNoClockThreadOrRandomnessOfTheirOwn}</td></tr>
  * <tr><td>election: timeout drawn from [E, 2E), own vote, all voters asked, quorum wins or refuses</td><td>{@code VoteTest#timeoutIsDrawnAnewFromOneToAlmostTwoIntervals}, {@code paper.ElectionTest#followerThatHearsNothingRaisesItsTermVotesForItselfAndAsksAllOthers}, {@code VoteTest#quorumOfVotesWinsAndAQuorumOfRefusalsLoses}, {@code VoteTest#candidatesFollowALeaderOfTheirTermAndTakeWhatItSends}, {@code VoteTest#votersOfBothHalvesAreAskedAndNoLearners}, {@code VoteTest#bothHalvesMustGrant}</td></tr>
  * <tr><td>terms: a higher one is entered, a lower one is ignored</td><td>{@code VoteTest#leaderOfAHigherTermIsFollowedByEveryRole}, {@code VoteTest#campaignOfAHigherTermLeavesNoLeader}, {@code VoteTest#messagesOfAnOlderTermChangeNothing}</td></tr>
@@ -28,7 +27,7 @@
  * <tr><td>ForgetLeader</td><td>{@code VoteTest#forgottenLeaderLeavesTheElectionTimeoutAsItIs}, {@code VoteTest#forgettingTheLeaderMeansNothingToTheLeaderItself}, {@code ReadIndexTest#followerForgetsItsLeaderExceptWhereLeasesRelyOnIt}</td></tr>
  * <tr><td>StepDownOnRemoval, on and off</td><td>{@code ConfChangeTest#removedOrDemotedLeaderStepsDownWhereThatIsWanted}, {@code ConfChangeTest#removedLeaderGoesOnButCountsNotItselfAndTakesNoProposals}</td></tr>
  * <tr><td>learners: the log, no quorum, no campaign, but a vote</td><td>{@code FlowControlTest#learnersHaveEntriesButDoNotCommitThem}, {@code VoteTest#learnersVoteWhenAskedAndNeverCampaign}</td></tr>
- * <tr><th colspan="2">a. Log replication</th></tr>
+ * <tr><th colspan="2">Log replication</th></tr>
  * <tr><td>append and conflict</td><td>{@code LogTest#appendIsTakenOnlyBehindAnEntryThatAgrees}, {@code LogTest#conflictReplacesFromTheFirstEntryThatDiffers}, {@code LogTest#committedEntryIsNeverReplaced}, {@code LogTest#appendCommitsAtMostToItsOwnLastEntry}</td></tr>
  * <tr><td>commit rule</td><td>{@code LogTest#bothHalvesOfAJointConfigurationCommit}, {@code LogTest#entryOfAnOlderTermIsCommittedByALaterOneOnly}, {@code LogTest#commitIndexNeverMovesBack}</td></tr>
  * <tr><td>probe state</td><td>{@code FlowControlTest#probeSendsOneAppendUntilItIsAnsweredOrAHeartbeatIs}, {@code FlowControlTest#rejectionOfAnythingButTheProbeChangesNothing}</td></tr>
@@ -45,7 +44,7 @@
  * <tr><td>every reason to drop a proposal; nothing is queued</td><td>{@code FlowControlTest#proposalWithoutALeaderIsDropped}, {@code FlowControlTest#droppedProposalsAreInNoLog}, {@code TransferTest#leaderTakesProposalsAgainWhenTheTransferTookTooLong}, {@code ConfChangeTest#removedLeaderGoesOnButCountsNotItselfAndTakesNoProposals}</td></tr>
  * <tr><td>ReportUnreachable</td><td>{@code FlowControlTest#unreachablePeerIsProbed}</td></tr>
  * <tr><td>ReportSnapshot</td><td>{@code FlowControlTest#lostSnapshotIsSentAgainAfterTheNextHeartbeatResponse}, {@code FlowControlTest#deliveredSnapshotIsFollowedByAProbeBehindIt}, {@code SnapshotTest#deliveryIsReportedOfTheSnapshotThatIsUnderWayOnly}</td></tr>
- * <tr><th colspan="2">a. Storage and Ready</th></tr>
+ * <tr><th colspan="2">Storage and Ready</th></tr>
  * <tr><td>storage interface and its refusals</td><td>{@code raft.log.MemoryStorageTest#termIsKnownFromJustBeforeTheFirstEntryToTheLast}, {@code raft.log.MemoryStorageTest#entriesAreCutAtTheLimitButAtLeastOneIsGiven}, {@code SnapshotTest#snapshotThatIsNotToBeHadYetIsAskedForAgain}</td></tr>
  * <tr><td>storage in memory</td><td>{@code raft.log.MemoryStorageTest#anyOrderOfAppendsAndCompactionsKeepsTheSameEntriesAsAPlainList}, {@code raft.log.MemoryStorageTest#newestSnapshotIsKept}</td></tr>
  * <tr><td>unstable log, with what is handed out and what is not</td><td>{@code AsyncStorageTest#entriesThatReplaceOnesUnderWayAreHandedOutAgain}, {@code AsyncStorageTest#acknowledgementOfAReplacedEntryInTheSameTermMarksNothingStable}</td></tr>
@@ -60,7 +59,7 @@
  * <tr><td>Bootstrap, and beginnings without it</td><td>{@code RawNodeTest#foundersFormAClusterByTheirFirstEntries}, {@code ConfChangeTest#foundersBeginWithOneCommittedEntryEach}, {@code RawNodeTest#clusterBeginsFromAStorageThatHoldsOnlyTheConfiguration}, {@code RawNodeTest#memberStartsAgainBehindASnapshotWithWhatFollowsIt}</td></tr>
  * <tr><td>restart from the storage alone</td><td>{@code RawNodeTest#memberStartsAgainFromItsStorageAlone}, {@code RawNodeTest#appliedEntriesDoNotComeAgain}</td></tr>
  * <tr><td>options that cannot be are refused</td><td>{@code RaftConfigTest#impossibleCombinationsAreRefusedWithValuesAndRule}</td></tr>
- * <tr><th colspan="2">a. Configuration changes</th></tr>
+ * <tr><th colspan="2">Configuration changes</th></tr>
  * <tr><td>changes of the first and the second form</td><td>{@code ConfChangeTest#firstFormHasOneOperationAndItsOwnEntryType}, {@code raft.message.ConfChangeTest#readsBackWhatItWrote}</td></tr>
  * <tr><td>joint consensus: both halves elect and commit</td><td>{@code VoteTest#bothHalvesMustGrant}, {@code VoteTest#refusalOfOneHalfLosesTheElection}, {@code LogTest#bothHalvesOfAJointConfigurationCommit}</td></tr>
  * <tr><td>transitions auto, implicit, explicit</td><td>{@code ConfChangeTest#transitionDecidesHowAChangePassesThroughTheJointConfiguration}</td></tr>
@@ -71,7 +70,7 @@
  * <tr><td>proposed changes are checked; the switch</td><td>{@code ConfChangeTest#secondChangeIsReplacedWhileTheFirstIsNotApplied}, {@code ConfChangeTest#jointConfigurationMustBeLeftBeforeAnotherChange}, {@code ConfChangeTest#changeThatCouldNotBeAppliedIsReplaced}, {@code ConfChangeTest#validationThatIsSwitchedOffTakesEverythingButWhatNobodyCanRead}</td></tr>
  * <tr><td>changes take effect when they are applied</td><td>{@code ConfChangeTest#changeTakesEffectWhenItIsAppliedNotWhenItIsAppended}, {@code ConfChangeTest#operationThatTheApplicationCancelsOrThatIsAnUpdateChangesNothing}, {@code ConfChangeTest#smallerQuorumCommitsWhatItAlreadyHas}, {@code ConfChangeTest#newMemberIsProbedAtOnceAndCountsAsActive}, {@code ConfChangeTest#transferToAVoterThatLeavesIsGivenUp}</td></tr>
  * <tr><td>no campaign with unapplied changes</td><td>{@code paper.MembershipTest#memberWithUnappliedCommittedChangesDoesNotCampaign}, {@code ConfChangeTest#changeBehindMoreEntriesThanAreLookedAtTogetherStopsACampaignAsWell}</td></tr>
- * <tr><th colspan="2">a. Reads, status, embedding</th></tr>
+ * <tr><th colspan="2">Reads, status, embedding</th></tr>
  * <tr><td>ReadIndex, safe</td><td>{@code ReadIndexTest#readIsAnsweredWithTheCommitIndexAfterAQuorumAnsweredALaterHeartbeat}, {@code ReadIndexTest#laterAnswerConfirmsAllEarlierReadsInOrder}, {@code ReadIndexTest#bothHalvesOfAJointConfigurationMustConfirm}</td></tr>
  * <tr><td>ReadIndex by lease</td><td>{@code ReadIndexTest#leaseAnswersAtOnce}, {@code raft.paper.ReadTest#transferEndsTheLease}</td></tr>
  * <tr><td>ReadIndex, forwarded</td><td>{@code ReadIndexTest#followersReadGoesToTheLeaderAndComesBackAsItsOwn}, {@code ReadIndexTest#readWithoutALeaderIsLost}</td></tr>
@@ -85,7 +84,7 @@
  * <tr><td>logger: the observer, told also what has no effect</td><td>{@code RaftObserverTest#readWithoutALeaderIsTold}, {@code RaftObserverTest#droppedProposalsAreToldWithTheReasonAndHowMany}</td></tr>
  * <tr><td>wire format</td><td>{@code wire.WireTest#bringsBackEveryKindOfMessage}</td></tr>
  * <tr><td>a suite of its own: dialogues, and members under random faults</td><td>{@code FaultyClusterTest#noFaultBreaksSafetyAndTheClusterHealsAfterwards}</td></tr>
- * <tr><th colspan="2">b. Safety points</th></tr>
+ * <tr><th colspan="2">Safety points</th></tr>
  * <tr><td>1. only entries of the own term are committed by counting</td><td>{@code LogTest#entryOfAnOlderTermIsCommittedByALaterOneOnly}</td></tr>
  * <tr><td>2. the own append and the own vote count when they are durable</td><td>{@code AsyncStorageTest#appendsLeaveAtOnceWhileTheOwnCopyCountsOnlyWhenItIsDurable}, {@code AsyncStorageTest#othersMayCommitAnEntryBeforeTheLeadersOwnDisk}, {@code AsyncStorageTest#ownVoteCountsOnlyWhenItIsDurable}</td></tr>
  * <tr><td>3. votes, acknowledgements and rejections wait for everything unstable, nothing else does</td><td>{@code AsyncStorageTest#votesAndAcknowledgementsLeaveAsResponsesOfTheBatchTheyDependOn}, {@code AsyncStorageTest#repeatedAppendIsAcknowledgedBehindTheBatchThatStoresIt}, {@code AsyncStorageTest#rejectionsWaitAsWell}</td></tr>
@@ -114,7 +113,7 @@
  * <tr><td>26. order on disk; applied may be over the stored commit index</td><td>{@code ConfChangeTest#commitIndexThatACrashLostIsNotBehindWhatWasApplied}, {@code RawNodeTest#storedCommitIndexBehindTheSnapshotIsNoReasonNotToStart}, {@code engine.consensus.RaftLoopTest#asksForVotesOnlyWhenItsOwnVoteIsDurable}, {@code storage.CrashTest#losesNothingAcknowledgedWhenThePowerGoesAtAnyCall}</td></tr>
  * <tr><td>27. limits let one entry, an empty entry and the end of a joint configuration through</td><td>{@code FlowControlTest#appendHoldsAsManyEntriesAsFitButAtLeastOne}, {@code FlowControlTest#proposalLargerThanTheUncommittedLimitIsTakenWhenNothingElseIsThere}, {@code FlowControlTest#emptyEntryOfANewLeaderTakesNothingOfTheLimit}, {@code ConfChangeTest#jointConfigurationIsLeftThoughTheUncommittedLimitIsReached}</td></tr>
  * <tr><td>28. nobody changes what was handed over</td><td>{@code RawNodeTest#listsThatWereHandedOverAreNobodysToChange}</td></tr>
- * <tr><th colspan="2">b2. Faults that the given dialogues do not notice, and the others</th></tr>
+ * <tr><th colspan="2">Faults</th></tr>
  * <tr><td>commits an entry of an older term by counting</td><td>{@code LogTest#entryOfAnOlderTermIsCommittedByALaterOneOnly}</td></tr>
  * <tr><td>takes an acknowledgement of a lower term</td><td>{@code AsyncStorageTest#acknowledgementOfAnOlderTermMarksNoEntriesStable}</td></tr>
  * <tr><td>does not compare the term of what became stable</td><td>{@code AsyncStorageTest#acknowledgementOfAReplacedEntryInTheSameTermMarksNothingStable}</td></tr>

@@ -11,7 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 
-/** The nodes, the messages between them, and the work that moves both on (sections 3 and 4). */
+/** The nodes, the messages between them, and the work that moves both on. */
 final class Cluster {
   // A file that needs more would be no reading matter: its nodes keep each other busy for ever.
   private static final int ROUNDS_MAX = 10_000;

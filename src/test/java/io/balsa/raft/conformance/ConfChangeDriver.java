@@ -9,7 +9,7 @@ import io.balsa.raft.tracker.ProgressTracker;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The commands of {@code confchange/} (section 8). */
+/** Runs dialogues that apply configuration changes and print the resulting configuration. */
 final class ConfChangeDriver implements Driver {
   private static final ProgressTracker.Limits LIMITS = new ProgressTracker.Limits(10, 1 << 20);
 

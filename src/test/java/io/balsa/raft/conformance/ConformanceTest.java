@@ -1,5 +1,7 @@
 package io.balsa.raft.conformance;
 
+import static org.junit.jupiter.api.Assumptions.abort;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.LongFunction;
@@ -8,12 +10,13 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Each file of the conformance folder is one test. */
+/**
+ * Runs external dialogues: each file in the subfolders {@code interaction}, {@code quorum} and
+ * {@code confchange} of {@code -Dconformance.dir=DIR} is one test. Skipped without that property;
+ * with it, a subfolder that is missing or holds no dialogue is a failure.
+ */
 @Tag("conformance")
 class ConformanceTest {
-  private static final Path FOLDER =
-      Path.of(System.getProperty("conformance.dir", "../shared/conformance")).toAbsolutePath();
-
   @TestFactory
   Stream<DynamicTest> interaction() throws IOException {
     return files("interaction", InteractionDriver::new);
@@ -31,7 +34,12 @@ class ConformanceTest {
 
   private static Stream<DynamicTest> files(String name, LongFunction<Driver> drivers)
       throws IOException {
-    return FileTests.of(
-        FOLDER.resolve(name).normalize(), "; -Dconformance.dir= names another folder", drivers);
+    String folder = System.getProperty("conformance.dir", "");
+    if (folder.isEmpty()) {
+      // Surefire does not report an aborted factory as skipped, only an aborted test.
+      String reason = "needs external Raft dialogues: -Dconformance.dir=DIR";
+      return Stream.of(DynamicTest.dynamicTest(name, () -> abort(reason)));
+    }
+    return FileTests.of(Path.of(folder, name).toAbsolutePath().normalize(), drivers);
   }
 }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A file of commands with their expected outputs (section 1). */
+/** A file of commands with their expected outputs. */
 final class DataFile {
   private static final String SEPARATOR = "----";
 

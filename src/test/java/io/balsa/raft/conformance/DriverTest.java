@@ -11,12 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The rules of the format that the given files do not use, and what a broken file is told. */
+/** Corner cases of the dialogue format, and the errors for a malformed file. */
 class DriverTest {
   @TempDir Path folder;
 
@@ -206,7 +205,7 @@ class DriverTest {
   @Test
   void comparesTheWholeFileAndShowsTheDifference() throws Throwable {
     write("add-nodes 1\n----\nok\n\nraft-log 1\n----\nlog is full\n\nfly\n----\nok\n");
-    DynamicTest test = FileTests.of(folder, "", InteractionDriver::new).findFirst().orElseThrow();
+    DynamicTest test = FileTests.of(folder, InteractionDriver::new).findFirst().orElseThrow();
 
     assertThat(test.getDisplayName()).isEqualTo("file.txt");
     assertThatThrownBy(() -> test.getExecutable().execute())
@@ -216,12 +215,19 @@ class DriverTest {
   }
 
   @Test
-  void skipsWhereThereAreNoFiles() throws IOException {
-    Stream<DynamicTest> tests = FileTests.of(folder.resolve("none"), "; look there", s -> null);
+  void failsIfTheFolderIsMissing() {
+    assertThatThrownBy(() -> FileTests.of(folder.resolve("none"), InteractionDriver::new))
+        .isInstanceOf(AssertionError.class)
+        .hasMessage("no such folder: " + folder.resolve("none"));
+  }
 
-    assertThatThrownBy(() -> tests.findFirst().orElseThrow().getExecutable().execute())
-        .isInstanceOf(org.opentest4j.TestAbortedException.class)
-        .hasMessageContaining("no files to run in " + folder.resolve("none") + "; look there");
+  @Test
+  void failsIfTheFolderHoldsNoDialogue() throws IOException {
+    Files.writeString(folder.resolve("README.md"), "add-nodes 1\n----\nok\n");
+
+    assertThatThrownBy(() -> FileTests.of(folder, InteractionDriver::new))
+        .isInstanceOf(AssertionError.class)
+        .hasMessage("no dialogue (*.txt) in " + folder);
   }
 
   private static String quoted(String data) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.assertj.core.util.diff.DiffUtils;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 
 /** One test for each file of a folder; a file's outputs are compared as a whole. */
@@ -20,26 +19,31 @@ final class FileTests {
 
   private FileTests() {}
 
-  /** Where there are no files, one test that is skipped and says so. */
-  static Stream<DynamicTest> of(Path folder, String hint, LongFunction<Driver> drivers)
-      throws IOException {
-    List<Path> files = files(folder);
-    if (files.isEmpty()) {
-      String message = "no files to run in " + folder + hint;
-      return Stream.of(
-          DynamicTest.dynamicTest(
-              String.valueOf(folder.getFileName()), () -> Assumptions.abort(message)));
-    }
+  static Stream<DynamicTest> of(Path folder, LongFunction<Driver> drivers) throws IOException {
+    return of(files(folder), drivers);
+  }
+
+  static Stream<DynamicTest> of(List<Path> files, LongFunction<Driver> drivers) {
     return files.stream()
         .map(f -> DynamicTest.dynamicTest(f.getFileName().toString(), () -> run(f, drivers)));
   }
 
+  /**
+   * The dialogues of a folder: its {@code .txt} files, sorted by name.
+   *
+   * @throws AssertionError if there are none, so that a wrong path cannot pass as a success
+   */
   static List<Path> files(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
-      return List.of();
+      throw new AssertionError("no such folder: " + folder);
     }
     try (Stream<Path> paths = Files.list(folder)) {
-      return paths.filter(p -> p.getFileName().toString().endsWith(".txt")).sorted().toList();
+      List<Path> files =
+          paths.filter(p -> p.getFileName().toString().endsWith(".txt")).sorted().toList();
+      if (files.isEmpty()) {
+        throw new AssertionError("no dialogue (*.txt) in " + folder);
+      }
+      return files;
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** The commands of {@code interaction/} (section 4); any other is asked of {@link OwnCommands}. */
+/** Runs dialogues with a cluster. Commands that it does not know go to {@link OwnCommands}. */
 final class InteractionDriver implements Driver {
   private static final List<String> LEVELS =
       List.of("DEBUG", "INFO", "WARN", "ERROR", "FATAL", "NONE");

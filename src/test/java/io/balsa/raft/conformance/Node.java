@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** A member of the environment: the core with its storage and its application (section 3). */
+/** A member of the environment: the core with its storage and its application. */
 final class Node {
   final long id;
   final boolean async;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The options of {@code add-nodes} (sections 3.1 and 4.1), and our own.
+ * The options of {@code add-nodes}.
  *
  * @param initial what the nodes start from, empty for nothing
  * @param settings what differs from the environment's defaults

@@ -1,6 +1,6 @@
 package io.balsa.raft.conformance;
 
-/** What a command prints: kept back when quiet, indented where blocks nest (section 2). */
+/** What a command prints: kept back when quiet, indented where blocks nest. */
 final class Output {
   private StringBuilder buffer = new StringBuilder();
   private boolean quiet;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What our own scripts say and the format does not know: told by the package. */
+/** The commands and options that only our own scripts use. */
 final class OwnCommands {
   private static final List<String> MESSAGE_TYPES =
       List.of(

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
-/** The commands of {@code quorum/} (section 7). */
+/** Runs dialogues that ask a configuration for its commit index or the outcome of a vote. */
 final class QuorumDriver implements Driver {
   @Override
   public String run(Case test) {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-/** The texts of section 5. */
+/** The text forms of the core's values in a dialogue. */
 final class Texts {
   private Texts() {}
 
@@ -54,7 +54,6 @@ final class Texts {
     return text.isEmpty() ? "<empty Ready>" : "Ready MustSync=" + ready.mustSync() + ":\n" + text;
   }
 
-  /** The format leaves it open. */
   private static String readStates(List<ReadState> states) {
     return states.stream()
         .map(s -> " context=" + s.context() + " index=" + s.index())
@@ -291,7 +290,7 @@ final class Texts {
     return ids.stream().map(Long::toHexString).collect(Collectors.joining(" ", "(", ")"));
   }
 
-  /** A configuration as the confchange files show it (section 8). */
+  /** A configuration as the confchange files show it. */
   static String configuration(ConfState state) {
     return "voters="
         + ids(state.voters())
@@ -301,7 +300,7 @@ final class Texts {
         + (state.autoLeave() ? " autoleave" : "");
   }
 
-  /** What each type of message shows (section 5.4). */
+  /** What each type of message shows. */
   private static final class MessageText implements Message.Handler {
     private String type;
     private EntryId log = EntryId.ZERO;
