@@ -1,12 +1,9 @@
 package io.balsa.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -14,7 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The test of the simulator itself: it finds every flaw within a budget of seeds. */
+/**
+ * The test of the simulator itself: it finds every flaw, by its symptom, within a budget of seeds.
+ */
 @Tag("extended")
 class FlawTest {
   private static final int SEEDS_MAX = 100;
@@ -66,6 +65,7 @@ class FlawTest {
       case FORGETS_WHEN_LEASES_WERE_RENEWED -> 12;
       case LEADER_READS_WITHOUT_ASKING, SERVES_ROTTEN_VALUES -> 19;
       case TWO_CHANGES_AT_A_TIME -> 22;
+      case DELETES_VALUES_THAT_A_SNAPSHOT_NAMES -> 24;
       case ANY_READER_MAKES_A_QUORUM -> 28;
       case FAILED_SYNC_IS_TRIED_AGAIN -> 33;
       case COUNTS_PRE_VOTES_AS_VOTES -> 39;
@@ -94,19 +94,29 @@ class FlawTest {
   }
 
   private static void find(Flaw flaw) {
+    List<String> others = new ArrayList<>();
     long first = firstSeed(flaw);
     for (long seed = first; seed < first + SEEDS_MAX; seed++) {
-      Optional<Throwable> cause =
-          Campaign.cause(
-              flaw.isOfMachines()
-                  ? Simulation.ofOnly(seed, flaw, Churn.APPLICATION)
-                  : new Simulation(seed, flaw, plan(flaw, seed)));
-      if (cause.isPresent()) {
-        String text = cause.get().getMessage().lines().findFirst().orElseThrow();
-        System.out.printf("%s: seed %d: %.300s%n", flaw, seed, text);
+      Throwable cause = Campaign.cause(simulation(flaw, seed)).orElse(null);
+      if (cause == null) {
+        continue;
+      }
+      String text = "seed %d: %.300s".formatted(seed, cause.toString().replace('\n', ' '));
+      if (flaw.symptoms.stream().anyMatch(symptom -> symptom.matches(cause))) {
+        System.out.printf("%s: %s%n", flaw, text);
         return;
       }
+      System.out.printf("%s: not its symptom: %s%n", flaw, text);
+      others.add(text);
     }
-    assertThat(false).as("%s is found with one of %d seeds", flaw, SEEDS_MAX).isTrue();
+    throw new AssertionError(
+        "%s shows none of %s with %d seeds; %d runs failed otherwise:%n%s"
+            .formatted(flaw, flaw.symptoms, SEEDS_MAX, others.size(), String.join("\n", others)));
+  }
+
+  private static Simulation simulation(Flaw flaw, long seed) {
+    return flaw.isOfMachines()
+        ? Simulation.ofOnly(seed, flaw, Churn.APPLICATION)
+        : new Simulation(seed, flaw, plan(flaw, seed));
   }
 }

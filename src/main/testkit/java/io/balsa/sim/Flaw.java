@@ -52,7 +52,7 @@ enum Flaw {
   // ---- Disk
 
   /** A sync returns before anything is durable. */
-  SYNC_DOES_NOTHING {
+  SYNC_DOES_NOTHING(Symptom.FORGOTTEN_ENTRY, Symptom.FORGOTTEN_TERM, Symptom.CORRUPT_LOG) {
     @Override
     FileSystem files(FileSystem files) {
       return new SyncingFiles(files, (file, metadata) -> {});
@@ -60,7 +60,7 @@ enum Flaw {
   },
 
   /** A failed sync is tried again, and succeeds because the pages count as clean. */
-  FAILED_SYNC_IS_TRIED_AGAIN {
+  FAILED_SYNC_IS_TRIED_AGAIN(Symptom.FORGOTTEN_ENTRY, Symptom.FORGOTTEN_TERM, Symptom.CORRUPT_LOG) {
     @Override
     FileSystem files(FileSystem files) {
       return new SyncingFiles(
@@ -76,7 +76,8 @@ enum Flaw {
   },
 
   /** Only the newest file is synced, not the names in the directory. */
-  DIRECTORIES_ARE_NOT_SYNCED {
+  DIRECTORIES_ARE_NOT_SYNCED(
+      Symptom.FORGOTTEN_ENTRY, Symptom.FORGOTTEN_TERM, Symptom.MISSING_FILE) {
     @Override
     FileSystem files(FileSystem files) {
       return new SyncingFiles(files, (file, metadata) -> file.force(metadata)) {
@@ -87,7 +88,7 @@ enum Flaw {
   },
 
   /** Raft paper figure 2: the vote is durable before it is given. */
-  DOES_NOT_STORE_THE_VOTE {
+  DOES_NOT_STORE_THE_VOTE(Symptom.FORGOTTEN_VOTE) {
     @Override
     StorageAppend stored(SimMember member, StorageAppend batch) {
       HardState state = batch.hardState();
@@ -98,7 +99,7 @@ enum Flaw {
   },
 
   /** Raft paper figure 2: the term is durable before anything is sent in it. */
-  DOES_NOT_STORE_THE_TERM {
+  DOES_NOT_STORE_THE_TERM(Symptom.FORGOTTEN_TERM) {
     @Override
     StorageAppend stored(SimMember member, StorageAppend batch) {
       return with(batch, HardState.EMPTY);
@@ -106,7 +107,7 @@ enum Flaw {
   },
 
   /** The last entry of a large batch does not reach the disk. */
-  DROPS_THE_END_OF_A_BATCH {
+  DROPS_THE_END_OF_A_BATCH(Symptom.FORGOTTEN_ENTRY, Symptom.GAP_IN_LOG) {
     @Override
     StorageAppend stored(SimMember member, StorageAppend batch) {
       List<Entry> entries = batch.entries();
@@ -124,20 +125,21 @@ enum Flaw {
   },
 
   /** What was asked to be stored counts as stored, while it is on its way. */
-  ACKNOWLEDGES_BEFORE_STORING {
+  ACKNOWLEDGES_BEFORE_STORING(Symptom.FORGOTTEN_ENTRY, Symptom.FORGOTTEN_TERM) {
     @Override
     void disk(SimMember member, DiskInput input, DiskWriter disk) throws StorageException {
       if (input instanceof DiskInput.Append append) {
         member.toRaft(new RaftInput.Stored(append.batches()));
         member.storeLater(append);
       } else {
+        member.storeDeferred(); // The disk still works in order.
         disk.handle(input);
       }
     }
   },
 
   /** Responses do not wait for the batch that carries them. */
-  RESPONSES_DO_NOT_WAIT {
+  RESPONSES_DO_NOT_WAIT(Symptom.COMMIT_BEYOND_LOG, Symptom.INCOMPLETE_LEADER, Symptom.TWO_LEADERS) {
     @Override
     void toDisk(SimMember member, DiskInput input) {
       if (input instanceof DiskInput.Append append) {
@@ -153,7 +155,7 @@ enum Flaw {
   // ---- Values
 
   /** A loss of power takes segments away whole. */
-  NAMES_OF_VALUE_SEGMENTS_ARE_NOT_SYNCED {
+  NAMES_OF_VALUE_SEGMENTS_ARE_NOT_SYNCED(Symptom.MISSING_VALUES) {
     @Override
     FileSystem files(FileSystem files) {
       return new SyncingFiles(files, (file, metadata) -> file.force(metadata)) {
@@ -168,7 +170,7 @@ enum Flaw {
   },
 
   /** What is written to a segment after it was forced once is never forced. */
-  VALUE_SEGMENTS_ARE_FORCED_ONCE {
+  VALUE_SEGMENTS_ARE_FORCED_ONCE(Symptom.MISSING_VALUES) {
     @Override
     FileSystem files(FileSystem files) {
       FileSystem unforced = new SyncingFiles(files, (file, metadata) -> {});
@@ -182,7 +184,7 @@ enum Flaw {
   },
 
   /** A snapshot is complete while the values that it names are on their way to the disk. */
-  SNAPSHOT_DOES_NOT_WAIT_FOR_VALUES {
+  SNAPSHOT_DOES_NOT_WAIT_FOR_VALUES(Symptom.MISSING_VALUES) {
     @Override
     void values(SimMember member, ValueInput input, ValueKeeper keeper) throws StorageException {
       if (input instanceof ValueInput.Force force) {
@@ -195,21 +197,20 @@ enum Flaw {
   },
 
   /** Segments are deleted before the first snapshot that can do without them is complete. */
-  DELETES_VALUES_THAT_A_SNAPSHOT_NAMES {
+  DELETES_VALUES_THAT_A_SNAPSHOT_NAMES(Symptom.MISSING_VALUES) {
     @Override
     void values(SimMember member, ValueInput input, ValueKeeper keeper) throws StorageException {
       keeper.handle(input);
       if (input instanceof ValueInput.Force) {
-        List<Long> segments = member.valueSegments();
-        if (segments.size() > 1) {
-          keeper.handle(new ValueInput.Delete(segments.subList(0, 1)));
-        }
+        List<Long> retired = new ArrayList<>(member.valueSegments());
+        retired.retainAll(EngineInsight.retiredSegments(member.replica()));
+        keeper.handle(new ValueInput.Delete(retired));
       }
     }
   },
 
   /** Values are served as the disk gives them, whatever their checksums say. */
-  SERVES_ROTTEN_VALUES {
+  SERVES_ROTTEN_VALUES(Symptom.WRONG_VALUE) {
     @Override
     void values(SimMember member, ValueInput input, ValueKeeper keeper) throws StorageException {
       if (input instanceof ValueInput.Read read) {
@@ -228,7 +229,7 @@ enum Flaw {
   // ---- Consensus
 
   /** Raft paper §5.2: votes at most once in a term. */
-  VOTES_TWICE {
+  VOTES_TWICE(Symptom.TWO_LEADERS) {
     @Override
     Message delivered(SimMember member, Message message) {
       if (message instanceof Message.VoteRequest vote
@@ -242,7 +243,7 @@ enum Flaw {
   },
 
   /** Raft paper §5.4.1: votes only for candidates whose log has all that may be committed. */
-  VOTES_FOR_SHORTER_LOGS {
+  VOTES_FOR_SHORTER_LOGS(Symptom.INCOMPLETE_LEADER) {
     @Override
     Message delivered(SimMember member, Message message) {
       return message instanceof Message.VoteRequest vote
@@ -258,7 +259,7 @@ enum Flaw {
   },
 
   /** Raft thesis §9.6: a granted pre-vote is no vote. */
-  COUNTS_PRE_VOTES_AS_VOTES {
+  COUNTS_PRE_VOTES_AS_VOTES(Symptom.TWO_LEADERS, Symptom.INCOMPLETE_LEADER) {
     @Override
     Message delivered(SimMember member, Message message) {
       return message instanceof Message.VoteResponse vote
@@ -271,7 +272,7 @@ enum Flaw {
   },
 
   /** Raft paper §5.3: appends only behind an entry that agrees. */
-  DOES_NOT_CHECK_THE_PREVIOUS_ENTRY {
+  DOES_NOT_CHECK_THE_PREVIOUS_ENTRY(Symptom.OTHER_ENTRY_COMMITTED) {
     @Override
     Message delivered(SimMember member, Message message) {
       RaftLog log = RawNodeAccess.log(member.node());
@@ -292,7 +293,7 @@ enum Flaw {
   },
 
   /** Raft paper §5.3: an old append that agrees does not shorten the log. */
-  TRUNCATES_ON_EVERY_APPEND {
+  TRUNCATES_ON_EVERY_APPEND(Symptom.COMMIT_BEYOND_LOG, Symptom.INCOMPLETE_LEADER) {
     @Override
     Message delivered(SimMember member, Message message) {
       RaftLog log = RawNodeAccess.log(member.node());
@@ -308,7 +309,7 @@ enum Flaw {
   },
 
   /** A heartbeat commits at most to what its receiver is known to have. */
-  HEARTBEAT_COMMITS_ALL {
+  HEARTBEAT_COMMITS_ALL(Symptom.COMMIT_BEYOND_LOG, Symptom.OTHER_ENTRY_COMMITTED) {
     @Override
     Message sent(SimMember member, Message message) {
       return message instanceof Message.Heartbeat beat
@@ -319,7 +320,8 @@ enum Flaw {
   },
 
   /** Raft thesis §4.1: one change of the configuration at a time. */
-  TWO_CHANGES_AT_A_TIME {
+  TWO_CHANGES_AT_A_TIME(
+      Symptom.TWO_LEADERS, Symptom.INCOMPLETE_LEADER, Symptom.OTHER_ENTRY_COMMITTED) {
     @Override
     void raft(SimMember member, RaftInput input, RaftLoop raft) {
       if (member.node().isLeader()) {
@@ -330,7 +332,7 @@ enum Flaw {
   },
 
   /** The configuration is part of a snapshot. */
-  SNAPSHOT_BRINGS_AN_OLD_CONFIGURATION {
+  SNAPSHOT_BRINGS_AN_OLD_CONFIGURATION(Symptom.OTHER_CONFIGURATION) {
     @Override
     Message sent(SimMember member, Message message) {
       return message instanceof Message.InstallSnapshot install
@@ -345,7 +347,7 @@ enum Flaw {
   },
 
   /** A member whose disk was emptied comes back under its old id. */
-  EMPTIED_MEMBER_KEEPS_ITS_ID {
+  EMPTIED_MEMBER_KEEPS_ITS_ID(Symptom.FORGOTTEN_TERM) {
     @Override
     boolean emptiesDisks() {
       return true;
@@ -355,7 +357,7 @@ enum Flaw {
   // ---- Reads and writes
 
   /** Raft thesis §6.4: a leader asks whether it still is one before it reads. */
-  LEADER_READS_WITHOUT_ASKING {
+  LEADER_READS_WITHOUT_ASKING(Symptom.STALE_READ) {
     @Override
     void raft(SimMember member, RaftInput input, RaftLoop raft) {
       if (input instanceof RaftInput.ReadIndex read && member.node().isLeader()) {
@@ -367,7 +369,7 @@ enum Flaw {
   },
 
   /** A member that was spared the heartbeat of a read has not confirmed it. */
-  SPARED_MEMBERS_COUNT_AS_ASKED {
+  SPARED_MEMBERS_COUNT_AS_ASKED(Symptom.STALE_READ) {
     @Override
     Message sent(SimMember member, Message message) {
       if (message instanceof Message.Heartbeat beat && beat.readPosition() > 0) {
@@ -383,7 +385,7 @@ enum Flaw {
   },
 
   /** A reader and the leader are a quorum only among three voters at most. */
-  ANY_READER_MAKES_A_QUORUM {
+  ANY_READER_MAKES_A_QUORUM(Symptom.STALE_READ) {
     @Override
     Message delivered(SimMember member, Message message) {
       RaftLog log = RawNodeAccess.log(member.node());
@@ -396,7 +398,7 @@ enum Flaw {
   },
 
   /** Raft thesis §6.4: a new leader knows the commit index only after its own first commit. */
-  ANSWERS_READERS_BEFORE_ITS_FIRST_COMMIT {
+  ANSWERS_READERS_BEFORE_ITS_FIRST_COMMIT(Symptom.STALE_READ) {
     @Override
     Message delivered(SimMember member, Message message) {
       RaftLog log = RawNodeAccess.log(member.node());
@@ -409,7 +411,7 @@ enum Flaw {
   },
 
   /** The commit index of a follower lags, even on a perfect network. */
-  FOLLOWER_READS_AT_ITS_OWN_COMMIT {
+  FOLLOWER_READS_AT_ITS_OWN_COMMIT(Symptom.STALE_READ) {
     @Override
     Message delivered(SimMember member, Message message) {
       return message instanceof Message.ReadIndexResponse read
@@ -420,7 +422,7 @@ enum Flaw {
   },
 
   /** A read waits until its index is applied. */
-  READS_BEFORE_APPLYING {
+  READS_BEFORE_APPLYING(Symptom.STALE_READ) {
     @Override
     void replica(SimMember member, ReplicaInput input, Replica replica) {
       super.replica(
@@ -433,7 +435,7 @@ enum Flaw {
   },
 
   /** One member applies something else than the others. */
-  APPLIES_DIFFERENTLY {
+  APPLIES_DIFFERENTLY(Symptom.OTHER_STATE) {
     @Override
     void replica(SimMember member, ReplicaInput input, Replica replica) {
       if (input instanceof ReplicaInput.Committed committed && member.id == 2) {
@@ -456,7 +458,7 @@ enum Flaw {
   },
 
   /** Raft thesis §6.3: a write that is sent again is applied once. */
-  WRITES_AGAIN_WHAT_IS_SENT_AGAIN {
+  WRITES_AGAIN_WHAT_IS_SENT_AGAIN(Symptom.WRITE_APPLIED_TWICE) {
     @Override
     Request asked(Request request) {
       return request instanceof Request.Write write && write.once() != null
@@ -466,7 +468,7 @@ enum Flaw {
   },
 
   /** An outcome that nobody knows is called a refusal. */
-  CALLS_THE_UNKNOWN_REFUSED {
+  CALLS_THE_UNKNOWN_REFUSED(Symptom.REFUSED_WRITE_APPLIED) {
     @Override
     Answers answered(Answers answers) {
       List<Answers.Answer> changed = new ArrayList<>(answers.answers());
@@ -482,7 +484,7 @@ enum Flaw {
   },
 
   /** A proposal that the leader did not take is counted as lost with it, and sent once more. */
-  SENDS_PROPOSALS_TWICE {
+  SENDS_PROPOSALS_TWICE(Symptom.WRITE_APPLIED_TWICE) {
     @Override
     void raft(SimMember member, RaftInput input, RaftLoop raft) {
       raft.handle(input);
@@ -495,7 +497,7 @@ enum Flaw {
   // ---- Watches and leases
 
   /** A watch that is resumed leaves out a revision. */
-  RESUMES_WATCHES_TOO_LATE {
+  RESUMES_WATCHES_TOO_LATE(Symptom.SKIPPED_EVENT) {
     @Override
     Request asked(Request request) {
       return request instanceof Request.WatchOpen open ? moved(open, 1) : request;
@@ -503,7 +505,7 @@ enum Flaw {
   },
 
   /** A watch that is resumed repeats a revision. */
-  RESUMES_WATCHES_TOO_EARLY {
+  RESUMES_WATCHES_TOO_EARLY(Symptom.REPEATED_EVENT) {
     @Override
     Request asked(Request request) {
       return request instanceof Request.WatchOpen open ? moved(open, -1) : request;
@@ -511,7 +513,7 @@ enum Flaw {
   },
 
   /** Leases are timed by a clock that nobody bounds. */
-  TIMES_LEASES_BY_A_FAST_CLOCK {
+  TIMES_LEASES_BY_A_FAST_CLOCK(Symptom.LEASE_TOO_SHORT) {
     @Override
     void replica(SimMember member, ReplicaInput input, Replica replica) {
       replica.handle(input, member.clock.nanos() * 2);
@@ -519,7 +521,7 @@ enum Flaw {
   },
 
   /** Whoever starts gives each lease its whole time again. */
-  FORGETS_WHEN_LEASES_WERE_RENEWED {
+  FORGETS_WHEN_LEASES_WERE_RENEWED(Symptom.LEASE_TOO_LONG) {
     @Override
     void disk(SimMember member, DiskInput input, DiskWriter disk) throws StorageException {
       if (!(input instanceof DiskInput.KeepLeaseTimes)) {
@@ -531,7 +533,7 @@ enum Flaw {
   // ---- Liveness
 
   /** Nobody tells the leader how the stream of a snapshot ended. */
-  NEVER_HEARS_THE_END_OF_A_SNAPSHOT {
+  NEVER_HEARS_THE_END_OF_A_SNAPSHOT(Symptom.STUCK_IN_SNAPSHOT) {
     @Override
     void raft(SimMember member, RaftInput input, RaftLoop raft) {
       if (!(input instanceof RaftInput.SnapshotSent)) {
@@ -541,7 +543,7 @@ enum Flaw {
   },
 
   /** A disk that was full once counts as full for ever. */
-  DISK_STAYS_FULL {
+  DISK_STAYS_FULL(Symptom.STUCK_WITH_FULL_DISK) {
     @Override
     void raft(SimMember member, RaftInput input, RaftLoop raft) {
       if (!(input instanceof RaftInput.DiskSpace space) || space.full()) {
@@ -553,7 +555,7 @@ enum Flaw {
   // ---- Machines
 
   /** A command reads the store, and not the writes of those before it that are in flight. */
-  COMMANDS_DO_NOT_SEE_WRITES_IN_FLIGHT {
+  COMMANDS_DO_NOT_SEE_WRITES_IN_FLIGHT(Symptom.COMMAND_SAW_OTHER_STATE) {
     @Override
     void run(SimMember member, MachineRun run) {
       if (run.task() instanceof Task.Command) {
@@ -563,7 +565,7 @@ enum Flaw {
   },
 
   /** A query at the leader reads writes that are not committed. */
-  QUERIES_SEE_WRITES_IN_FLIGHT {
+  QUERIES_SEE_WRITES_IN_FLIGHT(Symptom.QUERY_SAW_OTHER_STATE) {
     @Override
     void run(SimMember member, MachineRun run) {
       Overlay inFlight = EngineInsight.overlay(member.replica(), run.program().type().name());
@@ -574,7 +576,7 @@ enum Flaw {
   },
 
   /** An outcome takes effect although the one that it was computed on was refused. */
-  OUTCOME_OUTLIVES_ITS_PREDECESSOR {
+  OUTCOME_OUTLIVES_ITS_PREDECESSOR(Symptom.COMMAND_SAW_OTHER_STATE) {
     @Override
     void raft(SimMember member, RaftInput input, RaftLoop raft) {
       if (input instanceof RaftInput.Propose propose
@@ -602,7 +604,7 @@ enum Flaw {
   },
 
   /** The leader does not recognise a command that comes a second time. */
-  LEADER_TAKES_A_COMMAND_TWICE {
+  LEADER_TAKES_A_COMMAND_TWICE(Symptom.COMMAND_APPLIED_TWICE) {
     @Override
     void replica(SimMember member, ReplicaInput input, Replica replica) {
       super.replica(member, input, replica);
@@ -625,6 +627,14 @@ enum Flaw {
       }
     }
   };
+
+  /** The violations that this flaw causes. Any other failure of a run does not show it. */
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+  final List<Symptom> symptoms;
+
+  Flaw(Symptom... symptoms) {
+    this.symptoms = List.of(symptoms);
+  }
 
   /** Whether it shows only with a machine. */
   boolean isOfMachines() {

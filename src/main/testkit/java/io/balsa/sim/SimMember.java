@@ -126,6 +126,7 @@ final class SimMember implements Outbox {
   private boolean hasRunReturned; // Since the replica's last turn.
   private RaftInput.HoldEnded hold; // Identifies the timer that is set; null for none.
   private long storedAt;
+  private final Deque<DiskInput.Append> deferred = new ArrayDeque<>(); // See storeLater.
   private List<StorageAppend> storing = List.of(); // As the raft loop knows them.
 
   /** How long the disk takes for a sync, in nanoseconds, up to twice this. */
@@ -210,6 +211,7 @@ final class SimMember implements Outbox {
     queues.values().forEach(Deque::clear);
     planned.clear();
     guests.clear();
+    deferred.clear();
     hold = null;
     state = State.RECOVERING;
     try {
@@ -739,19 +741,29 @@ final class SimMember implements Outbox {
 
   /** Stores what is said to be stored already. */
   void storeLater(DiskInput.Append append) {
+    deferred.add(append);
     storedAt = Math.max(storedAt + 1, timeline.now() + random.nextInt(20) * Timeline.MILLIS);
     later(
         storedAt - timeline.now(),
         incarnation,
         () -> {
           try {
-            store.append(append.batches());
+            if (deferred.peek() == append) {
+              store.append(deferred.remove().batches());
+            }
           } catch (DiskFullException e) {
             end(-1); // It cannot say so any more.
           } catch (StorageException e) {
             failed(e);
           }
         });
+  }
+
+  /** Stores at once all that {@link #storeLater} has put off. */
+  void storeDeferred() throws StorageException {
+    while (!deferred.isEmpty()) {
+      store.append(deferred.remove().batches());
+    }
   }
 
   /** Forces values when the disk has time for it; the keeper has answered already. */

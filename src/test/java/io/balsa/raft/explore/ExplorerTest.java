@@ -147,13 +147,16 @@ class ExplorerTest {
                 .with(Flaw.DOES_NOT_CHECK_THE_PREVIOUS_ENTRY),
             "log matching"),
         Arguments.of(
-            Scenario.ofVoters(3)
+            Scenario.ofVoters(2)
                 .with(Budget.CAMPAIGNS, 1)
                 .with(Budget.PROPOSALS, 2)
                 .with(Budget.DUPLICATES, 1)
+                .with(Budget.HEARTBEATS, 1)
+                .storingAtOnce()
                 .applyingAtOnce()
                 .with(Flaw.TRUNCATES_ON_EVERY_APPEND),
-            "the core gives up"));
+            // The follower drops an entry that it has acknowledged, and is told to commit it.
+            "the core gives up: log: commit is beyond the last entry"));
   }
 
   static Stream<Arguments> deepFlaws() {
@@ -186,8 +189,7 @@ class ExplorerTest {
                 .storingAtOnce()
                 .withInFlightMax(2)
                 .with(Flaw.CAMPAIGNS_WITH_AN_UNAPPLIED_CHANGE),
-            // It applies its own removal as a candidate, and is elected.
-            "the core gives up"),
+            "leader completeness"),
         Arguments.of(
             Scenario.ofVoters(3)
                 .with(Budget.CAMPAIGNS, 3)

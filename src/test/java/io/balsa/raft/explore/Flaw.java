@@ -180,6 +180,15 @@ enum Flaw {
       member.node.campaign();
       set(log(member.node), "committed", commit);
     }
+
+    /** The core cannot lead once it has applied its own removal, so such a candidate loses. */
+    @Override
+    Message delivered(Member member, Message message) {
+      return message instanceof Message.VoteResponse vote
+              && !member.node.status().isVoter(member.id)
+          ? new Message.VoteResponse(vote.from(), vote.to(), vote.term(), vote.preVote(), true)
+          : message;
+    }
   },
 
   /** Raft thesis §9.6: a granted pre-vote is no vote. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.explore;
 
+import io.balsa.data.InvariantException;
 import io.balsa.raft.ReadState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -168,8 +169,10 @@ final class Members {
       }
       member.run(event);
       return outcome(member, intern(member, null, state, event));
-    } catch (RuntimeException e) {
+    } catch (InvariantException e) {
       return new Outcome(state, new int[0], "the core gives up: " + e.getMessage());
+    } catch (RuntimeException e) {
+      return new Outcome(state, new int[0], "unexpected exception: " + e);
     }
   }
 

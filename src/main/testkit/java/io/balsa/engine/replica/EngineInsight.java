@@ -146,6 +146,11 @@ public final class EngineInsight {
     return parts(replica).hashes.isWaiting();
   }
 
+  /** The value segments that the state no longer needs, though a snapshot may still name them. */
+  public static List<Long> retiredSegments(Replica replica) {
+    return List.copyOf(((StoredValues) get(VALUES, replica)).retiredSegments().keySet());
+  }
+
   /** The reads and parts of backups that need values that are not at hand. */
   public static List<Request> waitingRequests(Replica replica) {
     return ((Deque<?>) get(WAITING, parts(replica).unanswered))
