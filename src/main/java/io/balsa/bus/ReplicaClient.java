@@ -114,24 +114,10 @@ public final class ReplicaClient {
   }
 
   /**
-   * Opens a watch of one key, whose events come to {@code handler} in order; one of the ending
-   * kinds is the last.
+   * Opens a watch whose events come to {@code handler} in order; one of the ending kinds is the
+   * last. A large revision comes as {@link WatchEvent.Part}s.
    *
    * @param creditBytes how much may come before {@link Watch#credit} is called
-   */
-  public Watch watch(
-      KeyRange keys,
-      long startRevision,
-      boolean previous,
-      long creditBytes,
-      Credentials by,
-      Handler<WatchEvent> handler) {
-    return watch(keys, startRevision, previous, creditBytes, null, false, by, handler);
-  }
-
-  /**
-   * The same for a handler that takes a large revision as {@link WatchEvent.Part}s.
-   *
    * @param parts measures such a revision; null for a watch of one key
    * @param needsLeader see {@link Request.WatchOpen}
    */

@@ -236,11 +236,6 @@ public final class Member {
     return config.listenClientUrls();
   }
 
-  /** The port on which the other members are served. */
-  public int peerPort() {
-    return verticles.peers().port();
-  }
-
   /**
    * Lets requests under way finish, hands leadership over, makes everything durable and gives the
    * data directory back.

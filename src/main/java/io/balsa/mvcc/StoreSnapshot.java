@@ -111,11 +111,6 @@ public final class StoreSnapshot implements AutoCloseable {
     }
   }
 
-  /** The store's revision that this is. */
-  public long revision() {
-    return revision;
-  }
-
   /** The leases in the order of their ids. */
   public List<Lease> leases() {
     return leases;

@@ -33,10 +33,6 @@ final class SnapshotExport implements AutoCloseable {
     return file.snapshot();
   }
 
-  long offset() {
-    return offset;
-  }
-
   boolean isAtEnd() {
     return ready.isEmpty() && filler.isEmpty() && isFileRead();
   }

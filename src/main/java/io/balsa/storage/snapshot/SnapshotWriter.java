@@ -75,11 +75,6 @@ public final class SnapshotWriter {
     return snapshot;
   }
 
-  /** Where the next part must begin, in bytes of the content. */
-  public long nextOffset() {
-    return contentBytes;
-  }
-
   /**
    * Writes the part of the content that begins at {@code offset}.
    *

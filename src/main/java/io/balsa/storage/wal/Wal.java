@@ -513,11 +513,6 @@ public final class Wal implements AutoCloseable {
     return Math.max(0, options.segmentBytes() - position);
   }
 
-  /** The snapshots that have a mark, the newest ones, ascending. */
-  public List<EntryId> marks() {
-    return List.copyOf(marks);
-  }
-
   /** The newest snapshot that replaced the log since it was opened or in what was read. */
   public EntryId installed() {
     return installed;

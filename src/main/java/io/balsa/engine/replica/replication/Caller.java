@@ -6,11 +6,6 @@ package io.balsa.engine.replica.replication;
  * @param number unique for the address of the client
  */
 public record Caller(Client client, long number) {
-  /** For what clients take no turns. */
-  public Caller(String address, long number) {
-    this(new Client(address, 0), number);
-  }
-
   public String address() {
     return client.address();
   }
