@@ -133,7 +133,7 @@ final class InboundStream {
     if (over) {
       return;
     }
-    warnings.warn("refused peer " + name() + ": " + refusal.reason());
+    warnings.warn(name(), "refused peer " + name() + ": " + refusal.reason());
     write(refusal);
     if (!over) {
       response.status(status).statusMessage(refusal.reason());
@@ -193,6 +193,8 @@ final class InboundStream {
       return;
     }
     peer = hello;
+    warnings.forget(host()); // Refusals before the handshake name only the host.
+    warnings.forget(name());
     listener.opened(this);
   }
 
@@ -206,8 +208,10 @@ final class InboundStream {
   }
 
   private String name() {
-    return peer != null
-        ? Long.toHexString(peer.from())
-        : String.valueOf(request.connection().remoteAddress().host());
+    return peer != null ? Long.toHexString(peer.from()) : host();
+  }
+
+  private String host() {
+    return String.valueOf(request.connection().remoteAddress().host());
   }
 }

@@ -164,6 +164,7 @@ final class MessageLink implements OutboundStream.Listener {
     long bytes = Wire.sizeBytes(message);
     if (bytes > options.messageBytesMax()) {
       warnings.warn(
+          name(),
           "peer "
               + name()
               + ": message too large to send: "
@@ -247,6 +248,7 @@ final class MessageLink implements OutboundStream.Listener {
     lastEnd = Cause.FAILURE;
     counters.connected = true;
     counters.trouble = "";
+    warnings.forget(name());
     LOG.info("connected to peer={} url={}", name(), ForeignText.of(streamUrl));
     flush();
   }
@@ -278,7 +280,7 @@ final class MessageLink implements OutboundStream.Listener {
     }
     dropStream();
     if (!cause.isSilence()) {
-      warnings.warn("peer " + name() + " at " + streamUrl + ": " + reason);
+      warnings.warn(name(), "peer " + name() + " at " + streamUrl + ": " + reason);
     } else if (wasOpen) {
       LOG.warn("lost peer={} url={} reason=\"{}\"", name(), url, text);
     } else if (failuresInRow == FAILURES_TOLD) {

@@ -114,13 +114,14 @@ public final class PeerPort {
   }
 
   private void serve(HttpServerRequest request) {
+    String host = String.valueOf(request.connection().remoteAddress().host());
     Optional<String> stranger = names.refusal(request.connection().sslSession());
     if (stranger.isPresent()) {
-      warnings.warn(
-          "refused peer " + request.connection().remoteAddress().host() + ": " + stranger.get());
+      warnings.warn(host, "refused peer " + host + ": " + stranger.get());
       refuse(request, GrpcStatus.PERMISSION_DENIED, stranger.get());
       return;
     }
+    warnings.forget(host);
     String encoding = request.getHeader(GrpcHeaderNames.GRPC_ENCODING);
     if (encoding == null || encoding.equals("identity")) {
       grpc.handle(new PeerRequest(request));

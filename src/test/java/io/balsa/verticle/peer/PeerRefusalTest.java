@@ -81,6 +81,44 @@ class PeerRefusalTest {
   }
 
   @Test
+  void warnsAgainOfAPeerThatIsRefusedAfterItWasAccepted() {
+    TestPeer two = TestPeer.start(vertx, 2);
+    Runnable refused =
+        () -> {
+          Caller caller = new Caller(vertx, two);
+          caller.write(hello(hello -> hello.setClusterId(9)));
+          caller.awaitRefusal("cluster id mismatch");
+        };
+    refused.run();
+    Caller accepted = new Caller(vertx, two);
+    accepted.write(hello(hello -> hello));
+    until("accepted", () -> !accepted.answers.isEmpty());
+
+    refused.run();
+    refused.run();
+
+    assertThat(log.count("WARN", "refused peer 127.0.0.1: cluster id mismatch")).isEqualTo(2);
+  }
+
+  @Test
+  void warnsAgainOfARefusalThatRecursAfterAConnection() {
+    TestPeer one = TestPeer.start(vertx, 1);
+    TestPeer two = TestPeer.start(vertx, 2);
+    TestPeer three = TestPeer.start(vertx, 3);
+    String refusal = "peer 2 at " + three.url() + ": receiver mismatch";
+    one.knows(Map.of(2L, List.of(three.url())));
+    until("refused", () -> log.count("WARN", refusal) == 1);
+    one.knows(two);
+    one.awaitConnected(two);
+    long repetitions = log.count("DEBUG", refusal);
+
+    one.knows(Map.of(2L, List.of(three.url())));
+
+    until("refused repeatedly", () -> log.count("DEBUG", refusal) > repetitions);
+    assertThat(log.count("WARN", refusal)).isEqualTo(2);
+  }
+
+  @Test
   void refusesWhoLooksForSomebodyElse() {
     TestPeer one = TestPeer.start(vertx, 1);
     TestPeer two = TestPeer.start(vertx, 2);
