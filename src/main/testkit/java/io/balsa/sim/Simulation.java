@@ -90,6 +90,11 @@ final class Simulation {
     return new Simulation(seed, origin, Flaw.NONE, plan, null, null, false);
   }
 
+  /** The same with fixed options, and without faults. */
+  static Simulation ofNoFaults(long seed, SimOptions options) {
+    return new Simulation(seed, Origin.fresh(), Flaw.NONE, List.of(), null, null, false, options);
+  }
+
   private Simulation(
       long seed,
       Origin origin,
@@ -98,17 +103,30 @@ final class Simulation {
       Application application,
       Watchdog watchdog,
       boolean testsStore) {
+    this(seed, origin, flaw, plan, application, watchdog, testsStore, null);
+  }
+
+  private Simulation(
+      long seed,
+      Origin origin,
+      Flaw flaw,
+      List<Fault> plan,
+      Application application,
+      Watchdog watchdog,
+      boolean testsStore,
+      SimOptions fixedOptions) {
     this.origin = origin;
     this.timeline = origin.timeline();
     this.random = new Random(mix(seed));
     this.variety = new Random(mix(~seed));
     this.flaw = flaw;
     this.testsStore = testsStore;
-    this.options =
+    SimOptions drawnOptions =
         testsStore
             ? SimOptions.draw(random, flaw != Flaw.NONE)
             : SimOptions.draw(random, true)
                 .brief(application == null ? CLIENTS_CATCH_UP_ENTRIES : 0);
+    this.options = fixedOptions == null ? drawnOptions : fixedOptions;
     List<Fault> drawn =
         Fault.plan(new Random(random.nextLong()), options.faultNanos(), options.meanFaultNanos());
     drawn.removeIf(fault -> !testsStore && fault.time() < ACTIVATION_NANOS);

@@ -52,6 +52,11 @@ final class Timeline {
     events.add(new Event(Math.max(now, time), planned++, action));
   }
 
+  /** The time of the next event; there must be one. */
+  long nextTime() {
+    return events.element().time;
+  }
+
   /** Lets everything happen up to a time. */
   void runUntil(long time) {
     for (Event next = events.peek(); next != null && next.time <= time; next = events.peek()) {
