@@ -63,6 +63,7 @@ class ClientDeadlinesTest {
     timeline.runUntil(10 * Timeline.SECONDS);
     InternalClient client = InternalClient.over(scheduler, link);
     LockOptions options = new LockOptions().setTtlSeconds(100).setWaitMillis(WAIT_MILLIS);
+    options.setHolder("client"); // The default comes from another thread.
     BalsaLock held = done(client.lock("held", options));
     Lease lease = done(client.lease(100));
     BalsaClient session = done(client.exactlyOnce(SESSION_MILLIS / 1_000));
@@ -84,7 +85,9 @@ class ClientDeadlinesTest {
     plain.put("exactlyOnce", client.exactlyOnce(10));
     plain.put("revoke", lease.revoke());
     plain.put("unlock", held.unlock());
-    plain.put("tryLock", client.lock("free", new LockOptions(), Future.succeededFuture()));
+    plain.put(
+        "tryLock",
+        client.lock("free", new LockOptions().setHolder("client"), Future.succeededFuture()));
     plain.forEach((name, call) -> expectFailure(name, TIMEOUT_MILLIS, call));
     for (int i = 0; i < BURST; i++) {
       expectFailure("increment", TIMEOUT_MILLIS, client.counter("c").increment());
