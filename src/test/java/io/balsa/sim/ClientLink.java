@@ -20,6 +20,7 @@ import io.balsa.mvcc.command.WatchEvent;
 import io.balsa.protocol.Fields;
 import io.balsa.protocol.HexId;
 import io.balsa.protocol.Problem;
+import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
@@ -111,8 +112,14 @@ final class ClientLink extends RemoteLink {
     OnceKey key = call.once();
     Once once =
         key == null ? null : new Once(HexId.parse(key.session(), "session"), key.sequence());
-    Request request =
-        Requests.read(call.kind(), call.local().fields().get(), once, LIMITS).request();
+    Request request;
+    try {
+      request = Requests.read(call.kind(), call.local().fields().get(), once, LIMITS).request();
+    } catch (ProblemException e) {
+      Fault fault = Fault.of(e.problem());
+      return Future.failedFuture(
+          ClientErrors.refused(fault.status(), fault.kind(), fault.detail()));
+    }
     return repeat(
             call.effect(),
             call.deadline(),

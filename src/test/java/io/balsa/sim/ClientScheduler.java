@@ -26,6 +26,13 @@ final class ClientScheduler implements Scheduler {
     clock.setRate(1 + DRIFT_MAX * (2 * random.nextDouble() - 1));
   }
 
+  /** A process whose clock does not drift. */
+  static ClientScheduler exact(Timeline timeline, long seed) {
+    ClientScheduler scheduler = new ClientScheduler(timeline, seed);
+    scheduler.clock.setRate(1);
+    return scheduler;
+  }
+
   void pause(long nanos) {
     if (timeline.now() >= pausedUntil) {
       pausedUntil = timeline.now() + nanos;

@@ -1,9 +1,7 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.client.recipe.FaultyLink.Fault.NOT_SENT;
-import static io.balsa.client.recipe.FaultyLink.Fault.NO_ANSWER;
-import static io.balsa.kit.Await.await;
-import static io.balsa.kit.Await.failure;
+import static io.balsa.client.faulty.FaultyLink.Fault.NOT_SENT;
+import static io.balsa.client.faulty.FaultyLink.Fault.NO_ANSWER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,108 +9,104 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.Counter;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
-import io.balsa.kit.TempMember;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.kit.Seed;
+import io.balsa.sim.ClientCluster;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class CounterTest {
-  @TempMember(small = true)
-  private static MemberLinks member;
+  private final ClientCluster cluster = new ClientCluster(Seed.of(CounterTest.class));
+  private final BalsaClient client = cluster.client();
 
-  private static BalsaClient client;
-
-  @BeforeAll
-  static void start() throws Exception {
-    client = member.client();
-  }
-
-  private static String kind(Future<?> future) throws Exception {
-    return ((RefusedException) failure(future)).kind();
+  private String kind(Future<?> future) {
+    return ((RefusedException) cluster.failure(future)).kind();
   }
 
   @Test
-  void sumsUpWhatTwentyClientsAddAtOnce() throws Exception {
+  void sumsUpWhatTwentyClientsAddAtOnce() {
     List<BalsaClient> clients = new ArrayList<>();
     List<Future<Long>> sums = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      BalsaClient each = member.client();
+      BalsaClient each = cluster.client();
       clients.add(each);
       for (int j = 0; j < 50; j++) {
         sums.add(each.counter("twenty").increment());
       }
     }
 
-    await(Future.all(sums));
+    cluster.await(Future.all(sums));
 
     // Each was given the value after its own.
     assertThat(sums.stream().map(Future::result).sorted().toList())
         .isEqualTo(LongStream.rangeClosed(1, 1_000).boxed().toList());
-    assertThat(await(client.counter("twenty").get())).isEqualTo(1_000);
+    assertThat(cluster.await(client.counter("twenty").get())).isEqualTo(1_000);
     for (BalsaClient each : clients) {
-      await(each.close());
+      cluster.await(each.close());
     }
   }
 
   @Test
-  void anAdditionTakesOneWriteWhateverOthersDo() throws Exception {
-    FaultyLink link = member.faultyLink();
-    BalsaClient far = member.client(link);
-    await(client.latch("race").trySet(100));
+  void anAdditionTakesOneWriteWhateverOthersDo() {
+    FaultyLink link = cluster.faultyLink();
+    BalsaClient far = cluster.client(link);
+    cluster.await(client.latch("race").trySet(100));
     for (int i = 0; i < 20; i++) {
-      await(client.counter("race").increment());
-      await(client.latch("race").countDown());
-      assertThat(await(far.counter("race").increment())).isEqualTo(2 * i + 2);
-      assertThat(await(far.latch("race").countDown())).isEqualTo(98 - 2 * i);
+      cluster.await(client.counter("race").increment());
+      cluster.await(client.latch("race").countDown());
+      assertThat(cluster.await(far.counter("race").increment())).isEqualTo(2 * i + 2);
+      assertThat(cluster.await(far.latch("race").countDown())).isEqualTo(98 - 2 * i);
     }
     assertThat(link.reads).hasValue(0);
-    await(far.close());
+    cluster.await(far.close());
   }
 
   @Test
-  void clientsThatCompareAndSetCountTogetherWithTheOthers() throws Exception {
-    FaultyLink link = member.faultyLink();
+  void clientsThatCompareAndSetCountTogetherWithTheOthers() {
+    FaultyLink link = cluster.faultyLink();
     link.isOld = true;
-    BalsaClient old = member.client(link);
+    BalsaClient old = cluster.client(link);
     List<Long> sums = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       sums.addAll(
-          await(Future.all(old.counter("mixed").increment(), client.counter("mixed").increment()))
+          cluster
+              .await(
+                  Future.all(old.counter("mixed").increment(), client.counter("mixed").increment()))
               .<Long>list());
     }
     assertThat(sums.stream().sorted())
         .containsExactlyElementsOf(LongStream.rangeClosed(1, 40).boxed().toList());
-    await(old.close());
+    cluster.await(old.close());
   }
 
   @Test
-  void addsInFewWritesWhatOneClientAddsAtOnce() throws Exception {
+  void addsInFewWritesWhatOneClientAddsAtOnce() {
     Counter counter = client.counter("few");
     List<Future<Long>> sums = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       sums.add(counter.add(i % 2 == 0 ? 3 : -1));
     }
 
-    await(Future.all(sums));
+    cluster.await(Future.all(sums));
 
     assertThat(sums.get(0).result()).isEqualTo(3);
     assertThat(sums.get(1).result()).isEqualTo(2);
     assertThat(sums.get(999).result()).isEqualTo(1_000);
-    assertThat(await(client.get("balsa/counter/few")).text()).isEqualTo("1000");
-    assertThat(await(client.get("balsa/counter/few")).version()).isLessThan(500);
+    assertThat(cluster.await(client.get("balsa/counter/few")).text()).isEqualTo("1000");
+    assertThat(cluster.await(client.get("balsa/counter/few")).version()).isEqualTo(2);
   }
 
   @Test
-  void refusesOnlyTheAdditionThatDoesNotFit() throws Exception {
+  void refusesOnlyTheAdditionThatDoesNotFit() {
     Counter counter = client.counter("overflow");
-    await(counter.add(Long.MAX_VALUE - 5));
+    cluster.await(counter.add(Long.MAX_VALUE - 5));
     List<Future<Long>> sums =
         List.of(counter.add(1), counter.add(9), counter.add(4), counter.add(1), counter.add(-2));
-    await(Future.join(sums).otherwiseEmpty());
+    cluster.await(Future.join(sums).otherwiseEmpty());
 
     assertThat(sums.get(0).result()).isEqualTo(Long.MAX_VALUE - 4);
     assertThat(kind(sums.get(1))).isEqualTo("counter-overflow");
@@ -120,51 +114,51 @@ class CounterTest {
     assertThat(kind(sums.get(3))).isEqualTo("counter-overflow");
     assertThat(sums.get(4).result()).isEqualTo(Long.MAX_VALUE - 2);
     assertThat(kind(counter.add(3))).isEqualTo("counter-overflow");
-    assertThat(await(counter.get())).isEqualTo(Long.MAX_VALUE - 2);
-    assertThat(await(counter.add(Long.MIN_VALUE))).isEqualTo(-3);
+    assertThat(cluster.await(counter.get())).isEqualTo(Long.MAX_VALUE - 2);
+    assertThat(cluster.await(counter.add(Long.MIN_VALUE))).isEqualTo(-3);
     assertThat(kind(counter.add(Long.MIN_VALUE))).isEqualTo("counter-overflow");
   }
 
   @Test
-  void refusesAKeyThatHasSomethingElse() throws Exception {
+  void refusesAKeyThatHasSomethingElse() {
     for (String text : List.of("", "twelve", "1.5", "+1", "9223372036854775808", " 1")) {
-      await(client.put("balsa/counter/else", Buffer.buffer(text)));
+      cluster.await(client.put("balsa/counter/else", Buffer.buffer(text)));
       Counter counter = client.counter("else");
       for (Future<?> request :
           List.of(counter.get(), counter.increment(), counter.compareAndSet(0, 1))) {
         assertThat(kind(request)).isEqualTo("not-a-number");
-        assertThat(failure(request)).hasMessageContaining("balsa/counter/else");
+        assertThat(cluster.failure(request)).hasMessageContaining("balsa/counter/else");
       }
-      assertThat(await(client.get("balsa/counter/else")).text()).isEqualTo(text);
+      assertThat(cluster.await(client.get("balsa/counter/else")).text()).isEqualTo(text);
     }
-    await(client.delete("balsa/counter/else"));
-    assertThat(await(client.counter("else").increment())).isEqualTo(1);
+    cluster.await(client.delete("balsa/counter/else"));
+    assertThat(cluster.await(client.counter("else").increment())).isEqualTo(1);
   }
 
   @Test
-  void isSetOnlyFromTheExpectedValue() throws Exception {
+  void isSetOnlyFromTheExpectedValue() {
     Counter counter = client.counter("cas");
 
-    assertThat(await(counter.compareAndSet(1, 5))).isFalse();
-    assertThat(await(counter.get())).isZero();
-    assertThat(await(counter.compareAndSet(0, 5))).isTrue();
-    assertThat(await(counter.compareAndSet(0, 6))).isFalse();
-    assertThat(await(counter.get())).isEqualTo(5);
+    assertThat(cluster.await(counter.compareAndSet(1, 5))).isFalse();
+    assertThat(cluster.await(counter.get())).isZero();
+    assertThat(cluster.await(counter.compareAndSet(0, 5))).isTrue();
+    assertThat(cluster.await(counter.compareAndSet(0, 6))).isFalse();
+    assertThat(cluster.await(counter.get())).isEqualTo(5);
 
     List<Future<Boolean>> all = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       all.add(counter.compareAndSet(5, 10 + i));
     }
-    await(Future.all(all));
+    cluster.await(Future.all(all));
     assertThat(all.stream().filter(Future::result).count()).isEqualTo(1);
   }
 
   @Test
-  void withoutASessionALostAnswerIsUnknownToAllOfItsWrite() throws Exception {
-    FaultyLink link = member.faultyLink();
-    BalsaClient lossy = member.client(link);
+  void withoutASessionALostAnswerIsUnknownToAllOfItsWrite() {
+    FaultyLink link = cluster.faultyLink();
+    BalsaClient lossy = cluster.client(link);
     Counter counter = lossy.counter("unknown");
-    await(counter.increment());
+    cluster.await(counter.increment());
     link.allWrites(NO_ANSWER);
     List<Future<Long>> sums = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
@@ -172,36 +166,36 @@ class CounterTest {
     }
 
     for (Future<Long> sum : sums) {
-      assertThat(failure(sum)).isInstanceOf(OutcomeUnknownException.class);
+      assertThat(cluster.failure(sum)).isInstanceOf(OutcomeUnknownException.class);
     }
     link.allWrites(FaultyLink.Fault.NONE);
 
-    assertThat(await(counter.increment())).isEqualTo(12);
-    await(lossy.close());
+    assertThat(cluster.await(counter.increment())).isEqualTo(12);
+    cluster.await(lossy.close());
   }
 
   @Test
-  void withASessionALostAnswerIsFound() throws Exception {
-    FaultyLink link = member.faultyLink();
-    BalsaClient lossy = member.client(link);
-    Counter counter = await(lossy.exactlyOnce(10)).counter("found");
+  void withASessionALostAnswerIsFound() {
+    FaultyLink link = cluster.faultyLink();
+    BalsaClient lossy = cluster.client(link);
+    Counter counter = cluster.await(lossy.exactlyOnce(10)).counter("found");
     link.nextWrites(NO_ANSWER, NOT_SENT, NO_ANSWER, NO_ANSWER);
     List<Future<Long>> sums = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       sums.add(counter.increment());
     }
 
-    await(Future.all(sums));
+    cluster.await(Future.all(sums));
 
     assertThat(sums.stream().map(Future::result).toList())
         .isEqualTo(LongStream.rangeClosed(1, 10).boxed().toList());
-    await(lossy.close());
+    cluster.await(lossy.close());
   }
 
   @Test
-  void letsABoundedNumberWait() throws Exception {
-    FaultyLink link = member.faultyLink();
-    BalsaClient slow = member.client(link);
+  void letsABoundedNumberWait() {
+    FaultyLink link = cluster.faultyLink();
+    BalsaClient slow = cluster.client(link);
     Counter counter = slow.counter("bound");
     link.holdAnswers();
     List<Future<Long>> sums = new ArrayList<>();
@@ -213,9 +207,9 @@ class CounterTest {
     assertThat(kind(counter.increment())).isEqualTo("too-many-requests");
 
     link.releaseAnswers();
-    await(Future.all(sums));
-    assertThat(await(counter.get())).isEqualTo(AdditionBatcher.WAITING_MAX + 1);
-    await(slow.close());
+    cluster.await(Future.all(sums));
+    assertThat(cluster.await(counter.get())).isEqualTo(AdditionBatcher.WAITING_MAX + 1);
+    cluster.await(slow.close());
   }
 
   @Test

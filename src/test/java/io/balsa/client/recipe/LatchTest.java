@@ -1,158 +1,141 @@
 package io.balsa.client.recipe;
 
-import static io.balsa.kit.Await.await;
-import static io.balsa.kit.Await.failure;
-import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Latch;
 import io.balsa.client.RefusedException;
-import io.balsa.kit.TempMember;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.kit.Seed;
+import io.balsa.sim.ClientCluster;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class LatchTest {
-  @TempMember(small = true)
-  private static MemberLinks member;
-
-  private static BalsaClient client;
-
-  @BeforeAll
-  static void start() throws Exception {
-    client = member.client();
-  }
+  private final ClientCluster cluster = new ClientCluster(Seed.of(LatchTest.class));
+  private final BalsaClient client = cluster.client();
 
   @Test
-  void opensForAllWhoWaitWhenItIsCountedDown() throws Exception {
+  void opensForAllWhoWaitWhenItIsCountedDown() {
     Latch latch = client.latch("all");
-    assertThat(await(latch.count())).isZero();
-    await(latch.await());
-    assertThat(await(latch.countDown())).isZero();
+    assertThat(cluster.await(latch.count())).isZero();
+    cluster.await(latch.await());
+    assertThat(cluster.await(latch.countDown())).isZero();
 
-    assertThat(await(latch.trySet(2))).isTrue();
-    assertThat(await(latch.trySet(9))).isFalse();
-    FaultyLink link = member.faultyLink();
-    BalsaClient other = member.client(link);
+    assertThat(cluster.await(latch.trySet(2))).isTrue();
+    assertThat(cluster.await(latch.trySet(9))).isFalse();
+    FaultyLink link = cluster.faultyLink();
+    BalsaClient other = cluster.client(link);
     List<Future<Void>> waiting =
         List.of(latch.await(), other.latch("all").await(), other.latch("all").await());
-    assertThat(await(latch.countDown())).isEqualTo(1);
-    assertThat(await(latch.count())).isEqualTo(1);
-    while (link.openWatches() != 2) {
-      await(member.vertx.timer(1));
-    }
+    assertThat(cluster.await(latch.countDown())).isEqualTo(1);
+    assertThat(cluster.await(latch.count())).isEqualTo(1);
+    cluster.until("it watches", () -> link.openWatches() == 2);
     assertThat(waiting).noneMatch(Future::isComplete);
     link.endWatches(false);
 
-    assertThat(await(other.latch("all").countDown())).isZero();
+    assertThat(cluster.await(other.latch("all").countDown())).isZero();
 
-    await(Future.all(waiting));
-    assertThat(await(client.get("balsa/latch/all"))).isNull();
+    cluster.await(Future.all(waiting));
+    assertThat(cluster.await(client.get("balsa/latch/all"))).isNull();
     assertThat(link.openWatches()).isZero();
-    await(other.close());
+    cluster.await(other.close());
   }
 
   @Test
-  void theWatchIsClosedBeforeTheWaitEnds() throws Exception {
-    await(client.latch("order").trySet(1));
-    FaultyLink link = member.faultyLink();
-    BalsaClient other = member.client(link);
+  void theWatchIsClosedBeforeTheWaitEnds() {
+    cluster.await(client.latch("order").trySet(1));
+    FaultyLink link = cluster.faultyLink();
+    BalsaClient other = cluster.client(link);
     Future<Integer> watchesAtTheEnd = other.latch("order").await().map(open -> link.openWatches());
-    while (link.openWatches() != 1) {
-      await(member.vertx.timer(1));
-    }
+    cluster.until("it watches", () -> link.openWatches() == 1);
 
-    await(client.latch("order").countDown());
+    cluster.await(client.latch("order").countDown());
 
-    assertThat(await(watchesAtTheEnd)).isZero();
-    await(other.close());
+    assertThat(cluster.await(watchesAtTheEnd)).isZero();
+    cluster.await(other.close());
   }
 
   @Test
-  void aWaiterGoesOnWhenItsWatchIsCompacted() throws Exception {
-    await(client.latch("compacted").trySet(1));
-    FaultyLink link = member.faultyLink();
+  void aWaiterGoesOnWhenItsWatchIsCompacted() {
+    cluster.await(client.latch("compacted").trySet(1));
+    FaultyLink link = cluster.faultyLink();
     link.compacted = 1;
-    BalsaClient other = member.client(link);
+    BalsaClient other = cluster.client(link);
     Future<Void> opened = other.latch("compacted").await();
-    until(() -> link.openings.get() > 0);
+    cluster.until("it opens a watch", () -> link.openings.get() > 0);
 
-    await(client.latch("compacted").countDown());
+    cluster.await(client.latch("compacted").countDown());
 
-    await(opened);
-    await(other.close());
+    cluster.await(opened);
+    cluster.await(other.close());
   }
 
   @Test
-  void letsThroughWhoWaitedThoughItIsClosedAgainAtOnce() throws Exception {
+  void letsThroughWhoWaitedThoughItIsClosedAgainAtOnce() {
     Latch latch = client.latch("again");
-    await(latch.trySet(1));
-    FaultyLink link = member.faultyLink();
-    BalsaClient other = member.client(link);
+    cluster.await(latch.trySet(1));
+    FaultyLink link = cluster.faultyLink();
+    BalsaClient other = cluster.client(link);
     Future<Void> waiting = other.latch("again").await();
-    while (link.openWatches() != 1) {
-      await(member.vertx.timer(1));
-    }
+    cluster.until("it watches", () -> link.openWatches() == 1);
     link.refusesWatches = true;
     link.endWatches(false);
 
-    await(latch.countDown());
-    assertThat(await(latch.trySet(5))).isTrue();
+    cluster.await(latch.countDown());
+    assertThat(cluster.await(latch.trySet(5))).isTrue();
     link.refusesWatches = false;
 
-    await(waiting);
-    await(other.close());
+    cluster.await(waiting);
+    cluster.await(other.close());
   }
 
   @Test
-  void countsEachOfManyOnce() throws Exception {
+  void countsEachOfManyOnce() {
     Latch latch = client.latch("many");
-    await(latch.trySet(40));
+    cluster.await(latch.trySet(40));
     List<Future<Long>> left = new ArrayList<>();
-    BalsaClient other = member.client();
+    BalsaClient other = cluster.client();
     for (int i = 0; i < 20; i++) {
       left.add(latch.countDown());
       left.add(other.latch("many").countDown());
     }
 
-    await(Future.all(left));
+    cluster.await(Future.all(left));
 
     assertThat(left.stream().map(Future::result).sorted().toList())
         .isEqualTo(LongStream.range(0, 40).boxed().toList());
-    await(latch.await());
-    await(other.close());
+    cluster.await(latch.await());
+    cluster.await(other.close());
   }
 
   @Test
-  void whoWaitsHearsThatTheClientIsClosed() throws Exception {
-    await(client.latch("closed").trySet(1));
-    FaultyLink link = member.faultyLink();
-    BalsaClient other = member.client(link);
+  void whoWaitsHearsThatTheClientIsClosed() {
+    cluster.await(client.latch("closed").trySet(1));
+    FaultyLink link = cluster.faultyLink();
+    BalsaClient other = cluster.client(link);
     Future<Void> waiting = other.latch("closed").await();
-    while (link.openWatches() != 1) {
-      await(member.vertx.timer(1));
-    }
+    cluster.until("it watches", () -> link.openWatches() == 1);
 
-    await(other.close());
+    cluster.await(other.close());
 
-    assertThat(((RefusedException) failure(waiting)).kind()).isEqualTo("client-closed");
+    assertThat(((RefusedException) cluster.failure(waiting)).kind()).isEqualTo("client-closed");
   }
 
   @Test
-  void refusesWhatBreaksTheRules() throws Exception {
-    assertThat(((RefusedException) failure(client.latch("rules").trySet(0))).kind())
+  void refusesWhatBreaksTheRules() {
+    assertThat(((RefusedException) cluster.failure(client.latch("rules").trySet(0))).kind())
         .isEqualTo("invalid");
     assertThatThrownBy(() -> client.latch("a=b"))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("latch name: found 'a=b'");
-    await(client.put("balsa/latch/else", Buffer.buffer("x")));
-    assertThat(((RefusedException) failure(client.latch("else").countDown())).kind())
+    cluster.await(client.put("balsa/latch/else", Buffer.buffer("x")));
+    assertThat(((RefusedException) cluster.failure(client.latch("else").countDown())).kind())
         .isEqualTo("not-a-number");
   }
 }

@@ -17,6 +17,8 @@ import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.client.faulty.MemberLinks;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.lease.Leases;
 import io.balsa.client.lease.Session;

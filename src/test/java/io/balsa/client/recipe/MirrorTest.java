@@ -12,6 +12,8 @@ import io.balsa.client.MirrorStream;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.client.faulty.MemberLinks;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCalls;
@@ -207,7 +209,7 @@ class MirrorTest {
   void alwaysConvergesToTheStore() throws Exception {
     long seed = Seed.of(MirrorTest.class);
     Random random = new Random(seed);
-    FaultyLink link = member.faultyLink(new Memory(), seed);
+    FaultyLink link = member.faultyLink(seed);
     BalsaClient client = member.client(link);
     link.callsPerWatch = 20;
     Copy copy = new Copy(client.mirror(WatchOptions.ofPrefix("many/")));

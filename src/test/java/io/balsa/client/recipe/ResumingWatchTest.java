@@ -11,6 +11,8 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.client.faulty.MemberLinks;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.kit.Seed;
@@ -81,7 +83,7 @@ class ResumingWatchTest {
 
   @Test
   void missesAndRepeatsNothingThroughAThousandReopenings() throws Exception {
-    FaultyLink link = member.faultyLink(new Memory(), Seed.of(ResumingWatchTest.class));
+    FaultyLink link = member.faultyLink(Seed.of(ResumingWatchTest.class));
     link.callsPerWatch = 4;
     BalsaClient client = member.client(link);
     List<Taker> takers = new ArrayList<>();

@@ -12,6 +12,8 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.Registration;
 import io.balsa.client.Service;
 import io.balsa.client.ServiceInstance;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.client.faulty.MemberLinks;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempMember;
 import io.balsa.protocol.RequestKind;

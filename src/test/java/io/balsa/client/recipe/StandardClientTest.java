@@ -15,6 +15,8 @@ import io.balsa.client.RangeOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.client.faulty.MemberLinks;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

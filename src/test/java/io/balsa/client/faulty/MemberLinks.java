@@ -1,8 +1,9 @@
-package io.balsa.client.recipe;
+package io.balsa.client.faulty;
 
 import static io.balsa.kit.Await.await;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LocalLink;
 import io.balsa.client.spi.InternalClient;
@@ -13,28 +14,28 @@ import java.nio.file.Path;
 import java.util.Random;
 
 /** Links to a small member, sound and faulty, and clients over them. */
-final class MemberLinks {
+public final class MemberLinks {
   private static final int REQUEST_TIMEOUT_MILLIS = 7_000;
 
-  final Vertx vertx;
+  public final Vertx vertx;
   private final TestMember member;
 
-  MemberLinks(TestMember member) {
+  public MemberLinks(TestMember member) {
     this.vertx = member.vertx();
     this.member = member;
     member.awaitReady(); // Until then its cluster is too old for additions.
   }
 
   /** Starts the member of another cluster in the same Vert.x. */
-  MemberLinks another(Path directory) {
+  public MemberLinks another(Path directory) {
     return new MemberLinks(TestMember.start(vertx, TestMember.small(directory)));
   }
 
-  String url() {
+  public String url() {
     return member.url();
   }
 
-  Link link() {
+  public Link link() {
     return await(
         LocalLink.open(
             vertx,
@@ -44,23 +45,23 @@ final class MemberLinks {
             TestMember.SMALL_REQUEST_BYTES_MAX));
   }
 
-  FaultyLink faultyLink(Memory memory, long seed) {
-    return new FaultyLink(vertx, link(), memory, new Random(seed));
+  public FaultyLink faultyLink(long seed) {
+    return new FaultyLink(VertxScheduler.create(vertx), link(), new Random(seed));
   }
 
-  FaultyLink faultyLink() {
-    return faultyLink(new Memory(), 1);
+  public FaultyLink faultyLink() {
+    return faultyLink(1);
   }
 
-  BalsaClient client() {
+  public BalsaClient client() {
     return client(link());
   }
 
-  BalsaClient client(Link link) {
+  public BalsaClient client(Link link) {
     return InternalClient.over(vertx, link);
   }
 
-  void stop() {
+  public void stop() {
     member.stop();
   }
 }

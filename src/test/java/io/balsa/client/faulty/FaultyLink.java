@@ -1,36 +1,35 @@
-package io.balsa.client.recipe;
+package io.balsa.client.faulty;
 
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.Scheduler;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.link.OnceKey;
+import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/**
- * A link that fails as a test wants it. It repeats nothing itself: each write is sent once, and
- * writes with a key are remembered as a cluster does.
- */
-final class FaultyLink implements Link {
+/** A link that fails as a test wants it. It repeats no request that it has failed. */
+public final class FaultyLink implements Link {
   /** What becomes of a request. */
-  enum Fault {
+  public enum Fault {
     NONE,
     LATE_ANSWER,
     NO_ANSWER,
@@ -38,11 +37,12 @@ final class FaultyLink implements Link {
     REFUSED
   }
 
-  private final Vertx vertx;
+  private final Scheduler scheduler;
   private volatile Link link;
-  private final Memory memory;
+  private final Memory memory = new Memory();
   private final Random random;
-  private final Set<Opened> watches = ConcurrentHashMap.newKeySet();
+  private final Set<Opened> watches = new CopyOnWriteArraySet<>();
+  private final Map<RequestKind, Integer> sent = new ConcurrentHashMap<>();
   private final List<Fault> nextWrites = new ArrayList<>();
   private final List<Runnable> held = new ArrayList<>();
   private double writeFaults;
@@ -50,66 +50,64 @@ final class FaultyLink implements Link {
   private boolean holdsAnswers;
 
   /** How long the answer to a request for a lease takes. */
-  volatile long grantMillis;
+  public volatile long grantMillis;
 
   /** Of requests to renew a lease. */
-  volatile Fault renewals = Fault.NONE;
+  public volatile Fault renewals = Fault.NONE;
 
   /** How many calls a watch makes before it ends, less one at random; 0 for no end. */
-  volatile int callsPerWatch;
+  public volatile int callsPerWatch;
 
   /** Where the next watch says that it cannot begin, because all before this is compacted. */
-  volatile long compacted;
+  public volatile long compacted;
 
-  volatile boolean refusesWatches;
+  public volatile boolean refusesWatches;
 
   /** Refuses waits for locks and additions, as a member before 0.3.0. */
-  volatile boolean isOld;
+  public volatile boolean isOld;
 
   /** Lets watches be in place and tell nothing, as at a member that is behind the others. */
-  volatile boolean isBehind;
+  public volatile boolean isBehind;
 
-  final AtomicInteger renewed = new AtomicInteger();
-  final AtomicInteger openings = new AtomicInteger();
+  public final AtomicInteger openings = new AtomicInteger();
 
   /** Transactions that write nothing. */
-  final AtomicInteger reads = new AtomicInteger();
+  public final AtomicInteger reads = new AtomicInteger();
 
   /** Pages of ranges that were asked for. */
-  final AtomicInteger pages = new AtomicInteger();
+  public final AtomicInteger pages = new AtomicInteger();
 
   /** Changes that watches have delivered. */
-  final AtomicInteger changes = new AtomicInteger();
+  public final AtomicInteger changes = new AtomicInteger();
 
-  final AtomicLong bytesUnread = new AtomicLong();
-  final AtomicLong bytesUnreadMax = new AtomicLong();
+  public final AtomicLong bytesUnread = new AtomicLong();
+  public final AtomicLong bytesUnreadMax = new AtomicLong();
 
-  FaultyLink(Vertx vertx, Link link, Memory memory, Random random) {
-    this.vertx = vertx;
+  public FaultyLink(Scheduler scheduler, Link link, Random random) {
+    this.scheduler = scheduler;
     this.link = link;
-    this.memory = memory;
     this.random = random;
   }
 
   // ---- What the test wants
 
   /** Lets this share of writes meet a fault. */
-  synchronized void setWriteFaults(double share) {
+  public synchronized void setWriteFaults(double share) {
     writeFaults = share;
   }
 
   /** Lets the next writes meet these faults, one each. */
-  synchronized void nextWrites(Fault... faults) {
+  public synchronized void nextWrites(Fault... faults) {
     nextWrites.addAll(List.of(faults));
   }
 
   /** Holds back the answers of writes from now on. */
-  synchronized void holdAnswers() {
+  public synchronized void holdAnswers() {
     holdsAnswers = true;
   }
 
   /** Lets the answers go that were held back, and all that follow. */
-  void releaseAnswers() {
+  public void releaseAnswers() {
     List<Runnable> released;
     synchronized (this) {
       holdsAnswers = false;
@@ -120,37 +118,42 @@ final class FaultyLink implements Link {
   }
 
   /** Ends a lease behind the back of the client that made it. */
-  Future<Void> expire(String lease) {
+  public Future<Void> expire(String lease) {
     return link.send(LinkCalls.revokeLease(lease)).onSuccess(none -> ended(lease));
   }
 
   /** Cuts off all watches as too slow, or ends them. */
-  void endWatches(boolean slow) {
+  public void endWatches(boolean slow) {
     watches.forEach(watch -> watch.end(slow));
   }
 
   /** The member has all that the others have. */
-  void catchUp() {
+  public void catchUp() {
     isBehind = false;
-    watches.forEach(watch -> watch.context.runOnContext(none -> watch.tellHeld()));
+    watches.forEach(watch -> watch.caller.later(watch::tellHeld));
   }
 
   /** Goes on with another cluster behind it, as after a restore. */
-  void moveTo(Link other) {
+  public void moveTo(Link other) {
     link = other;
   }
 
-  Memory memory() {
+  public Memory memory() {
     return memory;
   }
 
   /** Lets all writes meet this fault from now on. */
-  synchronized void allWrites(Fault fault) {
+  public synchronized void allWrites(Fault fault) {
     allWrites = fault;
   }
 
-  int openWatches() {
+  public int openWatches() {
     return watches.size();
+  }
+
+  /** How many requests of this kind the client has sent, including those that met a fault. */
+  public int sent(RequestKind kind) {
+    return sent.getOrDefault(kind, 0);
   }
 
   private synchronized Fault fault() {
@@ -180,7 +183,15 @@ final class FaultyLink implements Link {
   // ---- Requests
 
   private <T> Future<T> write(OnceKey once, Supplier<Future<T>> request) {
-    Future<T> answer = meet(fault(), () -> memory.once(once, request));
+    Future<T> answer =
+        meet(
+            fault(),
+            () -> {
+              if (once != null) {
+                memory.sent(once);
+              }
+              return request.get();
+            });
     Promise<T> promise = ClientContext.promise();
     answer.onComplete(
         outcome -> {
@@ -195,22 +206,15 @@ final class FaultyLink implements Link {
   private <T> Future<T> meet(Fault fault, Supplier<Future<T>> request) {
     return switch (fault) {
       case NONE -> request.get();
-      case LATE_ANSWER ->
-          request
-              .get()
-              .transform(
-                  answer ->
-                      vertx
-                          .timer(1 + random(10))
-                          .transform(
-                              none ->
-                                  answer.succeeded()
-                                      ? Future.succeededFuture(answer.result())
-                                      : Future.failedFuture(answer.cause())));
+      case LATE_ANSWER -> request.get().eventually(() -> delay(1 + random(10)));
       case NO_ANSWER -> request.get().transform(answer -> unknown());
       case NOT_SENT -> unknown();
       case REFUSED -> Future.failedFuture(new RefusedException(503, "no-leader", "no leader"));
     };
+  }
+
+  private Future<Void> delay(long millis) {
+    return scheduler.ofCaller().delay(millis);
   }
 
   private static <T> Future<T> unknown() {
@@ -224,10 +228,8 @@ final class FaultyLink implements Link {
 
   @Override
   public <T> Future<T> send(LinkCall<T> call) {
-    LinkCall<T> plain =
-        new LinkCall<>(
-            call.kind(), call.effect(), call.remote(), call.local(), null, call.deadline());
-    Supplier<Future<T>> request = () -> link.send(plain);
+    sent.merge(call.kind(), 1, Integer::sum);
+    Supplier<Future<T>> request = () -> link.send(call);
     return switch (call.kind()) {
       case PUT, DELETE, DELETE_PREFIX -> write(call.once(), request);
       case ADD -> isOld ? noRoute() : write(call.once(), request);
@@ -238,14 +240,9 @@ final class FaultyLink implements Link {
       case LEASE_GRANT -> {
         Future<T> granted =
             request.get().onSuccess(lease -> memory.granted(((LeaseStatus) lease).info().id()));
-        yield grantMillis == 0
-            ? granted
-            : granted.compose(lease -> vertx.timer(grantMillis).map(lease));
+        yield grantMillis == 0 ? granted : granted.compose(lease -> delay(grantMillis).map(lease));
       }
-      case LEASE_KEEP_ALIVE -> {
-        renewed.incrementAndGet();
-        yield meet(renewals, request);
-      }
+      case LEASE_KEEP_ALIVE -> meet(renewals, request);
       case LEASE_REVOKE ->
           meet(
               fault(),
@@ -293,13 +290,12 @@ final class FaultyLink implements Link {
   }
 
   private final class Opened implements WatchSink, OpenWatch {
-    private final ContextInternal context = ContextInternal.current();
+    private final Scheduler caller = scheduler.ofCaller();
     private final WatchSink sink;
     private final long compactedTo;
     private OpenWatch watch;
     private final List<Runnable> held = new ArrayList<>();
     private int callsLeft;
-    private long unread;
     private boolean isOver;
 
     Opened(WatchSink sink, int calls, long compactedTo) {
@@ -309,7 +305,7 @@ final class FaultyLink implements Link {
     }
 
     void end(boolean slow) {
-      context.runOnContext(none -> endNow(slow));
+      caller.later(() -> endNow(slow));
     }
 
     private void endNow(boolean slow) {
@@ -345,7 +341,6 @@ final class FaultyLink implements Link {
       if (isBehind) {
         held.add(() -> changed(event, bytes));
       } else if (delivers()) {
-        unread += bytes;
         long all = bytesUnread.addAndGet(bytes);
         bytesUnreadMax.accumulateAndGet(all, Math::max);
         sink.changed(event, bytes);
@@ -391,7 +386,6 @@ final class FaultyLink implements Link {
 
     @Override
     public void credit(long bytes) {
-      unread -= bytes;
       bytesUnread.addAndGet(-bytes);
       watch.credit(bytes);
     }

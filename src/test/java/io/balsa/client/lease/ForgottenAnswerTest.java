@@ -1,4 +1,4 @@
-package io.balsa.client.recipe;
+package io.balsa.client.lease;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.failure;
@@ -11,11 +11,6 @@ import io.balsa.client.Operation;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
-import io.balsa.client.link.HttpLink;
-import io.balsa.client.link.Link;
-import io.balsa.client.link.LinkCall;
-import io.balsa.client.link.LinkCalls;
-import io.balsa.client.link.OnceKey;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
@@ -23,32 +18,13 @@ import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A write that was applied is never reported as refused, even if its result is gone. */
+/** Over HTTP, an applied write is never reported as refused, even if its result is gone. */
 class ForgottenAnswerTest {
   @TempMember(small = true)
   private static TestMember member;
 
   @Test
-  void aResultTooLargeToRememberIsUnknownWhenItIsAskedForAgain() {
-    BalsaClient client = member.client();
-    await(client.put("job", "x".repeat(70_000)));
-    OnceKey once = new OnceKey(await(client.lease(60)).id(), 1);
-    LinkCall<TxnResult> take =
-        LinkCalls.txn(new Txn().then(Operation.get("job")).then(Operation.delete("job")))
-            .once(once);
-    Link link =
-        new HttpLink(member.vertx(), new BalsaClientOptions().setEndpoints(List.of(member.url())));
-    await(link.send(take));
-
-    assertThat(failure(link.send(take)))
-        .isInstanceOfSatisfying(
-            OutcomeUnknownException.class,
-            unknown -> assertThat(unknown.kind()).isEqualTo(ErrorKinds.ANSWER_FORGOTTEN));
-    await(link.close());
-  }
-
-  @Test
-  void aSessionSaysSoAfterItsFirstAnswerWasLost() {
+  void aResultTooLargeToRememberIsUnknownAfterItsResponseWasCut() {
     await(member.client().put("next", "x".repeat(70_000)));
     FaultyProxy proxy = FaultyProxy.start(member.vertx(), member.port());
     BalsaClient client =
@@ -60,7 +36,10 @@ class ForgottenAnswerTest {
     Future<TxnResult> take =
         session.txn(new Txn().then(Operation.get("next")).then(Operation.delete("next")));
 
-    assertThat(failure(take)).isInstanceOf(OutcomeUnknownException.class);
+    assertThat(failure(take))
+        .isInstanceOfSatisfying(
+            OutcomeUnknownException.class,
+            unknown -> assertThat(unknown.kind()).isEqualTo(ErrorKinds.ANSWER_FORGOTTEN));
     assertThat(await(member.client().get("next"))).isNull();
     await(client.close());
   }

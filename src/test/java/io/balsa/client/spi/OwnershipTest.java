@@ -1,4 +1,4 @@
-package io.balsa.client.recipe;
+package io.balsa.client.spi;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.failure;
@@ -10,6 +10,8 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ServiceInstance;
 import io.balsa.client.WatchOptions;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.client.faulty.MemberLinks;
 import io.balsa.kit.TempMember;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;

@@ -1,4 +1,4 @@
-package io.balsa.client.recipe;
+package io.balsa.client.lock;
 
 import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.failure;
@@ -26,12 +26,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real members hold the waiters of a lock, over every link and through failures. */
+/** Real members hold the waiters of a lock, over every transport and through its failures. */
 class LockWaitTest {
   // No renewal falls into a test.
   private static final LockOptions HOURS = new LockOptions().setTtlSeconds(10_000);
@@ -89,24 +87,6 @@ class LockWaitTest {
   }
 
   @Test
-  @Tag("slow")
-  void aCrowdOfWaitersTakesOnePlaceAndHoldsUpNoOtherCall() {
-    TestMember member = TestMember.start(vertx, TestMember.options(directory));
-    BalsaClient client = http(600_000, member.url());
-    BalsaLock first = await(client.lock("crowd", HOURS));
-    List<Future<Void>> turns =
-        Stream.generate(() -> client.lock("crowd", HOURS).compose(BalsaLock::unlock))
-            .limit(1_100)
-            .toList();
-    untilHeld(member, 1);
-
-    await(client.put("other", "call"));
-    await(first.unlock());
-
-    await(Future.all(turns));
-  }
-
-  @Test
   void aWaiterKeepsItsPlaceThroughASilentMemberAndTheEndOfTheLeader() {
     List<TestMember> members =
         TestMember.start(vertx, TestMember.cluster(3, directory, TestMember::small));
@@ -115,7 +95,7 @@ class LockWaitTest {
             "a leader",
             Duration.ofSeconds(30),
             () -> members.stream().filter(each -> metric(each, "balsa_is_leader") == 1).findAny());
-    List<TestMember> others = members.stream().filter(each -> each != leader).toList();
+    List<TestMember> others = members.stream().filter(each -> !each.equals(leader)).toList();
     FaultyProxy proxy = FaultyProxy.start(vertx, others.get(0).port());
     BalsaLock first = await(others.get(1).client().lock("job", HOURS));
     BalsaClient client = http(2_000, proxy.url(), leader.url(), others.get(1).url());

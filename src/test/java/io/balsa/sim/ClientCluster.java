@@ -1,0 +1,157 @@
+package io.balsa.sim;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.core.ProcessName;
+import io.balsa.client.faulty.FaultyLink;
+import io.balsa.client.link.Link;
+import io.balsa.client.spi.InternalClient;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.replica.EngineInsight;
+import io.balsa.engine.request.Reply;
+import io.balsa.kit.Await;
+import io.vertx.core.Future;
+import java.util.Random;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Shipped clients and three healthy simulated members in virtual time, all on the test's thread.
+ *
+ * <p>Time passes only in the methods that wait, and each returns directly after the event that it
+ * waits for. The clients' clock does not drift, so their timers fire exactly. The seed decides the
+ * backoffs, the latencies and the member that each link connects to.
+ *
+ * <p>Keys must begin with {@code balsa/}: the {@link Oracle} expects an operation's id in the value
+ * of any other key. The shortest time to live that the members grant is 2 s.
+ */
+public final class ClientCluster {
+  private static final long WAIT_SECONDS_MAX = 300;
+
+  private final Random random;
+  private final Simulation cluster;
+  private final Timeline timeline;
+  private final ClientScheduler scheduler;
+  private int links;
+
+  /** Returns when the cluster serves every kind of request. */
+  public ClientCluster(long seed) {
+    // Another thread finds the name that lock keys carry. It must not touch this timeline.
+    Await.until(() -> ProcessName.get(ClientScheduler.exact(new Timeline(), 0)).isComplete());
+    random = new Random(seed);
+    cluster = Simulation.ofNoFaults(seed, ampleOptions());
+    timeline = cluster.timeline;
+    scheduler = ClientScheduler.exact(timeline, random.nextLong());
+    cluster.startMembers();
+    until("the cluster version is raised", this::hasLatestVersion);
+  }
+
+  private boolean hasLatestVersion() {
+    return cluster.leader() != null
+        && statuses()
+            .allMatch(status -> status.agreement().clusterVersion() == ClusterVersion.LATEST);
+  }
+
+  private Stream<Reply.MemberStatus> statuses() {
+    return cluster.running().stream().map(member -> EngineInsight.status(member.replica()));
+  }
+
+  /** No limit of the members slows a call down or compacts the history. */
+  private static SimOptions ampleOptions() {
+    return new SimOptions(
+        /* members= */ 3,
+        /* faultNanos= */ 0,
+        /* meanFaultNanos= */ Timeline.SECONDS,
+        /* clients= */ 0,
+        /* keys= */ 0,
+        /* thinkMillis= */ 0,
+        /* snapshotEntries= */ 100_000,
+        /* catchUpEntries= */ 10_001,
+        /* historyBytes= */ 8 << 20,
+        /* applyEntries= */ 1_000,
+        /* messageBytes= */ 1 << 20,
+        /* valueSegmentBytes= */ 1 << 18,
+        /* valueBufferBytes= */ 1 << 17);
+  }
+
+  // ---- Clients
+
+  /** A new link without faults. It supports no administration calls. */
+  public Link link() {
+    ClientLink link =
+        new ClientLink(timeline, scheduler, "client" + ++links, random.nextLong(), false);
+    link.connectTo(cluster);
+    return link;
+  }
+
+  public FaultyLink faultyLink() {
+    return new FaultyLink(scheduler, link(), new Random(random.nextLong()));
+  }
+
+  public BalsaClient client() {
+    return client(link());
+  }
+
+  public BalsaClient client(Link link) {
+    return InternalClient.over(scheduler, link);
+  }
+
+  /** The watches and lock waits that all members hold, as in the metric {@code balsa_watches}. */
+  public long heldWaits() {
+    return statuses().mapToLong(status -> status.counters().watches()).sum();
+  }
+
+  // ---- Time
+
+  public void advance(long millis) {
+    timeline.runUntil(timeline.now() + millis * Timeline.MILLIS);
+  }
+
+  /** Runs until the condition holds; fails after five virtual minutes. */
+  public void until(String what, BooleanSupplier condition) {
+    long deadline = timeline.now() + WAIT_SECONDS_MAX * Timeline.SECONDS;
+    while (!condition.getAsBoolean()) {
+      if (timeline.now() > deadline) {
+        throw new AssertionError("not within " + WAIT_SECONDS_MAX + " virtual seconds: " + what);
+      }
+      timeline.runUntil(timeline.nextTime());
+    }
+  }
+
+  /**
+   * As {@link #until}, and returns the whole milliseconds that have passed. The client rounds the
+   * time to a deadline down, so a timer for a deadline may fire up to 1 ms early.
+   */
+  public long millisUntil(String what, BooleanSupplier condition) {
+    long start = timeline.now();
+    until(what, condition);
+    return (timeline.now() - start) / Timeline.MILLIS;
+  }
+
+  /** The same until the future completes, whatever its outcome. */
+  public long millisUntil(Future<?> future) {
+    return millisUntil("the future completes", future::isComplete);
+  }
+
+  /**
+   * Runs until the future succeeds, and returns its result.
+   *
+   * @throws CompletionException if it fails: the cause alone would not show the line of the test
+   */
+  public <T> T await(Future<T> future) {
+    millisUntil(future);
+    if (future.failed()) {
+      throw new CompletionException(future.cause());
+    }
+    return future.result();
+  }
+
+  /** Runs until the future fails, and returns the cause. */
+  public Throwable failure(Future<?> future) {
+    millisUntil(future);
+    if (future.succeeded()) {
+      throw new AssertionError("expected a failure, found " + future.result());
+    }
+    return future.cause();
+  }
+}
