@@ -172,10 +172,8 @@ class LayeringTest {
           entry("client.spi.DiscoveryBackend", List.of("port.netty.DefaultDiscovery")),
           entry("client", client("link", "spi")),
           entry("client.core", client()),
-          entry(
-              "client.link.Connections",
-              Stream.concat(client("core", "link").stream(), Stream.of("port.netty.Http2Channel"))
-                  .toList()),
+          entry("client.link.Connections", linkWithChannels()),
+          entry("client.link.EndpointPool", linkWithChannels()),
           entry("client.link", client("core")),
           entry("client.lease", client("core", "link")),
           entry("client.watch", client("core", "link")),
@@ -624,6 +622,11 @@ class LayeringTest {
             "machine",
             "client");
     return Stream.concat(below, Stream.of(folders).map(name -> "client." + name)).toList();
+  }
+
+  private static List<String> linkWithChannels() {
+    return Stream.concat(client("core", "link").stream(), Stream.of("port.netty.Http2Channel"))
+        .toList();
   }
 
   /** What every way in for clients needs, and more. */

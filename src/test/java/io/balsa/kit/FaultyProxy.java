@@ -55,6 +55,11 @@ public final class FaultyProxy {
     sockets.forEach(NetSocket::pause);
   }
 
+  /** Relays new connections again. The present ones stay frozen. */
+  public synchronized void thawNewConnections() {
+    frozen = false;
+  }
+
   public synchronized void thaw() {
     frozen = false;
     sockets.forEach(NetSocket::resume);

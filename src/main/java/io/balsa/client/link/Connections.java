@@ -12,6 +12,7 @@ import io.balsa.net.TlsMaterial;
 import io.balsa.port.netty.Http2Channel;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
@@ -21,11 +22,13 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +51,7 @@ final class Connections {
   private static final int HTTP1_CONNECTIONS_PER_ENDPOINT = 2_048; // Each watch takes one.
   // A member closes what was silent for 60 s: a write must not meet that.
   private static final int IDLE_SECONDS_MAX = 30;
+  private static final int CLEANER_MILLIS = 5_000; // How often each pool looks for those.
   // A GC pause of the member must not close connections, which makes their writes unknown.
   private static final long SILENCE_MILLIS_MIN = 2_000;
   private static final long REPLACEMENT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1); // Between two.
@@ -63,8 +67,12 @@ final class Connections {
     BACKUP
   }
 
-  private final HttpClientAgent requests;
-  private final HttpClientAgent watches;
+  private record PoolKey(Traffic traffic, Endpoint endpoint) {}
+
+  private final Vertx vertx;
+  private final ContextInternal owner; // Vert.x closes a client with the verticle that built it.
+  private final HttpClientOptions http;
+  private final Map<PoolKey, EndpointPool> pools = new ConcurrentHashMap<>();
   private final HttpClientAgent http1;
   private final Set<Endpoint> withoutHttp2 = ConcurrentHashMap.newKeySet();
   private final Future<Certificates> certificates; // Null where there are no files.
@@ -74,6 +82,8 @@ final class Connections {
   private final long silenceMillis;
   private final long requestTimeoutMillis;
   private final AtomicLong replacedNanos = new AtomicLong(System.nanoTime());
+  private volatile ClientSSLOptions renewedTls; // Null until the certificates were read.
+  private volatile boolean isClosed;
 
   /**
    * Connects when it is used.
@@ -83,12 +93,14 @@ final class Connections {
    * @throws IllegalArgumentException naming the option that breaks a rule
    */
   Connections(Vertx vertx, BalsaClientOptions options, HttpClientOptions base) {
+    this.vertx = vertx;
+    owner = (ContextInternal) vertx.getOrCreateContext();
     connectMillis =
         (int)
             Math.min(base.getConnectTimeout(), Math.max(1, options.getRequestTimeoutMillis() / 2));
     requestTimeoutMillis = options.getRequestTimeoutMillis();
     silenceMillis = Math.max(SILENCE_MILLIS_MIN, requestTimeoutMillis / 7 * 2);
-    HttpClientOptions http =
+    http =
         new HttpClientOptions(base)
             .setMaxChunkSize(STREAM_WINDOW_BYTES)
             .setTcpNoDelay(true)
@@ -100,34 +112,62 @@ final class Connections {
     trust(http, options);
     http1 =
         client(
-            vertx,
             new HttpClientOptions(http).setProtocolVersion(HttpVersion.HTTP_1_1).setUseAlpn(false),
-            1);
-    requests = client(vertx, http, CONNECTIONS_PER_ENDPOINT);
-    watches = client(vertx, http, WATCH_CONNECTIONS_PER_ENDPOINT);
-    certificates = certificates(vertx, options);
+            1,
+            connection -> {});
+    certificates = certificates(options);
     hosts = new HostLookup(vertx);
     addresses = new EndpointAddresses(hosts::find, System::nanoTime);
   }
 
-  private HttpClientAgent client(Vertx vertx, HttpClientOptions http, int perEndpoint) {
+  /** Synchronized with {@link #close} and {@link #renew}, so that they miss no pool. */
+  private synchronized EndpointPool newPool(PoolKey key) {
+    int size =
+        key.traffic == Traffic.WATCH ? WATCH_CONNECTIONS_PER_ENDPOINT : CONNECTIONS_PER_ENDPOINT;
+    return pools.computeIfAbsent(
+        key,
+        absent ->
+            new EndpointPool(opened -> http2Client(size, opened), connectMillis + silenceMillis));
+  }
+
+  private HttpClientAgent http2Client(int perEndpoint, Handler<HttpConnection> opened) {
+    if (isClosed) {
+      throw new IllegalStateException("Client is closed");
+    }
+    ContextInternal caller = owner.beginDispatch();
+    try {
+      HttpClientAgent client = client(http, perEndpoint, opened);
+      ClientSSLOptions tls = renewedTls;
+      if (tls != null) {
+        client.updateSSLOptions(tls);
+      }
+      return client;
+    } finally {
+      owner.endDispatch(caller);
+    }
+  }
+
+  private HttpClientAgent client(
+      HttpClientOptions options, int perEndpoint, Handler<HttpConnection> opened) {
     PoolOptions pool =
         new PoolOptions()
+            .setCleanerPeriod(CLEANER_MILLIS)
             .setHttp2MaxSize(perEndpoint)
             .setHttp1MaxSize(HTTP1_CONNECTIONS_PER_ENDPOINT);
     return vertx
         .httpClientBuilder()
-        .with(http)
+        .with(options)
         .with(pool)
         .withConnectHandler(
             connection -> {
               connection.exceptionHandler(Connections::broke);
-              Http2Channel.of(connection).ifPresent(channel -> check(vertx, connection, channel));
+              Http2Channel.of(connection).ifPresent(channel -> check(connection, channel));
+              opened.handle(connection);
             })
         .build();
   }
 
-  private void check(Vertx vertx, HttpConnection connection, Http2Channel channel) {
+  private void check(HttpConnection connection, Http2Channel channel) {
     ConnectionCheck.start(
         VertxScheduler.current(vertx),
         connection,
@@ -165,7 +205,7 @@ final class Connections {
   }
 
   /** A client may outlive its certificate, and that of whom it trusts. */
-  private Future<Certificates> certificates(Vertx vertx, BalsaClientOptions options) {
+  private Future<Certificates> certificates(BalsaClientOptions options) {
     if (options.getCertFile() == null && options.getTrustedCaFile() == null) {
       return null;
     }
@@ -183,11 +223,11 @@ final class Connections {
     return file == null ? null : Path.of(file);
   }
 
-  private Future<?> renew(TlsMaterial pem) {
+  private synchronized Future<?> renew(TlsMaterial pem) {
     ClientSSLOptions tls = TlsMaterial.client(pem.keyCert(), pem.trust());
+    renewedTls = tls;
     return Future.join(
-        requests.updateSSLOptions(tls),
-        watches.updateSSLOptions(tls),
+        Future.join(pools.values().stream().map(pool -> pool.renew(tls)).toList()),
         http1.updateSSLOptions(tls.copy().setUseAlpn(false)));
   }
 
@@ -234,7 +274,9 @@ final class Connections {
     if (traffic == Traffic.BACKUP || withoutHttp2.contains(endpoint)) {
       return http1.request(request);
     }
-    return (traffic == Traffic.WATCH ? watches : requests)
+    PoolKey key = new PoolKey(traffic, endpoint);
+    EndpointPool pool = pools.get(key);
+    return (pool != null ? pool : newPool(key))
         .request(request)
         .recover(
             failure -> {
@@ -266,11 +308,17 @@ final class Connections {
   }
 
   Future<Void> close() {
+    synchronized (this) {
+      isClosed = true;
+    }
     if (certificates != null) {
       certificates.onSuccess(Certificates::close);
     }
     // Vert.x 5.2.3 closes the sockets, but never says so if a pool is just opening a connection.
-    return Future.join(requests.close(), watches.close(), http1.close(), hosts.close())
+    return Future.join(
+            Future.join(pools.values().stream().map(EndpointPool::close).toList()),
+            http1.close(),
+            hosts.close())
         .timeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
         .<Void>mapEmpty()
         .otherwiseEmpty();

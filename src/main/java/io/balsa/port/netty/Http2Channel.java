@@ -23,6 +23,12 @@ public final class Http2Channel {
         : Optional.empty();
   }
 
+  /** Whether a connection of either HTTP version is open. Any thread. */
+  public static boolean isOpen(HttpConnection connection) {
+    return connection instanceof ConnectionBase base
+        && base.channelHandlerContext().channel().isOpen();
+  }
+
   /** Closes it at once. Vert.x would first wait for the streams, which a silent peer never ends. */
   @SuppressWarnings("FutureReturnValueIgnored") // The connection's close handler is told.
   public void abort() {

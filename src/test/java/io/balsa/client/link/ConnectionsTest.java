@@ -1,15 +1,20 @@
 package io.balsa.client.link;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.link.Connections.Traffic;
+import io.balsa.data.Endpoint;
+import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientBuilder;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpMethod;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +30,10 @@ class ConnectionsTest {
     Connections connections =
         new Connections(
             neverConfirming(Vertx.class, vertx), new BalsaClientOptions(), new HttpClientOptions());
+    Endpoint nobody = Endpoint.parse(Ports.freeUrl()).orElseThrow();
+    for (Traffic traffic : Traffic.values()) { // Each has a client of its own.
+      failure(connections.request(traffic, nobody, new Ask(HttpMethod.GET, "/"), "/", 1_000));
+    }
 
     await(connections.close());
 

@@ -12,6 +12,7 @@ import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
@@ -48,6 +49,22 @@ class LoadBalancerTest {
 
     assertThat(await(client.get("k")).text()).isEqualTo("after");
     until(() -> events.size() == 2);
+    await(client.close());
+  }
+
+  @Test
+  void connectionsWhoseHandshakeNeverEndsAreReplaced() {
+    await(member.client().put("handshake", "done"));
+    FaultyProxy balancer = FaultyProxy.start(vertx, member.port());
+    balancer.freeze();
+    BalsaClient client = client(balancer.url());
+    Future<?> first = client.get("handshake");
+    until("it has reached the frozen member", () -> balancer.ends() == 2);
+
+    balancer.thawNewConnections();
+
+    await(first.otherwiseEmpty()); // On a busy machine, its time may be over first.
+    assertThat(await(client.get("handshake")).text()).isEqualTo("done");
     await(client.close());
   }
 
