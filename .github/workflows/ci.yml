@@ -12,6 +12,34 @@ permissions:
   contents: read
 
 jobs:
+  readme:
+    name: README on ${{ matrix.os }}, JDK ${{ matrix.java }}
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04]
+        java: [17, 21, 25]
+        include:
+          - os: macos-15
+            java: 21
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        working-directory: My Projects/balsa
+    steps:
+      - run: git config --global core.autocrlf true
+        working-directory: .
+      - uses: actions/checkout@v5
+        with:
+          path: My Projects/balsa
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+      - run: mvn -B -q -DskipTests install
+      - run: mvn -B -ntp verify -Dseed=${{ github.run_number }}
+
   test:
     name: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 'run' || 'full' }}
     runs-on: ubuntu-24.04
@@ -19,7 +47,7 @@ jobs:
     container:
       image: debian:13
       options: --privileged --init
-    timeout-minutes: 120
+    timeout-minutes: 180
     env:
       LANG: C.UTF-8
       IS_FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}

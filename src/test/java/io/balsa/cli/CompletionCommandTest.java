@@ -31,7 +31,8 @@ class CompletionCommandTest {
   }
 
   private static String bash(String script) {
-    Output command = Subprocess.run("bash", "-c", "cd \"$0\"; PATH=.:$PATH; " + script, dir.toString());
+    Output command =
+        Subprocess.run("bash", "-c", "cd \"$0\"; PATH=.:$PATH; " + script, dir.toString());
     command.ok();
     return command.out();
   }

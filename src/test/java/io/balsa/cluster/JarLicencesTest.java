@@ -1,8 +1,8 @@
 package io.balsa.cluster;
 
-import io.vertx.core.json.JsonObject;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,7 +108,10 @@ class JarLicencesTest {
         .noneMatch(purl -> purl.matches(".*(assertj|spring|tools\\.jackson).*"))
         .containsAll(
             libraries.stream()
-                .map(each -> "pkg:maven/%s/%s@%s".formatted(each.group(), each.artifact(), each.version()))
+                .map(
+                    each ->
+                        "pkg:maven/%s/%s@%s"
+                            .formatted(each.group(), each.artifact(), each.version()))
                 .toList());
     assertThat(text(balsa, "META-INF/maven/io.netty/netty-common/pom.properties"))
         .contains("version=4.2.");

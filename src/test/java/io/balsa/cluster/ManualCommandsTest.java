@@ -45,6 +45,6 @@ class ManualCommandsTest {
   }
 
   private PageShell shell() {
-    return servers.closeLater(new PageShell(servers.directory()));
+    return servers.closeLater(PageShell.withThisBuild(servers.directory()));
   }
 }

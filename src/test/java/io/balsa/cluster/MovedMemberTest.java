@@ -1,6 +1,5 @@
 package io.balsa.cluster;
 
-import org.junit.jupiter.api.Tag;
 import static io.balsa.kit.Await.until;
 
 import io.balsa.kit.Ports;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;

@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
  */
 final class PageShell implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT_WITH_BUILDS = Duration.ofMinutes(10);
   private static final String START = "target/balsa dev";
 
   /** In every refusal of {@code /v1}. */
@@ -37,28 +38,46 @@ final class PageShell implements AutoCloseable {
 
   private final Map<String, String> ports = new LinkedHashMap<>();
   private final Path directory;
+  private final Duration limit;
   private final Process shell;
   private final Writer input;
   private int steps;
 
-  PageShell(Path directory) {
+  /** In an empty folder, with this build's jar. The page's own build is left out. */
+  static PageShell withThisBuild(Path directory) {
+    ProcessBuilder bash = new ProcessBuilder("bash");
+    Map<String, String> environment = bash.environment();
+    environment.put("PATH", directory.resolve("bin") + ":" + environment.get("PATH"));
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put("JAVA_OPTS", String.join(" ", BalsaJar.JVM_OPTIONS) + " -Djava.io.tmpdir=.");
+    try {
+      prepare(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new PageShell(directory, bash, LIMIT);
+  }
+
+  /** In a clone of the repository, where the page builds what it needs. */
+  static PageShell inClone(Path directory, ProcessBuilder bash) {
+    return new PageShell(directory, bash, LIMIT_WITH_BUILDS);
+  }
+
+  private PageShell(Path directory, ProcessBuilder bash, Duration limit) {
     this.directory = directory;
+    this.limit = limit;
     for (int port : PORTS) {
       int free = Ports.freeWithNext();
       ports.put(Integer.toString(port), Integer.toString(free));
       ports.put(Integer.toString(port + 1), Integer.toString(free + 1));
     }
     try {
-      prepareDirectory();
+      Files.writeString(directory.resolve(".curlrc"), "silent\nshow-error\n");
       ProcessBuilder builder =
-          new ProcessBuilder("bash")
-              .directory(directory.toFile())
+          bash.directory(directory.toFile())
               .redirectErrorStream(true)
               .redirectOutput(directory.resolve("shell.log").toFile());
       Map<String, String> environment = builder.environment();
-      environment.put("PATH", directory.resolve("bin") + ":" + environment.get("PATH"));
-      environment.put("JAVA_HOME", System.getProperty("java.home"));
-      environment.put("JAVA_OPTS", String.join(" ", BalsaJar.JVM_OPTIONS) + " -Djava.io.tmpdir=.");
       environment.put("CURL_HOME", directory.toString());
       // Where a command goes by itself.
       String first = "127.0.0.1:" + ports.get("2379");
@@ -72,23 +91,23 @@ final class PageShell implements AutoCloseable {
     }
   }
 
-  private void prepareDirectory() throws IOException {
+  private static void prepare(Path directory) throws IOException {
     Files.createDirectories(directory.resolve("target"));
     for (String path : List.of("target/balsa", "target/balsa.jar", "src", "deploy")) {
       Files.createSymbolicLink(directory.resolve(path), Path.of(path).toAbsolutePath());
     }
-    Files.writeString(directory.resolve(".curlrc"), "silent\nshow-error\n");
     // The jar with the options of all tests, by which it starts fast.
     List<String> java = BalsaJar.command(directory, List.of("-Xlog:disable"), List.of());
     program(
+        directory,
         "java",
         "[ \"$1 $2\" = '-jar target/balsa.jar' ] || exit 9\nshift 2\nexec '%s' \"$@\""
             .formatted(String.join("' '", java)));
     // The build has made the jar.
-    program("mvn", "[ \"$*\" = '-B -ntp -q -Pserver package' ]");
+    program(directory, "mvn", "[ \"$*\" = '-B -ntp -q -Pserver package' ]");
   }
 
-  private void program(String name, String script) throws IOException {
+  private static void program(Path directory, String name, String script) throws IOException {
     Path file = directory.resolve("bin").resolve(name);
     Files.createDirectories(file.getParent());
     Files.writeString(file, "#!/bin/sh\n" + script + "\n");
@@ -112,7 +131,7 @@ final class PageShell implements AutoCloseable {
     write(start.command() + " --ports " + clientPorts + " > dev.log 2>&1 &\n");
     until(
         start.place() + ": the members are ready",
-        LIMIT,
+        limit,
         () -> read(directory.resolve("dev.log")).contains("Ctrl-C stops them"));
   }
 
@@ -135,7 +154,7 @@ final class PageShell implements AutoCloseable {
     assertThat(hasCommands).as("commands of " + page).isTrue();
   }
 
-  private void run(Step step) {
+  void run(Step step) {
     if (step.command().endsWith(START)) {
       startMembers(step);
     } else if (step.command().startsWith("curl -N ")) {
@@ -149,7 +168,7 @@ final class PageShell implements AutoCloseable {
                   .formatted(step.command(), name, name)
               + "mv %s.tmp %s.code\n".formatted(name, name));
       until(
-          step.place() + ": the command ends: " + step.command(), LIMIT, () -> Files.exists(code));
+          step.place() + ": the command ends: " + step.command(), limit, () -> Files.exists(code));
       String output = there(read(directory.resolve(name + ".out")));
       assertThat(read(code).strip())
           .as("%s: %s\n%s", step.place(), step.command(), output)
@@ -177,7 +196,7 @@ final class PageShell implements AutoCloseable {
               .start();
       until(
           step.place() + ": " + step.command() + " prints " + step.output(),
-          LIMIT,
+          limit,
           () -> step.beginsWith(there(read(output))));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

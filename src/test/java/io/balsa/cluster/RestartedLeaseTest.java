@@ -1,11 +1,11 @@
 package io.balsa.cluster;
 
-import org.junit.jupiter.api.Tag;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kit.TimeLimits;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

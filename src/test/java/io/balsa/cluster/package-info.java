@@ -1,6 +1,7 @@
 /**
  * End-to-end tests: real server processes from {@code target/balsa.jar}, real sockets, real files,
- * killed for real. They run in Maven's integration-test phase, after the jar is packaged.
+ * killed for real. Those without the tag {@code extended} or {@code slow} run in Maven's
+ * integration-test phase, after the jar is packaged.
  *
  * <p>A test declares a {@link io.balsa.cluster.Servers} extension, which ends every process and
  * keeps all files under {@code target/cluster/}, and asks it for a {@link

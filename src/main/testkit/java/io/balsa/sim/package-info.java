@@ -77,7 +77,7 @@
  *
  * <h2>How to run it</h2>
  *
- * <p>Every build runs some fixed seeds and some fresh ones; {@code .ci/run} runs more fixed ones. A
+ * <p>Every build runs some seeds from {@code -Dseed} on; {@code .ci/run} runs fixed ones too. A
  * change of the engine or the simulator changes what a seed does, so a seed is no regression test:
  * give each defect that it finds a test of its own.
  *
@@ -86,12 +86,12 @@
  * and the few faults that suffice for it. {@code src/test/run flaws} looks for all flaws, also
  * those that lie deep. Read {@link io.balsa.sim.Simulation} first.
  *
- * <p>{@link io.balsa.sim.ClientWorld} runs the shipped Java client against such a cluster, with
- * faults of its own: {@code src/test/run --long client-simulation}.
+ * <p>Among the tests, {@code ClientWorld} runs the shipped Java client against such a cluster, with
+ * faults of its own: {@code src/test/run --long client-simulation}. {@code ClientCluster} gives a
+ * single test that client and a cluster in virtual time.
  *
  * <p>The test kit, {@link io.balsa.machine.testkit}, runs an application's machine here through
- * {@link io.balsa.sim.Trial}. This package is published with it, so only its tests may use JUnit or
- * AssertJ.
+ * {@link io.balsa.sim.Trial}. This package is published with it.
  *
  * <p>Not simulated: the verticles, sockets, and the wire formats of the client APIs; a member that
  * joins with too little memory for the keys; a snapshot sent by a member that has diverged and does

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.TestFactory;
  * {@code confchange} of {@code -Dconformance.dir=DIR} is one test. Skipped without that property;
  * with it, a subfolder that is missing or holds no dialogue is a failure.
  */
-@Tag("conformance")
+@Tag("extended")
 class ConformanceTest {
   @TestFactory
   Stream<DynamicTest> interaction() throws IOException {
