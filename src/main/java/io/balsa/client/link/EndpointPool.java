@@ -18,9 +18,9 @@ import java.util.function.Function;
 /**
  * The HTTP/2 connections to one endpoint, with a deadline for opening one. Any thread.
  *
- * <p>Vert.x waits for the peer's settings without a time limit, and meanwhile opens no other
- * connection. They never come if a load balancer has chosen a frozen member, and Vert.x 5.2.3 can
- * overlook that the peer has closed the socket. Only a new client gets rid of such an attempt.
+ * <p>Vert.x waits for the peer's settings as long as any request waits, and meanwhile opens no
+ * other connection. They never come if a load balancer has chosen a frozen member, and Vert.x 5.2.3
+ * can overlook that the peer has closed the socket. Replacing the client ends such an attempt.
  */
 final class EndpointPool {
   private final Function<Handler<HttpConnection>, HttpClientAgent> clients;

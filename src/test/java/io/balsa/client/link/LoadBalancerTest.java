@@ -12,7 +12,6 @@ import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
-import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
@@ -53,18 +52,22 @@ class LoadBalancerTest {
   }
 
   @Test
-  void connectionsWhoseHandshakeNeverEndsAreReplaced() {
+  void aBusyClientGivesUpAConnectionWhoseHandshakeNeverEnds() {
     await(member.client().put("handshake", "done"));
     FaultyProxy balancer = FaultyProxy.start(vertx, member.port());
     balancer.freeze();
     BalsaClient client = client(balancer.url());
-    Future<?> first = client.get("handshake");
-    until("it has reached the frozen member", () -> balancer.ends() == 2);
+    List<String> values = new CopyOnWriteArrayList<>();
+    // Vert.x would drop the attempt at a moment when no call waits for it.
+    long calls =
+        vertx.setPeriodic(
+            100, id -> client.get("handshake").onSuccess(item -> values.add(item.text())));
+    until("it has reached the frozen member", () -> balancer.ends() >= 2);
 
     balancer.thawNewConnections();
 
-    await(first.otherwiseEmpty()); // On a busy machine, its time may be over first.
-    assertThat(await(client.get("handshake")).text()).isEqualTo("done");
+    until("a call is answered", () -> values.contains("done"));
+    vertx.cancelTimer(calls);
     await(client.close());
   }
 
