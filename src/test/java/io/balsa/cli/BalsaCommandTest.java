@@ -171,7 +171,8 @@ class BalsaCommandTest {
   void tellsItsVersion(String line) {
     Console console = Console.run(line);
 
-    assertThat(console.out()).matches("balsa [0-9]+\\.[0-9]+\\.[0-9]+, Java 17\\S*\\R");
+    assertThat(console.out())
+        .matches("balsa [0-9]+\\.[0-9]+\\.[0-9]+, Java " + Runtime.version().feature() + "\\S*\\R");
     assertThat(console.exitCode()).isZero();
   }
 }
