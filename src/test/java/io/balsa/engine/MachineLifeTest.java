@@ -121,6 +121,20 @@ class MachineLifeTest {
   }
 
   @Test
+  void aMemberThatMayBeBehindDoesNotSayThatTheClusterLacksAMachine() throws StorageException {
+    cluster.start().call(command("add", null));
+    EngineMember behind = engines.follower();
+    Request other = new Request.MachineCommand("other", Bytes.EMPTY, null);
+
+    engines.cutOff(behind.id);
+    assertThat(((Reply.Refused) engines.call(behind, other)).refusal())
+        .isIn(Refusal.NO_LEADER, Refusal.TIMEOUT);
+
+    engines.heal();
+    assertRefused(engines.call(behind, other), Refusal.MACHINE_NOT_FOUND, "other");
+  }
+
+  @Test
   void aClusterWithoutTheCodeServesItsKeysAndSaysWhyItRunsNoCommand() throws StorageException {
     cluster.start().call(command("add", null));
     for (long id = 1; id <= 3; id++) {

@@ -3,6 +3,7 @@ package io.balsa.engine.replica;
 import io.balsa.data.Refusal;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.replica.cluster.HashChecks;
+import io.balsa.engine.replica.machine.MachineDesk;
 import io.balsa.engine.replica.replication.Caller;
 import io.balsa.engine.replica.replication.Client;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -40,6 +41,7 @@ final class RequestHandler {
   private final WatchDesk watches;
   private final ReadRounds rounds;
   private final ReadDesk reads;
+  private final MachineDesk machines;
   private final Routes routes;
 
   RequestHandler(ReplicaParts parts) {
@@ -50,6 +52,7 @@ final class RequestHandler {
     this.watches = parts.watches;
     this.rounds = parts.rounds;
     this.reads = parts.reads;
+    this.machines = parts.machines;
     this.routes = new Routes(parts);
   }
 
@@ -156,9 +159,9 @@ final class RequestHandler {
       case LOCAL, OWN_READ -> false;
       case READ ->
           !(asked.request() instanceof Request.WatchOpen watch) || watches.needsReadIndex(watch);
-      // If it would be refused: the permission may have been committed meanwhile.
-      case WRITE -> policy.check(state.auth(), asked.by()) != null;
-      case ROOT_WRITE -> state.auth().isEnabled();
+      // If it would be refused: the permission or the machine may have been committed meanwhile.
+      case WRITE -> policy.check(state.auth(), asked.by()) != null || machines.findsNone(asked);
+      case ROOT_WRITE -> state.auth().isEnabled() || machines.findsNone(asked);
       case MEMBER_WRITE -> true;
     };
   }

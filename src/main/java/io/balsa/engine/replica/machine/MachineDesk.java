@@ -136,7 +136,22 @@ public final class MachineDesk implements ReplicaPart {
 
   // ---- Requests
 
-  /** Takes a {@link Request.OfMachines}. The read index of a query or a list must be applied. */
+  /** Whether this write is for a machine that the applied state lacks. Takes any write. */
+  public boolean findsNone(ClientRequest asked) {
+    if (asked.request() instanceof Request.MachineRemove) {
+      return !state.cluster().isVersioned();
+    }
+    return asked.request() instanceof Request.OfMachines && isUnknown(machineOf(asked));
+  }
+
+  private boolean isUnknown(String machine) {
+    return !active().contains(machine) && !versions.isOffered(machine);
+  }
+
+  /**
+   * Takes a {@link Request.OfMachines}. The read index must be applied for a query, for a list, and
+   * if {@link #findsNone}.
+   */
   public void take(ClientRequest asked) {
     Request request = asked.request();
     Refusal denied = reader.check(request, asked.by());
@@ -159,11 +174,10 @@ public final class MachineDesk implements ReplicaPart {
   /** Returns null if the request is answered later. */
   private Reply call(ClientRequest asked) {
     String machine = machineOf(asked);
-    boolean isActive = active().contains(machine);
-    if (!isActive && !versions.isOffered(machine)) {
+    if (isUnknown(machine)) {
       return notFound(machine);
     }
-    if (!isActive || state.clockMillis() == 0) {
+    if (!active().contains(machine) || state.clockMillis() == 0) {
       if (early.size() >= state.options().readsMax) {
         return inactive(machine);
       }
