@@ -134,6 +134,7 @@ record ValueCodec(AllowList allowed, ClassLoader loader) {
         | ReflectiveOperationException
         | RuntimeException
         | LinkageError
+        | InternalError // How Map.of refuses corrupt bytes.
         | StackOverflowError e) {
       throw e.getCause() instanceof RefusedException wrapped
           ? wrapped

@@ -22,6 +22,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.Month;
@@ -171,6 +172,18 @@ class ValueCodecTest {
       }
     }
     assertThat(refused).isPositive();
+  }
+
+  @Test
+  void refusesAnImmutableMapWithAKeyButNoValue() {
+    byte[] bytes = strict.encode(List.of("key")).getBytes();
+    String stream = new String(bytes, StandardCharsets.ISO_8859_1);
+    bytes[stream.indexOf("tagxp") + 8] = 3; // The kind of collection: a map in place of a list.
+
+    assertThatThrownBy(() -> strict.decode(Buffer.buffer(bytes)))
+        .isInstanceOfSatisfying(
+            RefusedException.class, e -> assertThat(e.kind()).isEqualTo("bad-value"))
+        .hasMessageContaining("InternalError");
   }
 
   private List<Object> values() {
