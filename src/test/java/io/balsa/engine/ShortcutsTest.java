@@ -61,6 +61,17 @@ class ShortcutsTest {
     cluster.settle();
   }
 
+  /** That takes a fifth message. It is answered only if it overtakes the watcher's own response. */
+  private void assertTheWatcherAloneLearnsOfACommit() throws StorageException {
+    List<Message> messages = messagesOf(leader, PUT);
+    assertThat(messages).filteredOn(message -> message.to() == follower.id).hasSize(2);
+    assertThat(messages).filteredOn(message -> message.from() == follower.id).hasSizeBetween(1, 2);
+    assertThat(messages)
+        .filteredOn(message -> message.from() != follower.id && message.to() != follower.id)
+        .hasSize(2);
+    assertThat(hasAppliedAll(follower)).isTrue();
+  }
+
   private boolean hasAppliedAll(EngineMember member) {
     return member.replica.appliedIndex() == leader.replica.appliedIndex();
   }
@@ -111,8 +122,7 @@ class ShortcutsTest {
     ask(follower, WATCH);
 
     assertThat(hasAppliedAll(follower)).as("what was held back before").isTrue();
-    assertThat(messagesOf(leader, PUT)).hasSize(5);
-    assertThat(hasAppliedAll(follower)).isTrue();
+    assertTheWatcherAloneLearnsOfACommit();
   }
 
   @Test
@@ -126,8 +136,7 @@ class ShortcutsTest {
     leader = next;
     cluster.ticks(15);
 
-    assertThat(messagesOf(leader, PUT)).hasSize(5);
-    assertThat(hasAppliedAll(follower)).isTrue();
+    assertTheWatcherAloneLearnsOfACommit();
   }
 
   @Test
