@@ -89,8 +89,16 @@ public final class EtcdBackupReader {
 
   /** A number of the bucket {@code meta}, 0 if it is missing. */
   private long number(Bytes name) throws MalformedException {
-    Bytes value = meta.get(name);
-    return value == null ? 0 : EtcdSchema.number(value);
+    return number(meta, name, 0);
+  }
+
+  private static long number(Map<Bytes, Bytes> bucket, Bytes name, long ifMissing)
+      throws MalformedException {
+    try {
+      return bucket.containsKey(name) ? EtcdSchema.number(bucket.get(name)) : ifMissing;
+    } catch (MalformedException e) {
+      throw new MalformedException(Text.format("corrupt: value of %s: %s", name, e.getMessage()));
+    }
   }
 
   /** Begins with the leases: keys are attached to them. */
@@ -153,12 +161,11 @@ public final class EtcdBackupReader {
         EtcdSchema.ROLES,
         (name, message) -> roles.put(EtcdRecords.text(name), EtcdRecords.permissions(message)));
     Bytes enabled = settings.getOrDefault(EtcdSchema.AUTH_ENABLED, Bytes.EMPTY);
-    Bytes revision = settings.getOrDefault(EtcdSchema.AUTH_REVISION, EtcdSchema.number(1));
-    if (users.isEmpty() && roles.isEmpty() && EtcdSchema.number(revision) <= 1) {
+    long revision = number(settings, EtcdSchema.AUTH_REVISION, 1);
+    if (users.isEmpty() && roles.isEmpty() && revision <= 1) {
       return new Auth();
     }
     return new Auth(
-        AuthState.takenOver(
-            !enabled.isEmpty() && enabled.at(0) == 1, EtcdSchema.number(revision), users, roles));
+        AuthState.takenOver(!enabled.isEmpty() && enabled.at(0) == 1, revision, users, roles));
   }
 }
