@@ -223,8 +223,12 @@ class KeyCommandsTest {
   @Test
   void aProcessWithoutALocaleTakesAnyTextAndLoadsLittle() throws Exception {
     Path loaded = dir.resolve("loaded");
+    // This JVM may have no locale either, and could then not pass the text as arguments.
+    Path script = Files.writeString(dir.resolve("put.sh"), "exec \"$@\" 'ключ' 'é?'\n");
     ProcessBuilder builder =
         new ProcessBuilder(
+            "sh",
+            script.toString(),
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
             "-Xlog:class+load:file=" + loaded + "::filecount=0",
@@ -232,8 +236,6 @@ class KeyCommandsTest {
             System.getProperty("java.class.path"),
             "io.balsa.Main",
             "put",
-            "ключ",
-            "é?",
             "--endpoints",
             member.url);
     builder.environment().put("LC_ALL", "C");
