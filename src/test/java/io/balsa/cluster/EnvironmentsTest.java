@@ -139,8 +139,7 @@ class EnvironmentsTest {
   }
 
   private void useTheJavaClients(Member member) {
-    String classes =
-        EveryClient.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+    Path classes = Path.of("target", "test-classes").toAbsolutePath();
     String java = "\"$JAVA_HOME/bin/java\" $JAVA_OPTS -cp 'balsa.jar:%s' %s '%s' '%s' '%s'";
     assertThat(
             run(

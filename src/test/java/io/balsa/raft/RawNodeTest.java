@@ -18,6 +18,7 @@ import io.balsa.raft.message.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What goes into the core and what comes out, under the plain contract. */
@@ -48,7 +49,7 @@ class RawNodeTest {
         default -> core.step(core.acknowledge(from, core.node.lastIndex()));
       }
       while (core.node.hasReady()) {
-        outputs.add(core.runOnce().toString());
+        outputs.add(i + ": " + core.runOnce());
       }
     }
     return outputs;
@@ -57,7 +58,10 @@ class RawNodeTest {
   @Test
   void sameInputsAndTheSameChanceGiveTheSameOutputs() {
     assertThat(outputs(3)).isEqualTo(outputs(3)).hasSizeGreaterThan(100);
-    assertThat(outputs(3).equals(outputs(4))).as("chance decides nothing").isFalse();
+    // Two generators may draw the same election timeouts, but hardly ten.
+    assertThat(LongStream.range(0, 10).mapToObj(RawNodeTest::outputs).distinct().count())
+        .as("different runs")
+        .isGreaterThan(1);
   }
 
   // ---- Ready
