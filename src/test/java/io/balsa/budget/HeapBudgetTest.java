@@ -6,11 +6,15 @@ import io.balsa.budget.MeasuredMember.Heap;
 import io.balsa.kit.Seed;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +29,9 @@ class HeapBudgetTest {
   /** The clients' sockets and newly loaded classes are in the same heap. */
   private static final long UNBOOKED_BYTES_MAX = 8 << 20;
 
-  private static final int MEASUREMENTS_MAX = 4; // Bookings and heap change while it measures.
+  // Bookings and heap change while it measures: a member that waits for its disk only seems
+  // settled.
+  private static final long SETTLING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   private final Random random = Seed.random(HeapBudgetTest.class);
   private final List<String> exceeded = new ArrayList<>();
@@ -105,11 +111,11 @@ class HeapBudgetTest {
   private void compare(String what, Flood flood, Heap before) {
     long start = System.nanoTime();
     Heap now;
-    int measurements = 0;
     do {
       member.settle(flood);
       now = member.heap();
-    } while (now.unbookedSince(before) > UNBOOKED_BYTES_MAX && ++measurements < MEASUREMENTS_MAX);
+    } while (now.unbookedSince(before) > UNBOOKED_BYTES_MAX
+        && System.nanoTime() - start < SETTLING_NANOS_MAX);
     String result =
         "%s: booked %d KiB, unbooked %d KiB"
             .formatted(
@@ -117,6 +123,22 @@ class HeapBudgetTest {
     System.out.printf("%s (%d ms)%n", result, (System.nanoTime() - start) / 1_000_000);
     if (now.unbookedSince(before) > UNBOOKED_BYTES_MAX) {
       exceeded.add(result);
+      largestClasses().forEach(System.out::println);
+    }
+  }
+
+  private static List<String> largestClasses() {
+    try {
+      Object histogram =
+          ManagementFactory.getPlatformMBeanServer()
+              .invoke(
+                  new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                  "gcClassHistogram",
+                  new Object[] {null},
+                  new String[] {String[].class.getName()});
+      return histogram.toString().lines().limit(30).toList();
+    } catch (JMException e) {
+      return List.of("no heap histogram: " + e);
     }
   }
 }

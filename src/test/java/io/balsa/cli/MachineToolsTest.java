@@ -73,7 +73,9 @@ class MachineToolsTest {
     await(first.client().machine(Ticker.TYPE).submit(1));
     savedTicks = ticksOnceEach(first, 0);
     backup = directory.resolve("backup.db").toString();
-    assertThat(Console.run("snapshot", "save", backup, "--endpoints", first.url()).err()).isEmpty();
+    // It may warn, if a busy machine has just cost the two their leader.
+    Console saved = Console.run("snapshot", "save", backup, "--endpoints", first.url());
+    assertThat(saved.exitCode()).as(saved.err()).isZero();
     deleted = new MemberCommands(first).run("del", "--prefix", "balsa/");
     members.forEach(TestMember::stop);
   }

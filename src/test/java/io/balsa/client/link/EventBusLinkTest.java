@@ -40,23 +40,24 @@ class EventBusLinkTest {
   private static final Buffer KEY = Buffer.buffer("k");
   private static final Buffer VALUE = Buffer.buffer("v");
 
-  private static final Vertx SERVED = Vertx.vertx();
+  private static Vertx servedVertx;
   @TempDir private static Path served;
 
   @TempVertx private Vertx vertx;
   private Link link;
-  private final Link toGood = new EventBusLink(SERVED, 5_000);
+  private final Link toGood = new EventBusLink(servedVertx, 5_000);
   private final BlockingQueue<Message<JsonObject>> received = new LinkedBlockingQueue<>();
   @TempDir private Path directory;
 
   @BeforeAll
   static void startGood() throws Exception {
-    TestMember.start(SERVED, TestMember.small(served));
+    servedVertx = Vertx.vertx();
+    TestMember.start(servedVertx, TestMember.small(served));
   }
 
   @AfterAll
   static void stopGood() throws Exception {
-    await(SERVED.close());
+    await(servedVertx.close());
   }
 
   @BeforeEach
@@ -302,7 +303,7 @@ class EventBusLinkTest {
 
   @Test
   void changesComeInOrderAsCreditIsGiven() throws Exception {
-    Seen seen = new Seen(SERVED, toGood).open(WatchOptions.ofPrefix("w/"));
+    Seen seen = new Seen(servedVertx, toGood).open(WatchOptions.ofPrefix("w/"));
     List<Future<PutResult>> written = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       written.add(put(toGood, "w/" + i));
@@ -354,12 +355,12 @@ class EventBusLinkTest {
     Future<Link.OpenWatch> refused =
         Future.future(
             promise ->
-                SERVED.runOnContext(
+                servedVertx.runOnContext(
                     none ->
                         toGood
                             .watch(
                                 new WatchOptions().setKey(Buffer.buffer()),
-                                new Seen(SERVED, toGood))
+                                new Seen(servedVertx, toGood))
                             .onComplete(promise)));
     assertThat(failure(refused).kind()).isEqualTo("invalid");
   }
