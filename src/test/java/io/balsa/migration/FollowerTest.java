@@ -146,6 +146,7 @@ class FollowerTest {
     copy.put("own", 0);
     follow();
     assertThat(told)
+        .filteredOn(line -> !line.endsWith(" so far")) // A slow copy reports its progress.
         .first()
         .isEqualTo("all keys copied as of revision 2; 1 extra and kept (--delete-extra)");
 

@@ -145,7 +145,7 @@ class Soak {
     return test + ": " + result;
   }
 
-  /** With the options and properties that Maven has passed, and the ports of this fork. */
+  /** With the options and properties that Maven has passed, and this fork's ports and files. */
   private static ProcessBuilder likeThisJvm(int fork) {
     ProcessBuilder java = Subprocess.java();
     java.command().addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
@@ -153,7 +153,8 @@ class Soak {
         .filter(
             name -> !name.matches("(file|java|jdk|line|native|os|path|std...|sun|surefire)\\..*"))
         .forEach(name -> java.command().add("-D" + name + "=" + System.getProperty(name)));
-    java.command().add("-Dtest.fork=" + fork);
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir")).resolveSibling("" + fork);
+    java.command().addAll(List.of("-Dtest.fork=" + fork, "-Djava.io.tmpdir=" + temporary));
     return java;
   }
 }

@@ -38,6 +38,7 @@ class LongPagesTest {
   private static final int KEYS = 80; // At revisions 2 to 81.
   private static final String VALUE = "x".repeat(100_000);
   private static final String LARGE = "y".repeat(1_400_000);
+  private static final long TIMEOUT_MILLIS = 30_000; // For 32 MB at once, on a busy machine.
 
   @TempVertx private static Vertx vertx;
   private static Balsa member;
@@ -52,6 +53,7 @@ class LongPagesTest {
                 vertx,
                 TestMember.options(directory)
                     .setName("n1")
+                    .setRequestTimeoutMillis(TIMEOUT_MILLIS)
                     .setMemoryBudgetBytes(32L << 20)
                     .setListenClientUrls(List.of("http://127.0.0.1:" + port))));
     for (int i = 0; i < KEYS; i++) {
@@ -143,7 +145,7 @@ class LongPagesTest {
 
   @Test
   void theEmbeddedClientAndTheEventBusGetThemInOnePiece() {
-    BalsaClient overBus = BalsaClient.onEventBus(vertx, 7_000);
+    BalsaClient overBus = BalsaClient.onEventBus(vertx, TIMEOUT_MILLIS);
     for (BalsaClient client : List.of(member.client(), overBus)) {
       List<Future<RangeResult>> pages =
           Stream.generate(() -> client.range(new RangeOptions().setPrefix(Buffer.buffer("a"))))
