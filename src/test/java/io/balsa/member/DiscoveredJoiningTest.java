@@ -169,14 +169,18 @@ class DiscoveredJoiningTest {
 
     until("one is refused", () -> one.started.failed() || other.started.failed());
     Process loser = one.started.failed() ? one : other;
-    assertThat(loser.awaitFailure())
-        .startsWith("data directory " + loser.data + " is empty, and n1 must not join: another ")
-        .contains("started twice");
+    String refusal = loser.awaitFailure();
+    assertThat(refusal)
+        .startsWith("data directory " + loser.data + " is empty, and n1 must not join: ")
+        .containsPattern("another .*started twice|has been running before");
     loser.end();
     Process rival = loser == one ? other : one;
     // The two may split the others between them, and then both are refused.
     until("the other is in or refused", rival.started::isComplete);
     assertThat(loser.started.succeeded()).isFalse();
+    if (refusal.contains("running before")) { // It asked when its rival was in already.
+      assertThat(rival.started.succeeded()).isTrue();
+    }
     if (rival.started.succeeded()) {
       until(
           "all founders are in",
