@@ -19,9 +19,13 @@ import java.util.Locale;
  * is answered in HTTP/1.1, as a server may (RFC 9110 §7.8) and etcd does. Vert.x switches before
  * the body has come. A client that waits to be told to send it (Expect) begins with HTTP/2 instead,
  * and the first bytes of that would be taken for the body.
+ *
+ * <p>No offer of the JDK's {@code HttpClient} is taken. It can lose the bytes that arrive while it
+ * switches (seen on JDK 17 and 25), and then fails or waits for them without end.
  */
 final class UpgradeOffers extends ChannelInboundHandlerAdapter {
   private static final String GRPC = "application/grpc"; // Which HTTP/1.1 cannot carry.
+  private static final String JDK_CLIENT = "Java-http-client/";
 
   private UpgradeOffers() {}
 
@@ -48,7 +52,11 @@ final class UpgradeOffers extends ChannelInboundHandlerAdapter {
     return connection.toLowerCase(Locale.ROOT).contains("http2-settings")
         && headers.contains(Http2CodecUtil.HTTP_UPGRADE_SETTINGS_HEADER)
         && !headers.contains(HttpHeaderNames.EXPECT)
-        && (!hasBody(headers) || isGrpc(headers));
+        && (isGrpc(headers) || (!hasBody(headers) && !isOfJdk(headers)));
+  }
+
+  private static boolean isOfJdk(HttpHeaders headers) {
+    return headers.get(HttpHeaderNames.USER_AGENT, "").startsWith(JDK_CLIENT);
   }
 
   private static boolean hasBody(HttpHeaders headers) {

@@ -82,6 +82,16 @@ class HttpUpgradeTest {
     }
   }
 
+  @Test
+  void staysInHttp1ForJavasClientWhichCanLoseBytesWhileItSwitches() throws Exception {
+    HttpResponse<String> metrics =
+        HttpClient.newHttpClient()
+            .send(request("/metrics", false).build(), BodyHandlers.ofString());
+
+    assertThat(metrics.statusCode()).isEqualTo(200);
+    assertThat(metrics.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+  }
+
   private static HttpRequest.Builder request(String path, boolean asksFirst) {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port + path))
         .expectContinue(asksFirst);
