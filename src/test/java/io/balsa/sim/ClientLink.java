@@ -49,6 +49,13 @@ final class ClientLink extends RemoteLink {
   private final long seed;
   private final boolean meetsOldMembers;
   private final List<Connection> connections = new ArrayList<>();
+  private final Pipe up = new Pipe();
+  private final Pipe down = new Pipe();
+  private long oneWayNanos;
+  private long bytesPerSecond; // 0 for unlimited.
+  private long messages;
+  private long bytes;
+  private int connectionsCut;
   private int current;
   private long watches;
   private long requestsStalledUntil;
@@ -66,7 +73,18 @@ final class ClientLink extends RemoteLink {
       String name,
       long seed,
       boolean meetsOldMembers) {
-    super(() -> scheduler, TIMEOUT_MILLIS);
+    this(timeline, scheduler, name, seed, meetsOldMembers, TIMEOUT_MILLIS);
+  }
+
+  /** The same with another request timeout. */
+  ClientLink(
+      Timeline timeline,
+      ClientScheduler scheduler,
+      String name,
+      long seed,
+      boolean meetsOldMembers,
+      long timeoutMillis) {
+    super(() -> scheduler, timeoutMillis);
     this.timeline = timeline;
     this.name = name;
     this.seed = seed;
@@ -80,6 +98,50 @@ final class ClientLink extends RemoteLink {
     for (int i = 0; i < ENDPOINTS; i++) {
       connections.add(new Connection(world, name + "/" + i, seed + i));
       world.add(connections.get(i));
+    }
+  }
+
+  // ---- The network
+
+  /**
+   * Puts a FIFO link in each direction between this client and all members.
+   *
+   * @param bytesPerSecond in each direction; 0 for unlimited
+   */
+  void shape(long roundTripMillis, long bytesPerSecond) {
+    this.oneWayNanos = roundTripMillis * Timeline.MILLIS / 2;
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** The requests sent, and the answers and events received. */
+  long messages() {
+    return messages;
+  }
+
+  /** The size of those messages, by {@link WireSizes}. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** The connections that the client itself has replaced or cut. */
+  int connectionsCut() {
+    return connectionsCut;
+  }
+
+  /** One direction of the link. */
+  private final class Pipe {
+    private long freeAt;
+
+    void carry(long size, Runnable arrival) {
+      messages++;
+      bytes += size;
+      long nanos = bytesPerSecond == 0 ? 0 : size * Timeline.SECONDS / bytesPerSecond;
+      freeAt = Math.max(freeAt, timeline.now()) + nanos;
+      if (freeAt + oneWayNanos == timeline.now()) {
+        arrival.run();
+      } else {
+        timeline.at(freeAt + oneWayNanos, arrival);
+      }
     }
   }
 
@@ -185,7 +247,8 @@ final class ClientLink extends RemoteLink {
       scheduler.after(
           limitMillis,
           () -> {
-            if (fail(Fault.timeout("no response")) && limitMillis >= TIMEOUT_MILLIS / 4) {
+            if (fail(Fault.timeout("no response")) && limitMillis >= timeoutMillis() / 4) {
+              connectionsCut++;
               via.replace();
             }
           });
@@ -277,6 +340,10 @@ final class ClientLink extends RemoteLink {
 
     /** A request that is late still arrives, though its attempt is over. */
     void send(Request request, long timeoutMillis, Attempt<Reply> attempt) {
+      up.carry(WireSizes.of(request), () -> arrive(request, timeoutMillis, attempt));
+    }
+
+    private void arrive(Request request, long timeoutMillis, Attempt<Reply> attempt) {
       long arrival = Math.max(timeline.now(), requestsStalledUntil);
       if (request instanceof Request.Write write && write.once() != null) {
         arrival += nextDelayNanos;
@@ -286,17 +353,23 @@ final class ClientLink extends RemoteLink {
           arrival,
           () -> {
             if (reconnect()) {
-              ask(request, timeoutMillis, reply -> receive(() -> answer(attempt, reply)));
+              ask(request, timeoutMillis, reply -> carryBack(attempt, reply));
             } else {
               receive(() -> attempt.fail(Fault.notSent("no member runs")));
             }
           });
     }
 
-    private void answer(Attempt<Reply> attempt, Reply reply) {
+    private void carryBack(Attempt<Reply> attempt, Reply reply) {
       if (reply == null) {
-        attempt.fail(Fault.lost("the connection broke"));
-      } else if (reply instanceof Reply.Refused refused) {
+        receive(() -> attempt.fail(Fault.lost("the connection broke")));
+      } else {
+        down.carry(WireSizes.of(reply), () -> receive(() -> answer(attempt, reply)));
+      }
+    }
+
+    private void answer(Attempt<Reply> attempt, Reply reply) {
+      if (reply instanceof Reply.Refused refused) {
         attempt.fail(Fault.of(Problem.of(refused)));
       } else {
         attempt.outcome.tryComplete(reply);
@@ -306,7 +379,8 @@ final class ClientLink extends RemoteLink {
     void open(Watch watch, KeyRange keys, long from) {
       if (reconnect()) {
         open.put(watch.number, watch);
-        tell(new Request.WatchOpen(watch.number, keys, from, false, WINDOW_BYTES, null, true));
+        control(
+            watch, new Request.WatchOpen(watch.number, keys, from, false, WINDOW_BYTES, null, true));
       } else {
         receive(() -> watch.end("no member runs"));
       }
@@ -314,7 +388,13 @@ final class ClientLink extends RemoteLink {
 
     void control(Watch watch, Request request) {
       if (isConnected() && open.containsKey(watch.number)) {
-        tell(request);
+        up.carry(
+            WireSizes.of(request),
+            () -> {
+              if (isConnected()) {
+                tell(request);
+              }
+            });
       }
     }
 
@@ -322,7 +402,7 @@ final class ClientLink extends RemoteLink {
     void told(WatchEvent event) {
       Watch watch = open.get(event.watch());
       if (watch != null) {
-        receive(() -> watch.take(event));
+        down.carry(WireSizes.of(event), () -> receive(() -> watch.take(event)));
       }
     }
 
