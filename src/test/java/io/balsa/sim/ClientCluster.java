@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.core.ProcessName;
 import io.balsa.client.faulty.FaultyLink;
 import io.balsa.client.link.Link;
@@ -29,17 +30,22 @@ public final class ClientCluster {
   private static final long WAIT_SECONDS_MAX = 300;
 
   private final Random random;
-  private final Simulation cluster;
+  final Simulation cluster;
   private final Timeline timeline;
   private final ClientScheduler scheduler;
   private int links;
 
   /** Returns when the cluster serves every kind of request. */
   public ClientCluster(long seed) {
+    this(seed, null);
+  }
+
+  /** The same with a machine; null for none. */
+  ClientCluster(long seed, Application application) {
     // Another thread finds the name that lock keys carry. It must not touch this timeline.
     Await.until(() -> ProcessName.get(ClientScheduler.exact(new Timeline(), 0)).isComplete());
     random = new Random(seed);
-    cluster = Simulation.ofNoFaults(seed, ampleOptions());
+    cluster = Simulation.ofNoFaults(seed, ampleOptions(), application);
     timeline = cluster.timeline;
     scheduler = ClientScheduler.exact(timeline, random.nextLong());
     cluster.startMembers();
@@ -84,6 +90,22 @@ public final class ClientCluster {
     return link;
   }
 
+  /** The same with the default request timeout, over a network as {@link ClientLink#shape}. */
+  ClientLink link(long roundTripMillis, long bytesPerSecond) {
+    long timeoutMillis = new BalsaClientOptions().getRequestTimeoutMillis();
+    ClientLink link =
+        new ClientLink(
+            timeline, scheduler, "client" + ++links, random.nextLong(), false, timeoutMillis);
+    link.shape(roundTripMillis, bytesPerSecond);
+    link.connectTo(cluster);
+    return link;
+  }
+
+  /** A client with the default request timeout that is so far from the members. */
+  public BalsaClient distantClient(long roundTripMillis) {
+    return client(link(roundTripMillis, 0));
+  }
+
   public FaultyLink faultyLink() {
     return new FaultyLink(scheduler, link(), new Random(random.nextLong()));
   }
@@ -102,6 +124,16 @@ public final class ClientCluster {
   }
 
   // ---- Time
+
+  /** Completes after this time. */
+  public Future<Void> delay(long millis) {
+    return scheduler.delay(millis);
+  }
+
+  /** The time since the cluster was created. */
+  public long millis() {
+    return timeline.now() / Timeline.MILLIS;
+  }
 
   public void advance(long millis) {
     timeline.runUntil(timeline.now() + millis * Timeline.MILLIS);

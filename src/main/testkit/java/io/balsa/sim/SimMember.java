@@ -110,6 +110,7 @@ final class SimMember implements Outbox {
   private final Random salts;
   private final Map<Part, Deque<Object>> queues = new EnumMap<>(Part.class);
   private final Map<Part, Boolean> planned = new EnumMap<>(Part.class);
+  private final Map<Part, Object> timed = new EnumMap<>(Part.class); // The last run of each.
 
   private State state = State.ENDED;
   private long incarnation;
@@ -131,6 +132,9 @@ final class SimMember implements Outbox {
 
   /** How long the disk takes for a sync, in nanoseconds, up to twice this. */
   long syncNanos = SYNC_NANOS;
+
+  /** How long each run of a machine's code takes; 0 for times that are drawn at random. */
+  long runNanos;
 
   /** The disk does nothing before this time. */
   long diskStalledUntil;
@@ -564,13 +568,13 @@ final class SimMember implements Outbox {
     }
     planned.put(part, true);
     long nanos = (2 + random.nextInt(60)) * Timeline.MICROS;
-    if (hasBacklog) {
+    if (hasBacklog && runNanos == 0) {
       nanos += random.nextInt(10) * Timeline.MILLIS; // Others come in between.
     }
     if (part == Part.DISK || part == Part.VALUES) {
       nanos = diskNanos(queues.get(part).peek());
-    } else if ((part == Part.COMMANDS || part == Part.QUERIES) && random.nextInt(50) == 0) {
-      nanos += random.nextInt(300) * Timeline.MILLIS; // Slow code.
+    } else if (part == Part.COMMANDS || part == Part.QUERIES) {
+      nanos += codeNanos(part);
     }
     later(
         nanos,
@@ -582,6 +586,14 @@ final class SimMember implements Outbox {
             plan(part);
           }
         });
+  }
+
+  private long codeNanos(Part part) {
+    if (runNanos == 0) {
+      return random.nextInt(50) == 0 ? random.nextInt(300) * Timeline.MILLIS : 0;
+    }
+    Object run = queues.get(part).peek();
+    return run.equals(timed.put(part, run)) ? 0 : runNanos; // It comes again after a cache miss.
   }
 
   private long diskNanos(Object input) {

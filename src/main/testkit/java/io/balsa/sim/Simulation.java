@@ -90,9 +90,24 @@ final class Simulation {
     return new Simulation(seed, origin, Flaw.NONE, plan, null, null, false);
   }
 
-  /** The same with fixed options, and without faults. */
-  static Simulation ofNoFaults(long seed, SimOptions options) {
-    return new Simulation(seed, Origin.fresh(), Flaw.NONE, List.of(), null, null, false, options);
+  /**
+   * The same with fixed options, and without faults.
+   *
+   * @param application null for none
+   */
+  static Simulation ofNoFaults(long seed, SimOptions options, Application application) {
+    Simulation world =
+        new Simulation(
+            seed,
+            Origin.fresh(),
+            Flaw.NONE,
+            List.of(),
+            application,
+            new Watchdog(),
+            false,
+            options);
+    world.quiet = true;
+    return world;
   }
 
   private Simulation(

@@ -1,0 +1,127 @@
+package io.balsa.sim;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.kit.Seed;
+import io.balsa.sim.OpenLoop.Scenario;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Whether enough succeeds when calls arrive faster than they are served. The seed decides each
+ * round trip, and which links are narrow. {@code -Dsim.minutes=M} tries fresh seeds for so long.
+ */
+@Tag("extended")
+class GoodputTest {
+  private static final List<Double> LOADS = List.of(0.5, 2.0, 10.0);
+
+  private final long seed = Seed.of(GoodputTest.class);
+
+  private static Scenario scenario(long seed, Workload workload, double load) {
+    Random random = new Random((seed * 31 + workload.ordinal()) * 0x9e3779b97f4a7c15L);
+    random.setSeed(random.nextLong() + Math.round(load * 2));
+    return Scenario.draw(workload, load, new Random(random.nextLong()));
+  }
+
+  private static String openLoop(long seed, Workload workload, double load) {
+    return new OpenLoop(seed, scenario(seed, workload, load), GoodputFlaw.NONE).run();
+  }
+
+  private static String bursts(long seed, Workload workload) {
+    return Bursts.judge(seed, scenario(seed, workload, 0), GoodputFlaw.NONE);
+  }
+
+  static Stream<Arguments> loads() {
+    return Stream.of(Workload.values())
+        .flatMap(workload -> LOADS.stream().map(load -> Arguments.of(workload, load)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("loads")
+  void overloadCostsRefusalsAndNotGoodput(Workload workload, double load) {
+    System.out.println(openLoop(seed, workload, load));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theSameHoldsAtTheLongestDistanceOverNarrowLinks(Workload workload) {
+    System.out.println(
+        new OpenLoop(seed, new Scenario(workload, 10, 300, true), GoodputFlaw.NONE).run());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aBurstCostsInProportionToItsSize(Workload workload) {
+    System.out.println(bursts(seed, workload));
+  }
+
+  @ParameterizedTest
+  @ValueSource(doubles = {0.5, 2, 10})
+  void aBacklogOfTimersDrainsAtCapacityAcrossAnElection(double load) {
+    System.out.println(new TimerBacklog(seed, load).run());
+  }
+
+  @Test
+  void findsReadersThatEnterOneByOne() {
+    Scenario readers = new Scenario(Workload.READERS, 10, 100, false);
+
+    assertThatThrownBy(new OpenLoop(seed, readers, GoodputFlaw.ENTERS_ONE_BY_ONE)::run)
+        .isInstanceOf(Violation.class)
+        .hasMessageContaining("too little goodput");
+  }
+
+  @Test
+  void findsABurstThatCostsItsSquare() {
+    Scenario readers = new Scenario(Workload.READERS, 0, 10, false);
+
+    assertThatThrownBy(() -> Bursts.judge(seed, readers, GoodputFlaw.READS_ALL_KEYS))
+        .isInstanceOf(Violation.class)
+        .hasMessageContaining("a burst costs more than its size");
+  }
+
+  @Test
+  void findsCommandsThatAreDroppedSilently() {
+    Scenario commands = new Scenario(Workload.COMMANDS, 10, 10, false);
+
+    assertThatThrownBy(new OpenLoop(seed, commands, GoodputFlaw.DROPS_SILENTLY)::run)
+        .isInstanceOf(Violation.class)
+        .hasMessageContaining("unknown outcomes");
+  }
+
+  @Test
+  @Tag("slow")
+  void freshSeeds() {
+    long end = System.nanoTime() + (long) (Double.parseDouble(minutes()) * 60e9);
+    long next = seed;
+    do {
+      long each = next++;
+      for (Workload workload : Workload.values()) {
+        LOADS.forEach(load -> check(each, () -> openLoop(each, workload, load)));
+        check(each, () -> bursts(each, workload));
+      }
+      LOADS.forEach(load -> check(each, new TimerBacklog(each, load)::run));
+    } while (System.nanoTime() - end < 0);
+    System.out.printf("%d seeds from %d passed%n", next - seed, seed);
+  }
+
+  private static String minutes() {
+    return System.getProperty("sim.minutes", "1");
+  }
+
+  private static void check(long seed, Supplier<String> run) {
+    try {
+      run.get();
+    } catch (RuntimeException | AssertionError e) {
+      throw new AssertionError("repeat: src/test/run GoodputTest -Dseed=" + seed + ": " + e, e);
+    }
+  }
+}
