@@ -30,6 +30,11 @@ public final class Deadline {
     return clock == null ? MILLIS_MAX : TimeUnit.NANOSECONDS.toMillis(nanos - clock.nanos());
   }
 
+  /** The same in nanoseconds. */
+  public long remainingNanos() {
+    return clock == null ? TimeUnit.MILLISECONDS.toNanos(MILLIS_MAX) : nanos - clock.nanos();
+  }
+
   public boolean hasPassed() {
     return remainingMillis() <= 0;
   }

@@ -12,6 +12,7 @@ import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.OnceKey;
 import io.balsa.client.link.Sender;
+import io.balsa.data.ServiceTime;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -30,9 +31,12 @@ import java.util.concurrent.TimeUnit;
  *
  * <ul>
  *   <li>The session ended before the write was sent: refused.
- *   <li>The first attempt is refused: refused.
+ *   <li>The write has waited so long that the {@link ServiceTime} does not allow it: refused.
+ *   <li>The first attempt is refused: refused. A command that meets overload is repeated until its
+ *       deadline is near.
  *   <li>The outcome of an attempt is unknown: the write is repeated while the session lives, for at
- *       most its time to live; after that, the outcome is unknown.
+ *       most its time to live, and a command until its deadline; after that, the outcome is
+ *       unknown.
  *   <li>A repetition is refused because the cluster is busy or has no leader: this says nothing
  *       about the earlier attempts, so the write is repeated as above.
  *   <li>A repetition is refused because the session has ended: the cluster has forgotten the
@@ -64,6 +68,7 @@ public final class Session implements Sender {
   private final long ttlMillis;
   private final Set<Write<?>> waiting = new LinkedHashSet<>();
   private final TreeSet<Long> underWay = new TreeSet<>();
+  private final ServiceTime writes = new ServiceTime();
   private long sequence; // Of the last write that was sent.
 
   /** On the client's scheduler. */
@@ -103,29 +108,29 @@ public final class Session implements Sender {
 
   @Override
   public <T> Future<T> send(LinkCall<T> call) {
-    return queue(call.until(Deadline.in(timeoutMillis(), scheduler)), WAITING_MAX);
+    return queue(call.until(Deadline.in(timeoutMillis(), scheduler)), false);
   }
 
   /** Sends the command of a machine. Any thread. */
   public <T> Future<T> sendCommand(LinkCall<T> command) {
     long millis = Math.max(COMMAND_MILLIS, timeoutMillis());
-    return queue(command.until(Deadline.in(millis, scheduler)), COMMANDS_WAITING_MAX);
+    return queue(command.until(Deadline.in(millis, scheduler)), true);
   }
 
-  private <T> Future<T> queue(LinkCall<T> call, int waitingMax) {
+  private <T> Future<T> queue(LinkCall<T> call, boolean isCommand) {
     return clientContext.call(
         () -> {
           if (lease.isOver()) {
             return Future.failedFuture(over());
           }
-          if (waiting.size() >= waitingMax) {
+          if (waiting.size() >= (isCommand ? COMMANDS_WAITING_MAX : WAITING_MAX)) {
             return Future.failedFuture(
                 ClientErrors.tooMany(
                     Text.format(
                         "session: %d writes are queued, %d are in flight",
                         waiting.size(), underWay.size())));
           }
-          Write<T> write = new Write<>(call);
+          Write<T> write = new Write<>(call, isCommand);
           if (waiting.isEmpty() && hasRoom()) {
             write.start();
           } else {
@@ -143,20 +148,31 @@ public final class Session implements Sender {
   private void sendWaiting() {
     while (!waiting.isEmpty() && hasRoom()) {
       Write<?> next = waiting.iterator().next();
-      waiting.remove(next);
-      next.start();
+      if (next.hasTime()) {
+        waiting.remove(next);
+        next.start();
+      } else {
+        next.refuse(ClientErrors.queuedTooLong());
+      }
     }
   }
 
   private final class Write<T> {
     private final LinkCall<T> call;
+    private final boolean isCommand;
+    private final long sinceNanos = scheduler.nanos();
     private final Promise<T> promise = Promise.promise();
     private Scheduler.Pending timer = Scheduler.Pending.NONE; // While it waits.
     private OnceKey key;
     private BalsaException doubt; // The last unknown outcome; null if there was none.
 
-    Write(LinkCall<T> call) {
+    Write(LinkCall<T> call, boolean isCommand) {
       this.call = call;
+      this.isCommand = isCommand;
+    }
+
+    boolean hasTime() {
+      return writes.allows(call.deadline().remainingNanos(), scheduler.nanos() - sinceNanos);
     }
 
     void await() {
@@ -176,14 +192,28 @@ public final class Session implements Sender {
       timer.cancel();
       key = new OnceKey(lease.id(), ++sequence);
       underWay.add(sequence);
-      Deadline last = call.deadline().min(Deadline.in(ttlMillis, scheduler));
-      Retry.until(scheduler, last, failure -> doubt != null && !lease.isOver(), this::attempt)
+      long startNanos = scheduler.nanos();
+      Deadline last =
+          isCommand ? call.deadline() : call.deadline().min(Deadline.in(ttlMillis, scheduler));
+      Retry.until(scheduler, last, this::isWorthRepeating, this::attempt)
           .onComplete(
               answer -> {
+                if (answer.succeeded()) {
+                  writes.add(scheduler.nanos() - startNanos);
+                }
                 underWay.remove(key.sequence());
                 sendWaiting();
                 promise.complete(answer.result(), answer.failed() ? told(answer.cause()) : null);
               });
+    }
+
+    /** An attempt with little time could turn a refusal into an unknown outcome. */
+    private boolean isWorthRepeating(Throwable failure) {
+      boolean awaitsRoom =
+          isCommand
+              && ClientErrors.isOverload(failure)
+              && call.deadline().remainingMillis() > link.timeoutMillis();
+      return !lease.isOver() && (doubt != null || awaitsRoom);
     }
 
     private Future<T> attempt() {
@@ -224,8 +254,8 @@ public final class Session implements Sender {
         return last;
       }
       if (ClientErrors.isTemporary(last)) {
-        return unknown(
-            lease.isOver() ? "the session ended first" : "no response within its time to live");
+        String limit = isCommand ? "the command's deadline" : "its time to live";
+        return unknown(lease.isOver() ? "the session ended first" : "no response within " + limit);
       }
       return ClientErrors.precedesSession(last) || ClientErrors.is(last, ErrorKinds.CLIENT_CLOSED)
           ? unknown("then refused: " + last.getMessage())

@@ -4,7 +4,9 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Scheduler;
 import io.balsa.data.Decimals;
+import io.balsa.data.ServiceTime;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -16,7 +18,7 @@ import java.util.OptionalLong;
 
 /**
  * Adds to one number for all callers of a client. Additions that arrive during a write are combined
- * in the next one. Confined to the client's scheduler.
+ * in the next one, unless the {@link ServiceTime} refuses them. Confined to the client's scheduler.
  *
  * <p>The members apply the sum, so clients never race. Compare-and-set serves a cluster before
  * version 4, and finds which addition of a batch overflows.
@@ -25,14 +27,13 @@ final class AdditionBatcher {
   /** The most additions that wait for the current write. */
   static final int WAITING_MAX = 10_000;
 
-  // A batch has the deadline of its first addition, which must not cut the others short.
-  private static final long SPREAD_MILLIS_MAX = 100;
-
-  private record Addition(long delta, Deadline deadline, Promise<Long> promise) {}
+  private record Addition(long delta, long sinceNanos, Deadline deadline, Promise<Long> promise) {}
 
   private final Numbers numbers;
   private final NumberKey number;
+  private final Scheduler scheduler;
   private final Runnable idle;
+  private final ServiceTime writes = new ServiceTime();
   private final Deque<Addition> waiting = new ArrayDeque<>();
   private boolean isWriting;
 
@@ -44,26 +45,49 @@ final class AdditionBatcher {
   AdditionBatcher(Numbers numbers, NumberKey number, Runnable idle) {
     this.numbers = numbers;
     this.number = number;
+    this.scheduler = number.channel().scheduler();
     this.idle = idle;
   }
 
   /** Adds; returns the number after this addition. */
   Future<Long> add(long delta, Deadline deadline) {
-    if (waiting.size() == WAITING_MAX) {
+    if (waiting.size() >= WAITING_MAX) {
       return Future.failedFuture(
           ClientErrors.tooMany(number.key() + ": " + WAITING_MAX + " additions wait"));
     }
-    Addition addition = new Addition(delta, deadline, Promise.promise());
+    Addition addition = new Addition(delta, scheduler.nanos(), deadline, Promise.promise());
     waiting.add(addition);
     if (!isWriting) {
       isWriting = true;
-      new Batch().write();
+      writeNext();
     }
     return addition.promise().future();
   }
 
-  /** The additions of one write. */
+  private void writeNext() {
+    List<Addition> late = new ArrayList<>();
+    while (!waiting.isEmpty() && !hasTime(waiting.element())) {
+      late.add(waiting.remove());
+    }
+    if (waiting.isEmpty()) {
+      idle.run();
+    } else {
+      new Batch().write();
+    }
+    late.forEach(addition -> addition.promise().fail(ClientErrors.queuedTooLong()));
+  }
+
+  private boolean hasTime(Addition addition) {
+    return writes.allows(
+        addition.deadline().remainingNanos(), scheduler.nanos() - addition.sinceNanos());
+  }
+
+  /**
+   * The additions of one write. It has the deadline of the first, and takes only those of which
+   * that leaves at least half their time.
+   */
   private final class Batch {
+    private final long startNanos = scheduler.nanos();
     private final List<Addition> additions = new ArrayList<>();
     private final Deadline deadline = waiting.element().deadline();
     private final List<Runnable> answers = new ArrayList<>();
@@ -78,7 +102,7 @@ final class AdditionBatcher {
     }
 
     private boolean takes(Addition next) {
-      return !next.deadline().isLaterThan(deadline, SPREAD_MILLIS_MAX)
+      return !next.deadline().isLaterThan(deadline, deadline.remainingMillis())
           && Decimals.fits(delta, next.delta());
     }
 
@@ -145,18 +169,26 @@ final class AdditionBatcher {
     }
 
     private void done(AsyncResult<Void> outcome) {
-      if (waiting.isEmpty()) {
-        idle.run();
-      } else if (outcome.succeeded()) {
-        new Batch().write();
-      } else { // Batches that fail at once must not recurse.
-        number.channel().scheduler().later(() -> new Batch().write());
-      }
       if (outcome.succeeded()) {
+        writes.add(scheduler.nanos() - startNanos);
+        writeNext();
         answers.forEach(Runnable::run);
-      } else {
-        additions.forEach(addition -> addition.promise().fail(outcome.cause()));
+        return;
       }
+      Throwable failure = outcome.cause();
+      // The write had no effect, and has used up the time of its first addition only.
+      boolean isRepeatable =
+          failure instanceof RefusedException && ClientErrors.isTemporary(failure);
+      int failed = isRepeatable && !hasTime(additions.get(0)) ? withoutTime() : additions.size();
+      for (int i = additions.size() - 1; i >= failed; i--) {
+        waiting.addFirst(additions.get(i));
+      }
+      scheduler.later(AdditionBatcher.this::writeNext); // Those that fail at once must not recurse.
+      additions.subList(0, failed).forEach(addition -> addition.promise().fail(failure));
+    }
+
+    private int withoutTime() {
+      return (int) additions.stream().takeWhile(addition -> !hasTime(addition)).count();
     }
   }
 }

@@ -101,6 +101,38 @@ class CounterTest {
   }
 
   @Test
+  void additionsAndCountDownsKeepUpOverALongRoundTrip() {
+    BalsaClient far = cluster.distantClient(200);
+    cluster.await(client.latch("far").trySet(10_000));
+    List<Future<Long>> sums = new ArrayList<>();
+    for (int i = 0; i < 600; i++) {
+      sums.add(far.counter("far").increment());
+      sums.add(far.latch("far").countDown());
+      cluster.advance(25);
+    }
+
+    assertThat(cluster.millisUntil(Future.join(sums))).isLessThan(500);
+    assertThat(sums).allMatch(Future::succeeded);
+  }
+
+  @Test
+  void aStalledWriteCostsOnlyTheAdditionsWhoseTimeIsOver() {
+    FaultyLink link = cluster.faultyLink();
+    Counter counter = cluster.client(link).counter("stalled");
+    link.holdAnswers();
+    counter.increment();
+    Future<Long> old = counter.increment();
+    cluster.advance(1_000);
+    Future<Long> young = counter.increment();
+    cluster.advance(link.timeoutMillis() - 1_100);
+
+    link.releaseAnswers();
+
+    assertThat(kind(old)).isEqualTo("timeout");
+    assertThat(cluster.await(young)).isEqualTo(2);
+  }
+
+  @Test
   void refusesOnlyTheAdditionThatDoesNotFit() {
     Counter counter = client.counter("overflow");
     cluster.await(counter.add(Long.MAX_VALUE - 5));
