@@ -179,7 +179,8 @@ class LayeringTest {
           entry("client.watch", client("core", "link")),
           entry("client.lock", client("core", "link", "lease", "watch")),
           entry("client.recipe", client("core", "link", "lease", "watch")),
-          entry("client.spi", client("core", "link", "lease", "watch", "lock", "recipe")),
+          entry("client.scope", client("core", "link", "lock")),
+          entry("client.spi", client("core", "link", "lease", "watch", "lock", "scope", "recipe")),
           entry(
               "verticle..",
               List.of(

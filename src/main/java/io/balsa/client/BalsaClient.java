@@ -13,6 +13,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
+import java.util.function.Function;
 
 /**
  * A client of a Balsa cluster: keys, transactions, watches and leases, and the coordination
@@ -40,8 +41,9 @@ import io.vertx.core.streams.ReadStream;
  * <p><b>Keys and names.</b> A key has 1 to 4,096 bytes; strings are encoded as UTF-8. The prefix
  * {@code balsa/} is reserved: {@code balsa/lock/NAME/}, {@code balsa/semaphore/NAME/} and {@code
  * balsa/election/NAME/} have one key per holder or waiter, and the other primitives use {@code
- * balsa/counter/NAME}, {@code balsa/latch/NAME} and {@code balsa/service/NAME/ID}. A valid name has
- * 1 to 128 characters, without spaces, control characters, commas, slashes or equals signs.
+ * balsa/counter/NAME}, {@code balsa/latch/NAME}, {@code balsa/job/NAME/} and {@code
+ * balsa/service/NAME/ID}. A valid name has 1 to 128 characters, without spaces, control characters,
+ * commas, slashes or equals signs.
  *
  * <p><b>Lifecycle.</b> A client from {@link #create} or {@link #onEventBus} is closed with the
  * verticle that created it, after that verticle's {@code stop} method. A client created outside a
@@ -257,8 +259,8 @@ public interface BalsaClient {
    * when its lease expires; see {@link BalsaLock} for how to guard against that.
    *
    * <p>A client's requests for one lock queue in the client, in order, and only the first of them
-   * waits in the cluster, so the lock rotates among clients. Acquiring and releasing cost one log
-   * entry each.
+   * waits in the cluster, so the lock rotates among clients. If that one gives up, the next
+   * inherits its place. Acquiring and releasing cost one log entry each.
    *
    * <p>Refused as {@code lock-timeout} if the wait time elapses, and as {@code lock-lost} if the
    * waiter's key or lease is gone, as after an outage longer than the TTL. In both cases the
@@ -267,9 +269,54 @@ public interface BalsaClient {
   Future<BalsaLock> lock(String name, LockOptions options);
 
   /**
+   * Runs work under a lock with the default options; see {@link #withLock(String, LockOptions,
+   * Function)}.
+   */
+  default <T> Future<T> withLock(String name, Function<BalsaLock, Future<T>> work) {
+    return withLock(name, new LockOptions(), work);
+  }
+
+  /**
+   * Acquires a lock as {@link #lock(String, LockOptions)}, calls the work on the caller's context,
+   * and releases the lock when the work has thrown or its future has completed. The result is the
+   * work's, and follows the release. A timeout on it neither stops the work nor leaks the lock.
+   *
+   * <p>If the work succeeds but the lock was lost meanwhile, the future fails with an {@link
+   * OutcomeUnknownException} of the loss's kind. The work learns of a loss from {@link
+   * BalsaLock#ended}.
+   *
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
+   */
+  default <T> Future<T> withLock(
+      String name, LockOptions options, Function<BalsaLock, Future<T>> work) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement withLock()");
+  }
+
+  /**
+   * Returns the job with this name, whose periods have this length and are counted in UTC.
+   *
+   * @throws RefusedException of the kind {@code invalid} if the name or the period is invalid
+   */
+  default Job job(String name, long periodMillis) {
+    return job(name, new JobOptions().setPeriodMillis(periodMillis));
+  }
+
+  /**
+   * Returns the job with this name, which runs once per period in the whole cluster.
+   *
+   * @throws RefusedException of the kind {@code invalid} if the name or an option is invalid
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
+   */
+  default Job job(String name, JobOptions options) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement job()");
+  }
+
+  /**
    * Acquires the read lock of this name. Readers share it, and exclude the holder of {@link
    * #lock(String, LockOptions)}, which is the write lock. Requests are served in order, so a reader
-   * queues behind a waiting writer. It fails and can be lost like the write lock.
+   * queues behind a waiting writer, and adjacent readers enter together. It fails and can be lost
+   * like the write lock.
    *
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */

@@ -50,6 +50,21 @@ public interface BalsaLock {
   Future<Void> ended();
 
   /**
+   * Turns a write lock into a read lock, without letting another writer in between. Readers that
+   * are not behind a waiting writer may then hold too. The key, the token and {@link #held} stay
+   * the same, so wait for the outcomes of guarded writes first.
+   *
+   * <p>It does nothing for a read lock. It is refused as {@code lock-lost} if the lock is not held
+   * any more, and as {@code invalid} for a permit. Clients before 0.5.0 wait until the release.
+   *
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
+   */
+  default Future<Void> downgrade() {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement downgrade()");
+  }
+
+  /**
    * Releases the lock. This method is idempotent. It also succeeds if the lock was lost, but {@link
    * #ended} has failed by then. If the future fails, the client keeps trying to delete the lock's
    * key while the lease lives.

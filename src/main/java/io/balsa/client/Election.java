@@ -6,6 +6,7 @@ import io.vertx.codegen.annotations.VertxGen;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.util.function.Function;
 
 /** A leader election: one candidate leads at a time, first come, first served. */
 @VertxGen
@@ -26,6 +27,30 @@ public interface Election {
    * @param value the value that observers see while this candidate leads, such as its address
    */
   Future<Leadership> campaign(Buffer value, LockOptions options);
+
+  /**
+   * Runs work while this candidate leads, with the default options; see {@link
+   * #whileLeading(Buffer, LockOptions, Function)}.
+   */
+  default <T> Routine whileLeading(Buffer value, Function<Scope, Future<T>> work) {
+    return whileLeading(value, new LockOptions(), work);
+  }
+
+  /**
+   * Campaigns until the result is closed, and runs the work each time this candidate is elected.
+   * The work is called on the caller's context, and must stop when its scope is {@linkplain
+   * Scope#cancelled cancelled}. When its future completes, the candidate resigns, and campaigns
+   * again a second later; it does so too after any outage. If the work throws or fails, that is
+   * logged, and the delay grows to 32 s.
+   *
+   * @param options the wait time is ignored
+   * @throws RefusedException of the kind {@code invalid} if the TTL is invalid
+   * @throws UnsupportedOperationException if a third-party implementation does not override it
+   */
+  default <T> Routine whileLeading(Buffer value, LockOptions options, Function<Scope, Future<T>> work) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement whileLeading()");
+  }
 
   /**
    * Reads the leader's key and value with linearizable consistency. The result is null if there is

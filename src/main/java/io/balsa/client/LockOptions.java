@@ -47,8 +47,10 @@ public class LockOptions {
   }
 
   /**
-   * Sets the maximum time to wait for the lock; 0 for no limit. When it elapses, the request leaves
-   * the queue and is refused as {@code lock-timeout} (423), at most one request timeout later.
+   * Sets the maximum time to wait for the lock; 0 for no limit. When it has elapsed and another
+   * holder or waiter is ahead, the request leaves the queue and is refused as {@code lock-timeout}
+   * (423). It ends at most one request timeout later: as {@code timeout} if no member has
+   * responded.
    */
   public LockOptions setWaitMillis(long waitMillis) {
     this.waitMillis = waitMillis;

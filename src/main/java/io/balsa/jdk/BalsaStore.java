@@ -6,6 +6,7 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.DeleteResult;
 import io.balsa.client.GetOptions;
+import io.balsa.client.JobOptions;
 import io.balsa.client.MachineInfo;
 import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -39,9 +41,9 @@ import java.util.stream.Stream;
  * handling.
  *
  * <p>Keys have 1 to 4,096 bytes, and the prefix {@code balsa/} is reserved. Names of locks,
- * semaphores, elections, latches and counters have 1 to 128 characters without spaces, control
- * characters, commas, slashes and equals signs. An invalid name is refused as {@code invalid}: for
- * a lock or semaphore when it is acquired, otherwise when the object is obtained.
+ * semaphores, elections, jobs, latches and counters have 1 to 128 characters without spaces,
+ * control characters, commas, slashes and equals signs. An invalid name is refused as {@code
+ * invalid}: for a lock or semaphore when it is acquired, otherwise when the object is obtained.
  *
  * <p>A time to live (TTL) is rounded up to whole seconds. A TTL that is not positive causes an
  * {@link IllegalArgumentException}.
@@ -413,6 +415,16 @@ public class BalsaStore implements AutoCloseable {
    */
   public Election election(String name, Duration ttl) {
     return new Election(loop, client, name, Ttl.seconds(ttl));
+  }
+
+  /**
+   * Returns the job with this name, which runs once per period in the whole cluster.
+   *
+   * @param period 1 ms to 366 days, or it is refused as {@code invalid}
+   */
+  public Job job(String name, Duration period) {
+    JobOptions options = new JobOptions().setPeriodMillis(TimeUnit.MILLISECONDS.convert(period));
+    return new Job(loop, client, name, options);
   }
 
   /** Returns the counter with this name, which is 0 until it is changed. */

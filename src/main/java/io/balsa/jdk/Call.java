@@ -135,8 +135,9 @@ final class Call<T> {
   }
 
   /** Without a site, a failure stays as it is. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The caller has the outcome.
   private CompletableFuture<T> send(Executor completer, Throwable site) {
-    CallStage<T> outcome = new CallStage<>();
+    CompletableFuture<T> outcome = new CompletableFuture<>();
     Consumer<Throwable> fail =
         failure ->
             completer.execute(
@@ -153,7 +154,7 @@ final class Call<T> {
                 givenUp(isWrite, ErrorKinds.CLIENT_CLOSED, loop.closedError().getMessage()));
     loop.addCloseHook(onClose);
     Promise<Void> abandoned = Promise.promise();
-    outcome.onCompletion(abandoned::tryComplete);
+    outcome.whenComplete((result, failure) -> abandoned.tryComplete());
     loop.run(
         () ->
             Future.succeededFuture()
@@ -162,7 +163,7 @@ final class Call<T> {
                     answer -> {
                       loop.removeCloseHook(onClose);
                       if (answer.succeeded()) {
-                        completer.execute(() -> succeed(outcome, answer.result(), site));
+                        completer.execute(() -> succeed(outcome, answer.result()));
                       } else {
                         fail.accept(answer.cause());
                       }
@@ -170,16 +171,11 @@ final class Call<T> {
     return outcome;
   }
 
-  private void succeed(CallStage<T> outcome, T result, Throwable site) {
+  /** Releases a result that the application can never receive. */
+  private void succeed(CompletableFuture<T> outcome, T result) {
     Object value = result instanceof Optional<?> optional ? optional.orElse(null) : result;
-    boolean needsRelease = releaser != null && value != null;
-    boolean isSkipped = needsRelease && outcome.isSkipped();
-    if (!outcome.complete(result)) {
-      if (needsRelease) {
-        releaser.apply(result).run();
-      }
-    } else if (isSkipped) {
-      Unclaimed.releaseWhenUnreachable(loop, value, releaser.apply(result), site);
+    if (!outcome.complete(result) && releaser != null && value != null) {
+      releaser.apply(result).run();
     }
   }
 

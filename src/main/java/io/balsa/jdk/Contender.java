@@ -47,7 +47,7 @@ final class Contender<T extends Hold> {
                 .map(hold -> Optional.of(guarded(hold, site)))
                 .recover(
                     failure ->
-                        isContention(failure)
+                        ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
                             ? Future.succeededFuture(Optional.empty())
                             : Future.failedFuture(failure)),
         hold -> hold.orElseThrow().tenure()::releaseAsync);
@@ -61,11 +61,5 @@ final class Contender<T extends Hold> {
                 ClientErrors.is(failure, ErrorKinds.LOCK_LOST) && !giveUp.isComplete()
                     ? attempt(giveUp)
                     : Future.failedFuture(failure));
-  }
-
-  /** Whether a request failed for a reason of its own, and not because of the cluster. */
-  private static boolean isContention(Throwable failure) {
-    return ClientErrors.is(failure, ErrorKinds.LOCK_TIMEOUT)
-        || ClientErrors.is(failure, ErrorKinds.LOCK_LOST);
   }
 }

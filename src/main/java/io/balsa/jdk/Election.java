@@ -26,6 +26,25 @@ public class Election {
   }
 
   /**
+   * Campaigns until the result is closed, and runs the work each time this candidate is elected.
+   * The work must stop when its thread is interrupted or its scope is {@linkplain Scope#isCancelled
+   * cancelled}. When it ends, the candidate resigns, and campaigns again a second later; it does so
+   * too after any outage. If the work throws before it is cancelled, that is logged, and the delay
+   * grows to 32 s. This method does not block.
+   *
+   * @param value what observers see while this candidate leads, such as its address
+   */
+  public Routine whileLeading(String value, Work<Scope, ?> work) {
+    Buffer candidate = Buffer.buffer(value);
+    Objects.requireNonNull(work, "work");
+    return new Routine(
+        loop,
+        thread ->
+            election.whileLeading(
+                candidate, options, scope -> thread.run(new Scope(loop, scope), work)));
+  }
+
+  /**
    * Campaigns, and waits until this candidate is the leader.
    *
    * @param value what observers see while this candidate leads, such as its address

@@ -20,17 +20,11 @@ import java.util.function.Function;
  * has returned for that name, so they need not be kept.
  *
  * <p>The threads of one store acquire the lock in FIFO order, and stores take turns. Only the next
- * thread of each store queues in the cluster, so thousands of virtual threads can wait for one
- * lock.
+ * writer of each store queues in the cluster, or its next readers together, so thousands of virtual
+ * threads can wait for one lock.
  *
  * <pre>{@code
- * FencedLock lock = balsa.lock("report");
- * lock.lock();
- * try {
- *   storage.write(report, lock.fencingToken());
- * } finally {
- *   lock.unlock();
- * }
+ * balsa.lock("report").run(hold -> storage.write(report, hold.fencingToken()));
  * }</pre>
  *
  * <p>Unlike a local lock, it can be lost: see {@link Hold} for how to guard against that, and
@@ -41,7 +35,8 @@ import java.util.function.Function;
  * held. {@code tryLock} returns false only if another holder or waiter is ahead, and returns or
  * throws within its waiting time plus the request timeout.
  *
- * <p>If a thread ends while it holds the lock, the client logs where it was taken, and releases it.
+ * <p>If a thread ends while it holds the lock, the client logs where it was taken. The lock stays
+ * held until it is lost or the client is closed.
  */
 public class FencedLock implements Lock {
   private final ThreadHolds holds;
@@ -67,6 +62,87 @@ public class FencedLock implements Lock {
   /** Returns the lock's name. */
   public String name() {
     return name.text();
+  }
+
+  /**
+   * Runs work on this thread while it holds the lock, waiting as long as necessary, and unlocks
+   * however the work ends. The work is not interrupted by a loss: see {@link Hold}.
+   *
+   * @throws E what the work throws
+   * @throws BalsaException if the cluster is unavailable, or of the kind {@code interrupted} if the
+   *     thread is interrupted while it waits; the work has not run
+   * @throws LockLostException if the work has returned, but the lock was lost meanwhile
+   */
+  public <E extends Exception> void run(Work<Hold, E> work) throws E {
+    call(withoutResult(work));
+  }
+
+  /** Like {@link #run}, and returns the result of the work. */
+  public <T, E extends Exception> T call(Computation<Hold, T, E> work) throws E {
+    Objects.requireNonNull(work, "work");
+    if (!reenter()) {
+      enter(contender.acquire().get());
+    }
+    return runAndUnlock(work);
+  }
+
+  /**
+   * Like {@link #run}, but returns false without running the work if another holder or waiter is
+   * still ahead after the waiting time.
+   */
+  public <E extends Exception> boolean tryRun(Duration wait, Work<Hold, E> work) throws E {
+    Computation<Hold, Void, E> computation = withoutResult(work);
+    long nanos = TimeUnit.NANOSECONDS.convert(wait);
+    if (!reenter() && contender.tryAcquire(nanos).get().map(this::enter).isEmpty()) {
+      return false;
+    }
+    runAndUnlock(computation);
+    return true;
+  }
+
+  private static <E extends Exception> Computation<Hold, Void, E> withoutResult(
+      Work<Hold, E> work) {
+    Objects.requireNonNull(work, "work");
+    return hold -> {
+      work.run(hold);
+      return null;
+    };
+  }
+
+  private <T, E extends Exception> T runAndUnlock(Computation<Hold, T, E> work) throws E {
+    T result;
+    try {
+      result = work.call(current().hold());
+    } catch (Throwable failure) {
+      try {
+        unlockAfterWork();
+      } catch (RuntimeException also) {
+        failure.addSuppressed(also);
+      }
+      throw failure;
+    }
+    unlockAfterWork();
+    return result;
+  }
+
+  /** If the release fails, the client keeps trying, and the work has had the lock all the same. */
+  private void unlockAfterWork() {
+    Hold hold = current().hold();
+    try {
+      unlock();
+    } catch (BalsaException notReleasedYet) {
+      checkNotLost(hold);
+    }
+  }
+
+  /**
+   * Asynchronous variant of {@link #call}, whose hold belongs to no thread. The lock is released
+   * when the work has thrown or its stage has completed. Cancelling the result, or a timeout on it,
+   * gives up the place in the queue; it neither stops work that has begun nor leaks the lock.
+   */
+  public <T> CompletionStage<T> callAsync(Function<Hold, ? extends CompletionStage<T>> work) {
+    Objects.requireNonNull(work, "work");
+    return AsyncScope.run(name(), lockAsync().toCompletableFuture(), work);
   }
 
   /**
@@ -133,10 +209,15 @@ public class FencedLock implements Lock {
   public void unlock() {
     ThreadHolds.Counted current = current();
     holds.set(name, current.hold(), current.count() - 1);
-    if (current.count() == 1) {
-      current.hold().close();
-      checkNotLost(current.hold());
+    if (current.count() > 1) {
+      return;
     }
+    if (holds.get(name.other()) == null) {
+      current.hold().close();
+    } else if (!name.isRead()) {
+      current.hold().downgrade();
+    }
+    checkNotLost(current.hold());
   }
 
   /**
@@ -217,22 +298,24 @@ public class FencedLock implements Lock {
   private boolean reenter() {
     ThreadHolds.Counted current = holds.get(name);
     if (current == null) {
-      refuseToWaitForItself();
-      return false;
+      ThreadHolds.Counted other = holds.get(name.other());
+      if (other == null) {
+        return false;
+      }
+      refuseUpgrade();
+      current = new ThreadHolds.Counted(other.hold(), 0); // A writer may read.
     }
     checkNotLost(current.hold());
     holds.set(name, current.hold(), Math.incrementExact(current.count()));
     return true;
   }
 
-  private void refuseToWaitForItself() {
-    if (holds.get(name.other()) != null) {
+  private void refuseUpgrade() {
+    if (!name.isRead()) {
       throw new IllegalMonitorStateException(
           "thread '"
               + Thread.currentThread().getName()
-              + "' holds the "
-              + (name.isRead() ? "write" : "read")
-              + " lock '"
+              + "' holds the read lock '"
               + name()
               + "' and would wait for itself: unlock that first");
     }

@@ -2,6 +2,8 @@ package io.balsa.jdk;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.core.ClientErrors;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -14,13 +16,16 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Keep a reference to it. If a hold becomes unreachable, the client logs where it was acquired.
  * It keeps the hold until the client is closed, because the guarded code may still be running.
+ * {@link FencedLock#run} and its relatives release a hold whatever happens.
  */
 public class Hold implements AutoCloseable {
   private final long fencingToken;
   private final Condition held;
   private final Tenure tenure;
+  private final Call<Void> downgrade; // Null for a leadership.
 
-  Hold(long fencingToken, Condition held, Tenure tenure) {
+  Hold(long fencingToken, Condition held, Tenure tenure, Call<Void> downgrade) {
+    this.downgrade = downgrade;
     this.fencingToken = fencingToken;
     this.held = held;
     this.tenure = tenure;
@@ -31,7 +36,8 @@ public class Hold implements AutoCloseable {
     return new Hold(
         lock.fencingToken(),
         new Condition(lock.held()),
-        new Tenure(loop, lock.ended(), lock::unlock));
+        new Tenure(loop, lock.ended(), lock::unlock),
+        loop.write(lock::downgrade));
   }
 
   /**
@@ -70,6 +76,17 @@ public class Hold implements AutoCloseable {
   /** Asynchronous variant of {@link #close}. */
   public CompletionStage<Void> closeAsync() {
     return tenure.releaseAsync();
+  }
+
+  /** Lets readers hold beside this writer. A loss is left for its release to report. */
+  void downgrade() {
+    try {
+      downgrade.getUninterruptibly();
+    } catch (BalsaException e) {
+      if (isHeld() && !ClientErrors.is(e, ErrorKinds.LOCK_LOST)) {
+        throw e;
+      }
+    }
   }
 
   Tenure tenure() {

@@ -12,7 +12,8 @@ public class Leadership extends Hold {
     super(
         leadership.fencingToken(),
         new Condition(leadership.held()),
-        new Tenure(loop, leadership.ended(), leadership::resign));
+        new Tenure(loop, leadership.ended(), leadership::resign),
+        null);
     this.loop = loop;
     this.leadership = leadership;
   }

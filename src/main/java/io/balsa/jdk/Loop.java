@@ -123,8 +123,7 @@ final class Loop {
    * A call whose result is released if its caller has stopped waiting.
    *
    * @param work gets a future that completes when the caller stops waiting
-   * @param releaser gives the action that releases a result, which must not refer to that result;
-   *     null if there is nothing to release
+   * @param releaser gives the action that releases a result; null if there is nothing to release
    */
   <T> Call<T> open(Function<Future<?>, Future<T>> work, Function<T, Runnable> releaser) {
     return new Call<>(this, false, work, releaser);

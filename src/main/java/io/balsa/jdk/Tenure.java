@@ -50,12 +50,19 @@ final class Tenure {
     }
   }
 
-  /** From now on it is released if this thread ends. */
+  /**
+   * From now on only this thread can release it.
+   *
+   * @param forget runs if the thread ends first
+   */
   void bindTo(Thread thread, Runnable forget) {
     owner = new Owner(thread, forget);
   }
 
-  /** Looks for a hold that nobody can release any more. On the loop. */
+  /**
+   * Warns once if nobody can release the hold any more. It stays held: its code may still be at
+   * work, or lead for as long as the process runs. On the loop.
+   */
   void guard(Reference<Hold> hold, String name, Throwable site) {
     if (isActive()) {
       guard = loop.scheduler().after(GUARD_MILLIS, () -> inspect(hold, name, site));
@@ -66,21 +73,17 @@ final class Tenure {
     Owner bound = owner;
     if (bound != null && !bound.thread().isAlive()) {
       bound.forget().run();
-      if (isActive()) {
-        LOG.warn("releasing a lock whose thread has ended name={}", name, site);
-        requestRelease();
-      }
-    } else if (!hold.refersTo(null)) {
+      warn("lock's thread has ended", name, site);
+    } else if (hold.refersTo(null)) {
+      warn("hold is unreachable", name, site);
+    } else {
       guard(hold, name, site);
-    } else { // By then it is released if it was unclaimed.
-      guard = loop.scheduler().after(GUARD_MILLIS, () -> warnOfUnreachable(name, site));
     }
   }
 
-  /** Its code may still be at work, or lead for as long as it runs. */
-  private void warnOfUnreachable(String name, Throwable site) {
+  private void warn(String finding, String name, Throwable site) {
     if (isActive()) {
-      LOG.warn("hold is unreachable, and is kept until the client is closed name={}", name, site);
+      LOG.warn("{}, and it stays held until the client is closed name={}", finding, name, site);
     }
   }
 

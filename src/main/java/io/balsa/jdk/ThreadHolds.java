@@ -27,10 +27,13 @@ final class ThreadHolds {
     return holds.get(new Owner(Thread.currentThread(), lock));
   }
 
-  /** An action that removes the current thread's hold, for when the thread has ended. */
+  /** An action that removes the current thread's holds, for when the thread has ended. */
   Runnable forgetting(Name lock) {
-    Owner owner = new Owner(Thread.currentThread(), lock);
-    return () -> holds.remove(owner);
+    Thread thread = Thread.currentThread();
+    return () -> {
+      holds.remove(new Owner(thread, lock));
+      holds.remove(new Owner(thread, lock.other()));
+    };
   }
 
   /** A count of 0 removes the current thread's hold. */

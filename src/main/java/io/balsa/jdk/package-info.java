@@ -42,16 +42,16 @@
  *
  * <p>A method that declares {@link java.lang.InterruptedException} leaves the wait queue before it
  * throws. Other calls fail with the kind {@code interrupted}, and keep the thread's interrupt
- * status. {@code lock()}, {@code tryLock()}, {@code tryAcquire()}, {@code unlock()} and {@code
- * close()} are not interruptible.
+ * status. {@code lock()}, {@code tryLock()}, {@code tryAcquire()}, {@code unlock()}, {@code
+ * runIfDue} and {@code close()} are not interruptible.
  *
  * <p>Cancelling a stage gives up its place in a wait queue, but does not undo a write. A lock,
  * lease or subscription that arrives after an interrupt or a cancellation is released.
  *
  * <p>Do not put a timeout on a <em>dependent</em> stage of a call that returns a hold, lease,
- * session or subscription. The JDK then skips that stage's function, so nothing closes the result,
- * and the client releases it only after a garbage collection. For a lock, use {@link
- * io.balsa.jdk.FencedLock#tryLockAsync}.
+ * session or subscription. The JDK then skips that stage's function, so nothing closes the result.
+ * The client never guesses that a result is abandoned, and keeps it until the client is closed. For
+ * a lock, use {@link io.balsa.jdk.FencedLock#callAsync}, which is safe with any timeout.
  *
  * <h2>Servlet containers</h2>
  *

@@ -231,6 +231,7 @@ class ScheduledJobTest {
               "--spring.config.location=classpath:io/balsa/examples/cluster.properties",
               "--logging.config=classpath:org/springframework/boot/logging/log4j2/log4j2.xml",
               "--report.delay=200ms",
+              "--report.period=100ms",
               "--archive.url=" + archive.url(name));
       builder
           .environment()

@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.rxjava3.ext.web.client.WebClient;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -37,14 +38,21 @@ class ExamplesTest {
   void anotherServiceTakesOverWhenTheActiveOneEnds() throws Exception {
     BlockingQueue<String> active = new LinkedBlockingQueue<>();
     BalsaClient first = newClient();
-    await(vertx.deployVerticle(new LeaderElection(first, "a", () -> active.add("a"))));
+    String deployment = await(vertx.deployVerticle(service(first, "a", active)));
     assertThat(active.poll(30, TimeUnit.SECONDS)).isEqualTo("a");
-    await(vertx.deployVerticle(new LeaderElection(balsa, "b", () -> active.add("b"))));
+    await(vertx.deployVerticle(service(balsa, "b", active)));
 
-    await(first.close());
+    await(vertx.undeploy(deployment));
 
+    assertThat(active.poll(30, TimeUnit.SECONDS)).isEqualTo("a stands by");
     assertThat(active.poll(30, TimeUnit.SECONDS)).isEqualTo("b");
-    assertThat(await(balsa.election("billing").leader()).text()).isEqualTo("b");
+    assertThat(await(balsa.election("importer").leader()).text()).isEqualTo("b");
+    await(first.close());
+  }
+
+  private static LeaderElection service(BalsaClient client, String name, Queue<String> events) {
+    return new LeaderElection(
+        client, name, token -> events.add(name), () -> events.add(name + " stands by"));
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Condition;
 import io.balsa.jdk.Event;
-import io.balsa.jdk.FencedLock;
 import io.balsa.jdk.Item;
 import io.balsa.jdk.Leadership;
 import io.balsa.jdk.Mirror;
@@ -17,7 +16,6 @@ import io.balsa.jdk.Watch;
 import io.balsa.kit.Await;
 import io.balsa.kit.TempMember;
 import io.balsa.kit.TestMember;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -56,16 +54,10 @@ class JdkApiTest {
   }
 
   @Test
-  void lockedWrite() throws InterruptedException {
-    FencedLock lock = balsa.lock("report");
-    if (lock.tryLock(Duration.ofSeconds(5))) {
-      try {
-        lock.lost().thenRun(Thread.currentThread()::interrupt);
-        balsa.txn(new Txn().when(lock.held()).then(Operation.put("report", "done")));
-      } finally {
-        lock.unlock();
-      }
-    }
+  void lockedWrite() {
+    balsa
+        .lock("report")
+        .run(hold -> balsa.txn(new Txn().when(hold.held()).then(Operation.put("report", "done"))));
 
     assertThat(balsa.get("report")).map(Item::text).contains("done");
   }

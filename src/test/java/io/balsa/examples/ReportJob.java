@@ -1,30 +1,29 @@
 package io.balsa.examples;
 
 import io.balsa.jdk.BalsaStore;
-import io.balsa.jdk.FencedLock;
+import io.balsa.jdk.Job;
+import java.time.Duration;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** A scheduled job that one instance at a time may run. */
+/** A job that runs once per period, however many instances schedule it. */
 @Component
 class ReportJob {
-  private final FencedLock lock;
+  private final Job job;
   private final Archive archive;
 
-  ReportJob(BalsaStore balsa, Archive archive) {
-    this.lock = balsa.lock("report");
+  ReportJob(BalsaStore balsa, Archive archive, @Value("${report.period:1h}") Duration period) {
+    this.job = balsa.job("report", period);
     this.archive = archive;
   }
 
   @Scheduled(fixedDelayString = "${report.delay:1m}")
   void run() {
-    if (lock.tryLock()) {
-      try {
-        long token = lock.fencingToken();
-        archive.addReport(archive.lastReport(token) + 1, token);
-      } finally {
-        lock.unlock();
-      }
-    }
+    job.runIfDue(
+        run -> {
+          long token = run.fencingToken();
+          archive.addReport(archive.lastReport(token) + 1, token);
+        });
   }
 }

@@ -20,6 +20,9 @@ public class Seats implements Machine<Seats.Book, Integer> {
 
   @Override
   public Integer apply(Book book, State state) {
+    if (book.seats() < 1) {
+      throw new CommandRefusedException("invalid", "book at least one seat");
+    }
     int left = query(book, state) - book.seats();
     if (left < 0) {
       throw new CommandRefusedException("sold-out", "not enough seats for " + book.show());

@@ -142,17 +142,47 @@ class SharedLocksTest {
   }
 
   @Test
-  void aThreadCannotWaitForItsOwnOtherLock() {
+  void aReaderCannotWaitForItself() {
     FencedReadWriteLock lock = remote.readWriteLock(name);
     assertThat(lock.readLock().tryLock()).isTrue();
     assertThatThrownBy(lock.writeLock()::lock)
         .isInstanceOf(IllegalMonitorStateException.class)
         .hasMessageContaining("holds the read lock '" + name + "'");
     lock.readLock().unlock();
+  }
 
-    assertThat(lock.writeLock().tryLock()).isTrue();
-    assertThatThrownBy(lock.readLock()::lock).hasMessageContaining("holds the write lock");
+  @Test
+  void aWriterDowngradesWithoutLettingAnotherWriterIn() {
+    FencedReadWriteLock lock = remote.readWriteLock(name);
+    lock.writeLock().lock();
+    long token = lock.writeLock().fencingToken();
+    CompletableFuture<Hold> reader = queued(member.readWriteLock(name).readLock().lockAsync(), 2);
+    CompletableFuture<Hold> writer = queued(member.lock(name).lockAsync(), 2);
+
+    lock.readLock().lock();
+    assertThat(reader).isNotDone();
     lock.writeLock().unlock();
+
+    done(reader).close();
+    assertThat(lock.writeLock().isHeldByCurrentThread()).isFalse();
+    assertThat(lock.readLock().fencingToken()).isEqualTo(token);
+    assertThat(member.txn(new Txn().when(lock.readLock().held())).succeeded()).isTrue();
+    assertThat(writer).isNotDone();
+    lock.readLock().unlock();
+    done(writer).close();
+    assertThat(keys()).isZero();
+  }
+
+  @Test
+  void aWriterThatOnlyReadsMeanwhileStaysAWriter() {
+    FencedReadWriteLock lock = remote.readWriteLock(name);
+    lock.writeLock().lock();
+
+    lock.readLock().run(hold -> assertThat(hold.isHeld()).isTrue());
+
+    assertThat(member.readWriteLock(name).readLock().tryLock()).isFalse();
+    lock.writeLock().unlock();
+    assertThat(keys()).isZero();
   }
 
   @Test

@@ -5,13 +5,13 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.kit.FaultyProxy;
-import io.balsa.kit.Http;
+import io.balsa.kit.LogLines;
 import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,6 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -147,72 +146,46 @@ class TrustedLockTest {
   }
 
   @Test
-  void theLockOfAThreadThatHasEndedIsReleased() {
-    done(Stores.run(lock::tryLock).result());
+  void theLockOfAThreadThatHasEndedStaysHeldAndItsLossIsTold() throws InterruptedException {
+    try (LogLines log = LogLines.of(Tenure.class.getPackage())) {
+      Stores.Running<CompletionStage<BalsaException>> main =
+          Stores.run(
+              () -> {
+                lock.lock();
+                return lock.lost();
+              });
+      CompletionStage<BalsaException> lost = done(main.result());
+      main.thread().join();
 
-    done(member.lock(name).lockAsync()).close();
-  }
+      until(() -> log.count("WARN", "thread has ended", "name=" + name) == 1);
 
-  @Test
-  void aHoldWhoseStageTimedOutIsReleasedAndOneThatWasOnlyDroppedIsKept() {
-    String dropped = name + "-dropped";
-    done(remote.lock(dropped, HOURS).lockAsync().thenAccept(hold -> {}));
-    try (Hold first = done(member.lock(name).lockAsync())) {
-      lock.lockAsync()
-          .thenAccept(Hold::close)
-          .toCompletableFuture()
-          .completeExceptionally(new TimeoutException());
-      until(() -> keys().size() == 2);
-      assertThat(first.isHeld()).isTrue();
+      assertThat(member.lock(name).tryLock()).isFalse();
+      assertThat(lost).isNotDone();
+      member.delete(keys().get(0).key());
+      assertThat(done(lost).kind()).isEqualTo(ErrorKinds.LOCK_LOST);
     }
-
-    until(
-        "the hold is collected and released",
-        () -> {
-          System.gc();
-          return keys().isEmpty();
-        });
-    assertThat(member.lock(dropped).tryLock()).isFalse();
   }
 
   @Test
-  void soAreALeaseASessionAndAWatchWhoseStagesTimedOut(@TempDir Path directory) {
-    try (BalsaMember own = BalsaMember.start(Stores.settings(directory))) {
-      int port = own.clientPorts().get(0);
-      FaultyProxy proxy = FaultyProxy.start(vertx, port);
-      Supplier<String> open =
-          () -> {
-            JsonObject leases = new JsonObject(Http.get(port, "/v1/leases").body());
-            JsonObject status = new JsonObject(Http.get(port, "/v1/status").body());
-            return leases.getJsonArray("leases").size()
-                + " leases, "
-                + status.getValue("watches")
-                + " watches";
-          };
-      try (BalsaStore slow = BalsaStore.connect(proxy.url())) {
-        proxy.freeze();
-        List<CompletionStage<?>> stages =
-            new ArrayList<>(
-                List.of(
-                    slow.leaseAsync(HOURS),
-                    slow.exactlyOnceAsync(HOURS),
-                    slow.watchAsync(Watch.key(name), event -> {}),
-                    slow.mirrorAsync(name)));
-        stages.forEach(stage -> stage.thenRun(() -> {}).toCompletableFuture().cancel(false));
-        proxy.thaw();
-        until(
-            "all have arrived",
-            () -> stages.stream().allMatch(stage -> stage.toCompletableFuture().isDone()));
-        until(() -> open.get().equals("2 leases, 2 watches"));
-
-        stages.clear();
-        until(
-            "all are collected and released",
-            () -> {
-              System.gc();
-              return open.get().equals("0 leases, 0 watches");
-            });
+  void aHoldWhoseDependentStageTimedOutStaysHeldWithAWarning() {
+    try (LogLines log = LogLines.of(Tenure.class.getPackage())) {
+      try (Hold first = done(member.lock(name).lockAsync())) {
+        lock.lockAsync()
+            .thenAccept(Hold::close)
+            .toCompletableFuture()
+            .completeExceptionally(new TimeoutException());
+        until(() -> keys().size() == 2);
+        assertThat(first.isHeld()).isTrue();
       }
+
+      until(
+          "the hold is collected",
+          () -> {
+            System.gc();
+            return log.count("WARN", "unreachable", "name=" + name) == 1;
+          });
+
+      assertThat(member.lock(name).tryLock()).isFalse();
     }
   }
 

@@ -21,7 +21,7 @@ final class ClientHolds {
     final ClientProcess holder;
     private final String key;
     private final long token;
-    private final int limit;
+    private int limit;
     private final long sinceNanos;
     private boolean isReleased;
     private long toldNanos = -1;
@@ -64,7 +64,7 @@ final class ClientHolds {
     ended.onFailure(
         lost -> {
           hold.toldNanos = world.timeline.now();
-          losses++;
+          losses += hold.isReleased ? 0 : 1;
         });
     List<Hold> earlier = holds.computeIfAbsent(name, none -> new ArrayList<>());
     if (!isBroken(hold)) {
@@ -113,6 +113,10 @@ final class ClientHolds {
         + (before.toldNanos < 0
             ? " was not told"
             : " was told only " + (now.sinceNanos - before.toldNanos) + " ns before");
+  }
+
+  void downgraded(Hold hold) {
+    hold.limit = Integer.MAX_VALUE;
   }
 
   void released(Hold hold) {

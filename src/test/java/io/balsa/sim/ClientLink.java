@@ -380,7 +380,8 @@ final class ClientLink extends RemoteLink {
       if (reconnect()) {
         open.put(watch.number, watch);
         control(
-            watch, new Request.WatchOpen(watch.number, keys, from, false, WINDOW_BYTES, null, true));
+            watch,
+            new Request.WatchOpen(watch.number, keys, from, false, WINDOW_BYTES, null, true));
       } else {
         receive(() -> watch.end("no member runs"));
       }

@@ -5,8 +5,13 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.BalsaLock;
 import io.balsa.client.Change;
 import io.balsa.client.ErrorKinds;
+import io.balsa.client.Job;
+import io.balsa.client.JobOptions;
+import io.balsa.client.JobRun;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LockOptions;
+import io.balsa.client.Routine;
+import io.balsa.client.Scope;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.recipe.RecipeKeys;
@@ -14,6 +19,7 @@ import io.balsa.client.spi.InternalClient;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +36,15 @@ final class ClientProcess {
   private static final String ELECTION = "scheduler";
   private static final String READ = "read lock";
   private static final String SEMAPHORE = "exports";
+  private static final String JOB = "billing";
+  private static final long PERIOD_MILLIS = 2_000;
   private static final int PERMITS = 2;
   static final List<String> QUEUES =
       List.of(
-          RecipeKeys.lock(LOCK), RecipeKeys.election(ELECTION), RecipeKeys.semaphore(SEMAPHORE));
+          RecipeKeys.lock(LOCK),
+          RecipeKeys.election(ELECTION),
+          RecipeKeys.semaphore(SEMAPHORE),
+          RecipeKeys.job(JOB) + "lock/");
   static final String COUNTER = "sum";
   static final String MIRRORED = "balsa/settings/";
   static final long TTL_SECONDS = 5;
@@ -50,6 +61,7 @@ final class ClientProcess {
   private final Random random;
   private final LockOptions options = new LockOptions().setTtlSeconds(TTL_SECONDS);
   private final Set<String> served = new HashSet<>(); // The kinds of calls that have succeeded.
+  private final List<Routine> routines = new ArrayList<>();
   private BalsaClient session; // Null for none.
   private long newestLeader; // The token that the observer has seen last.
 
@@ -67,7 +79,11 @@ final class ClientProcess {
     anchor();
     repeat(this::lock);
     repeat(this::lock);
-    repeat(this::lead);
+    if (world.hasScopes()) {
+      beginScopes();
+    } else {
+      repeat(this::lead);
+    }
     repeat(this::add);
     repeat(this::add);
     repeat(this::write);
@@ -91,6 +107,52 @@ final class ClientProcess {
         .leaders(ELECTION)
         .exceptionHandler(failure -> world.require(false, "the observer of %s: %s", name, failure))
         .handler(this::observe);
+  }
+
+  /** Leads, and runs a job in both ways, with a wall clock that is off by up to two periods. */
+  private void beginScopes() {
+    scheduler.offsetWall(random.nextLong(2 * PERIOD_MILLIS));
+    Job job =
+        client.job(JOB, new JobOptions().setPeriodMillis(PERIOD_MILLIS).setTtlSeconds(TTL_SECONDS));
+    routines.add(job.schedule(this::bill));
+    routines.add(
+        client
+            .election(ELECTION)
+            .whileLeading(Buffer.buffer(name), options, scope -> work(ELECTION, scope)));
+    repeat(() -> job.runIfDue(this::bill));
+    repeat(
+        () ->
+            client.withLock(
+                LOCK,
+                options,
+                held -> work(LOCK, held.key(), held.fencingToken(), held.ended())));
+  }
+
+  private Future<Void> bill(JobRun run) {
+    world.billing(this, run);
+    return work(JOB, run);
+  }
+
+  private Future<Void> work(String what, Scope scope) {
+    Future<Void> told = scope.cancelled().compose(none -> Future.failedFuture("cancelled"));
+    return work(what, scope.held().key().toString(), scope.fencingToken(), told);
+  }
+
+  private Future<Void> work(String what, String key, long token, Future<Void> ended) {
+    boolean fails = world.isDisturbed() && random.nextInt(10) == 0;
+    return hold(
+        what,
+        key,
+        token,
+        ended,
+        () ->
+            fails
+                ? Future.failedFuture(ClientErrors.tooMany("planted"))
+                : Future.succeededFuture());
+  }
+
+  void closeRoutines() {
+    routines.forEach(routine -> timed("close", 30_000, routine.close()));
   }
 
   void forgetProgress() {
@@ -160,7 +222,19 @@ final class ClientProcess {
                   client.lock(LOCK, new LockOptions(options).setWaitMillis(waitMillis)));
         };
     return acquired.compose(
-        held -> hold(LOCK, held.key(), held.fencingToken(), held.ended(), held::unlock));
+        held ->
+            world.hasScopes() && world.hasSharedLocks() && random.nextBoolean()
+                ? downgrade(held)
+                : hold(LOCK, held.key(), held.fencingToken(), held.ended(), held::unlock));
+  }
+
+  /** Releases the lock whether or not the downgrade has ended. */
+  private Future<Void> downgrade(BalsaLock held) {
+    ClientHolds.Hold hold =
+        world.holds.granted(LOCK, 1, this, held.key(), held.fencingToken(), held.ended());
+    world.holds.downgraded(hold);
+    timed("downgrade", 0, held.downgrade());
+    return keep(hold, 400, held::unlock);
   }
 
   /** A read lock or a permit: waits for ever, for a time, or not at all. */
@@ -192,13 +266,13 @@ final class ClientProcess {
         .compose(led -> hold(ELECTION, led.key(), led.fencingToken(), led.ended(), led::resign));
   }
 
-  private Future<?> hold(
+  private Future<Void> hold(
       String what, String key, long token, Future<Void> ended, Supplier<Future<Void>> release) {
     served.add(what);
     return keep(world.holds.granted(what, 1, this, key, token, ended), 100, release);
   }
 
-  private Future<?> keep(ClientHolds.Hold hold, int millisMax, Supplier<Future<Void>> release) {
+  private Future<Void> keep(ClientHolds.Hold hold, int millisMax, Supplier<Future<Void>> release) {
     boolean isLong = world.isDisturbed() && random.nextInt(8) == 0;
     return sleep(random.nextInt(isLong ? 12_000 : millisMax))
         .compose(

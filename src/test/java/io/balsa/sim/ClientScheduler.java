@@ -12,12 +12,15 @@ import java.util.random.RandomGenerator;
 final class ClientScheduler implements Scheduler {
   static final double DRIFT_MAX = 0.03;
 
+  private static final long EPOCH_MILLIS = 1_700_000_000_000L;
+
   private final Timeline timeline;
   private final SimClock clock;
   private final Random random;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private long pausedUntil = Long.MIN_VALUE / 2;
   private long pausedNanos;
+  private long wallOffsetMillis;
 
   ClientScheduler(Timeline timeline, long seed) {
     this.timeline = timeline;
@@ -53,6 +56,16 @@ final class ClientScheduler implements Scheduler {
   @Override
   public long nanos() {
     return clock.nanos();
+  }
+
+  @Override
+  public long wallMillis() {
+    return EPOCH_MILLIS + wallOffsetMillis + timeline.now() / Timeline.MILLIS;
+  }
+
+  /** Sets the wall clock off by so much. */
+  void offsetWall(long millis) {
+    wallOffsetMillis = millis;
   }
 
   @Override

@@ -68,6 +68,15 @@ class ClientSimulationTest {
     assertThat(world.holds.shared).isPositive();
   }
 
+  @Test
+  void scopedCallsRunUnderFaults() {
+    ClientWorld world = new ClientWorld(19, ClientFlaw.NONE);
+
+    world.run();
+
+    assertThat(world.jobRuns).isPositive();
+  }
+
   /** The seeds before it find nothing and take a second each. */
   private static long firstSeed(ClientFlaw flaw) {
     return switch (flaw) {

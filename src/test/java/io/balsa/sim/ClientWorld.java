@@ -1,10 +1,12 @@
 package io.balsa.sim;
 
+import io.balsa.client.JobRun;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.mvcc.command.KeyRange;
 import io.vertx.core.Future;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +22,8 @@ import java.util.stream.Stream;
  * clocks drift, their connections stall in one direction or both, and an operator breaks locks and
  * fills the quota. Every fourth seed has only broken locks, so that a holder must know of it within
  * a second. Every third ends with a restore, and every fifth has the cluster version of 0.3.0.
- * Those with a remainder of 2 or 5 by 7 add readers and a semaphore.
+ * Those with a remainder of 2 or 5 by 7 add readers and a semaphore, and those with 3, 5 or 6 the
+ * scoped calls.
  */
 final class ClientWorld {
   private static final int OLD_RELEASE = 3;
@@ -45,6 +48,7 @@ final class ClientWorld {
   final ClientCounts counts = new ClientCounts(this);
   final Set<Future<?>> pending = new HashSet<>();
   final Map<String, String> failures = new TreeMap<>(); // The last of each kind.
+  long jobRuns;
   private final long seed;
   private final Random random;
   private final boolean isCalm;
@@ -108,6 +112,25 @@ final class ClientWorld {
     return seed % 7 == 2 || seed % 7 == 5;
   }
 
+  boolean hasScopes() {
+    return seed % 7 == 3 || seed % 7 >= 5;
+  }
+
+  /** A job's run begins: while it holds the lock, its period must be open. */
+  void billing(ClientProcess process, JobRun run) {
+    Map<String, String> job = stored("balsa/job/");
+    String done = job.get("balsa/job/billing/done");
+    require(
+        done == null
+            || !job.containsKey(run.held().key().toString())
+            || Instant.parse(done).toEpochMilli() < run.periodStartMillis()
+            || backup != null,
+        "%s runs a job again that is done for %s",
+        process.name,
+        done);
+    jobRuns++;
+  }
+
   /** Whether clients begin further calls. */
   boolean isWorking() {
     return isWorking;
@@ -133,6 +156,7 @@ final class ClientWorld {
     processes.forEach(ClientProcess::forgetProgress);
     runUntil(RECOVERY_SECONDS_MAX, this::unserved);
     isWorking = false;
+    processes.forEach(ClientProcess::closeRoutines);
     runUntil(SETTLE_SECONDS_MAX, this::leftovers);
     counts.judge(counter());
   }

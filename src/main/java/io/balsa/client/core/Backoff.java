@@ -26,6 +26,11 @@ public final class Backoff {
     return new Backoff(10, 7);
   }
 
+  /** Between runs of the application's work that have failed: from 1 to 32 s. */
+  public static Backoff ofWork() {
+    return new Backoff(1_000, 5);
+  }
+
   /** After conflicts with other writers: up to 64 ms. */
   public static Backoff ofConflicts() {
     return new Backoff(1, 6);

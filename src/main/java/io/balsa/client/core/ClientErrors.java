@@ -175,6 +175,33 @@ public final class ClientErrors {
     return refused(LOCKED, ErrorKinds.LOCK_TIMEOUT, "not acquired: another holder is ahead");
   }
 
+  /** A denial that names the keys for which a lock needs permission. */
+  public static BalsaException deniedOn(Throwable denial, String prefix) {
+    return copy(
+        (BalsaException) denial,
+        denial.getMessage() + ": the user must be allowed to read and write the prefix " + prefix);
+  }
+
+  /** Not a refusal: the work has run. */
+  public static OutcomeUnknownException lostDuringWork(BalsaException loss) {
+    return unknown(
+        loss.status(),
+        loss.kind(),
+        "the lock was lost while the work ran, so another holder may have run too: "
+            + loss.getMessage());
+  }
+
+  /** The same for a job whose period stays open. */
+  public static OutcomeUnknownException notRecorded(String job, BalsaException why) {
+    return unknown(
+        why.status(),
+        why.kind(),
+        "job "
+            + job
+            + " has run, but is not recorded as done and may run again: "
+            + why.getMessage());
+  }
+
   public static RefusedException lockLost() {
     return refused(
         CONFLICT,

@@ -19,6 +19,9 @@ public interface Scheduler {
   /** The monotonic clock. Any thread. */
   long nanos();
 
+  /** The time of day, in milliseconds since the epoch. It may jump. Any thread. */
+  long wallMillis();
+
   /** For use on the calling thread, and not to be kept. */
   RandomGenerator random();
 

@@ -43,6 +43,11 @@ public final class VertxScheduler implements Scheduler {
   }
 
   @Override
+  public long wallMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
   public RandomGenerator random() {
     return ThreadLocalRandom.current();
   }

@@ -9,7 +9,9 @@ import java.util.regex.Pattern;
  * The one rule of locks, read locks and semaphores. Each key of a queue allows a number of holders,
  * which its name ends with. A key holds if neither it nor a key before it allows too few.
  *
- * <p>Keys join a queue only at its end, so a holder stays one, and nobody overtakes.
+ * <p>Keys join a queue only at its end, so a holder stays one, and nobody overtakes. A writer that
+ * downgrades therefore keeps its key, and adds a reader's key of the same name as a mark. Clients
+ * before 0.5.0 take the mark for a waiter, and go on waiting for the writer's key.
  */
 public final class HolderLimit {
   /** Of a lock. Its keys have no suffix, like those of etcd's clients. */
@@ -18,7 +20,7 @@ public final class HolderLimit {
   /** Of a read lock. */
   public static final int READERS = Integer.MAX_VALUE;
 
-  /** The most that a semaphore allows: each request reads the keys of all holders. */
+  /** The most that a semaphore allows: a request may read the keys of all holders. */
   public static final int PERMITS_MAX = 10_000;
 
   private static final String READ = "-read";
@@ -31,8 +33,8 @@ public final class HolderLimit {
     return limit == EXCLUSIVE ? "" : limit == READERS ? READ : OF + limit;
   }
 
-  private static int of(KeyValue key) {
-    String name = key.keyText();
+  /** The limit of the key with this name. */
+  static int of(String name) {
     Matcher permits = PERMITS.matcher(name);
     if (permits.find()) {
       return Integer.parseInt(permits.group(1));
@@ -40,20 +42,18 @@ public final class HolderLimit {
     return name.endsWith(READ) ? READERS : EXCLUSIVE;
   }
 
-  /** How many keys at the head of a queue hold; the oldest is first. */
-  public static int holders(List<KeyValue> queue) {
-    int limit = READERS;
-    for (int ahead = 0; ahead < queue.size(); ahead++) {
-      limit = Math.min(limit, of(queue.get(ahead)));
-      if (ahead >= limit) {
-        return ahead;
-      }
-    }
-    return queue.size();
+  /** The key that says that this writer only reads now. */
+  static String markOf(String writer) {
+    return writer + READ;
   }
 
-  /** Whether a key with this limit would hold behind these. */
-  static boolean hasRoom(List<KeyValue> ahead, int limit) {
-    return ahead.size() < limit && ahead.stream().allMatch(key -> ahead.size() < of(key));
+  /** The writer's key of which this one would be the mark; null if it is no reader's. */
+  static String markedBy(String name) {
+    return name.endsWith(READ) ? name.substring(0, name.length() - READ.length()) : null;
+  }
+
+  /** How many keys at the head of a queue hold; the oldest is first. */
+  public static int holders(List<KeyValue> queue) {
+    return new Holders(queue).count();
   }
 }

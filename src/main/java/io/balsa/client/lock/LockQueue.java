@@ -12,7 +12,6 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The queue of a lock at one revision: the keys with its prefix, by create revision.
@@ -71,17 +70,5 @@ record LockQueue(long revision, List<KeyValue> keys) {
     return channel
         .send(LinkCalls.get(keys.get(0).key(), new GetOptions().setRevision(revision)))
         .map(holder -> new First(revision, holder));
-  }
-
-  /** Whether the key created at this revision is in the queue. */
-  boolean has(long createRevision) {
-    return keys.stream().anyMatch(key -> key.createRevision() == createRevision);
-  }
-
-  /** A copy of the keys before the one created at this revision. */
-  List<KeyValue> before(long createRevision) {
-    return keys.stream()
-        .filter(key -> key.createRevision() < createRevision)
-        .collect(Collectors.toCollection(ArrayList::new));
   }
 }

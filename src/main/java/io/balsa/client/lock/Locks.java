@@ -11,6 +11,7 @@ import io.balsa.client.lease.KeptLease;
 import io.balsa.client.lease.Leases;
 import io.balsa.client.lease.Session;
 import io.balsa.client.link.Channel;
+import io.balsa.client.lock.LockRequest.Kind;
 import io.balsa.client.watch.Outage;
 import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
@@ -22,11 +23,22 @@ import java.util.function.Supplier;
 
 /** The locks and leaderships of one client. Any thread. */
 public final class Locks {
+  private static final int WAITING_MAX = 100_000;
+
   private final Watches watches;
   private final Channel channel;
   private final Leases leases;
-  private final LocalQueues queues = new LocalQueues();
+  private final Map<String, LocalQueue> queues = new HashMap<>(); // By prefix, while in use.
   private final Map<Long, SharedLease> shared = new HashMap<>(); // By time to live.
+  private int waiting;
+
+  /** Equal for all requests with one time to live. */
+  private record WithTtl(Locks locks, long seconds) implements Supplier<SharedLease> {
+    @Override
+    public SharedLease get() {
+      return locks.sharedLease(seconds);
+    }
+  }
 
   public Locks(Watches watches, Leases leases) {
     this.watches = watches;
@@ -43,6 +55,17 @@ public final class Locks {
    */
   public Future<BalsaLock> lock(
       Supplier<String> prefix, int limit, LockOptions options, Future<?> stop) {
+    return hold(Kind.LOCK, prefix, limit, options, stop);
+  }
+
+  /** The same for a permit of a semaphore. */
+  public Future<BalsaLock> permit(
+      Supplier<String> prefix, int permits, LockOptions options, Future<?> stop) {
+    return hold(Kind.PERMIT, prefix, permits, options, stop);
+  }
+
+  private Future<BalsaLock> hold(
+      Kind kind, Supplier<String> prefix, int limit, LockOptions options, Future<?> stop) {
     LockOptions copy = new LockOptions(options);
     return channel
         .context()
@@ -50,7 +73,7 @@ public final class Locks {
             () -> {
               String keys = prefix.get();
               return holder(copy.getHolder())
-                  .compose(holder -> acquire(keys, limit, holder, copy, stop))
+                  .compose(holder -> acquire(kind, keys, limit, holder, copy, stop))
                   .map(lock -> lock);
             });
   }
@@ -61,12 +84,20 @@ public final class Locks {
     LockOptions copy = new LockOptions(options);
     return channel
         .context()
-        .call(() -> acquire(prefix, HolderLimit.EXCLUSIVE, value, copy, stop).map(lock -> lock));
+        .call(
+            () ->
+                acquire(Kind.LEADERSHIP, prefix, HolderLimit.EXCLUSIVE, value, copy, stop)
+                    .map(lock -> lock));
   }
 
-  /** The election whose candidates' keys have this prefix. */
-  public Election election(String prefix) {
-    return new QueueElection(this, watches, prefix);
+  /** The leader's key and value; null if there is none. */
+  public Future<KeyValue> leader(String prefix) {
+    return LockQueue.first(channel, prefix, 0).map(LockQueue.First::holder);
+  }
+
+  /** As {@link Election#observe}. */
+  public ReadStream<KeyValue> observe(String prefix) {
+    return new LeaderStream(watches, prefix, Outage.USUAL);
   }
 
   /** As {@link Election#observe}, but outlasts any outage. */
@@ -91,15 +122,15 @@ public final class Locks {
         .map(Buffer::buffer);
   }
 
-  private Future<QueuedLock> acquire(
-      String prefix, int limit, Buffer value, LockOptions options, Future<?> stop) {
+  private Future<HeldLock> acquire(
+      Kind kind, String prefix, int limit, Buffer value, LockOptions options, Future<?> stop) {
+    WithTtl lease = new WithTtl(this, options.getTtlSeconds());
     return acquire(
-        new LockRequest(prefix, limit, value, options.getWaitMillis(), stop),
-        () -> sharedLease(options.getTtlSeconds()));
+        new LockRequest(kind, prefix, limit, value, lease, options.getWaitMillis(), stop));
   }
 
   /** On the scheduler. */
-  Future<QueuedLock> acquire(LockRequest request, Supplier<SharedLease> lease) {
+  Future<HeldLock> acquire(LockRequest request) {
     if (request.waitMillis() < 0) {
       return Future.failedFuture(
           ClientErrors.invalid(
@@ -108,7 +139,17 @@ public final class Locks {
     if (channel.writer() instanceof Session session && session.isOver()) {
       return Future.failedFuture(session.over());
     }
-    return new QueuedLock(watches, queues, request, lease).acquire();
+    if (waiting == WAITING_MAX) {
+      return Future.failedFuture(
+          ClientErrors.tooMany(WAITING_MAX + " requests of this client wait for locks"));
+    }
+    waiting++;
+    return queue(request.prefix()).add(request).andThen(outcome -> waiting--);
+  }
+
+  private LocalQueue queue(String prefix) {
+    return queues.computeIfAbsent(
+        prefix, absent -> new LocalQueue(watches, prefix, idle -> queues.remove(prefix, idle)));
   }
 
   private SharedLease sharedLease(long ttlSeconds) {

@@ -1,52 +1,54 @@
 package io.balsa.client.lock;
 
-import io.balsa.client.Condition;
 import io.balsa.client.DeleteOptions;
 import io.balsa.client.DeleteResult;
 import io.balsa.client.Operation;
-import io.balsa.client.OperationResult;
-import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
-import io.balsa.client.TxnResult;
 import io.balsa.client.core.Backoff;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
-import io.balsa.client.core.Retry;
 import io.balsa.client.core.Scheduler;
 import io.balsa.client.lease.KeptLease;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.Effect;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LinkCalls;
-import io.balsa.client.link.OnceKey;
+import io.balsa.data.Checks;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
  * One key in the queue of a lock, from its creation to its deletion. Its name is never used again.
  *
- * <p>Its {@link SharedLease} outlives it, so nothing but this class removes it. Two rules see to
- * that. All attempts to create it carry one idempotency key of the lease, which is used up before
- * the deletion: a delayed attempt cannot bring the key back. And the deletion is repeated for as
- * long as the lease lives, even after the caller was told of a failure.
+ * <p>Its {@link SharedLease} outlives it, so nothing but this class removes it. The deletion
+ * follows the end of its {@link KeyCreation}, and is repeated for as long as the lease lives, even
+ * after the caller was told of a failure.
  */
 final class QueueKey {
-  /** Where a key stood when it was created. */
-  enum Place {
-    FIRST,
-    BEHIND,
-    /** An earlier attempt has created it, so the queue must be read. */
-    UNKNOWN,
-    /** It was not created, because it would have had to wait. */
-    NONE
-  }
+  private enum State {
+    /** It is being created, or waits for its turn. */
+    WAITING,
+    HELD,
+    /** The first deletion of a held key is in flight, which tells whether it was still there. */
+    RELEASING,
+    /** It is being deleted, whether or not it exists. */
+    REMOVING,
+    /** Its holder has been told. */
+    ENDED;
 
-  /** The outcome of the creation. */
-  record Created(long revision, Place place) {}
+    boolean mayBecome(State next) {
+      return switch (this) {
+        case WAITING -> next == HELD || next == REMOVING || next == ENDED;
+        case HELD -> next == RELEASING || next == ENDED;
+        case RELEASING -> next == REMOVING || next == ENDED;
+        case REMOVING -> next == ENDED;
+        case ENDED -> false;
+      };
+    }
+  }
 
   private final Channel channel;
   private final Scheduler scheduler;
@@ -54,14 +56,13 @@ final class QueueKey {
   private final String prefix;
   private final String suffix;
   private final boolean isLeaseReused;
-  private final Promise<Created> created = Promise.promise();
+  private final Promise<KeyCreation.Result> created = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
+  private State state = State.WAITING;
   private KeptLease lease; // Null until it is granted.
-  private String name;
-  private OnceKey creation; // Null unless an attempt to create the key may yet be applied.
-  private int unrefused; // Attempts to create it; the key cannot exist while this is 0.
-  private boolean isHeld;
-  private boolean isAskingIfHeld; // The first deletion of a held key is in flight.
+  private String name; // Null until the creation begins.
+  private KeyCreation creation; // Likewise.
+  private boolean isMarked; // The mark of a downgrade may exist.
   private Promise<Void> deleted; // Null until it is requested.
 
   QueueKey(Channel channel, LockRequest request, SharedLease shared) {
@@ -74,6 +75,7 @@ final class QueueKey {
     shared.join(this);
   }
 
+  /** Null until its creation begins. */
   String name() {
     return name;
   }
@@ -104,6 +106,11 @@ final class QueueKey {
     return ended.future();
   }
 
+  private void become(State next) {
+    Checks.invariant(state.mayBecome(next), "key %s cannot go from %s to %s", name, state, next);
+    state = next;
+  }
+
   // ---- Creation
 
   /**
@@ -111,125 +118,48 @@ final class QueueKey {
    *
    * @param mayWait if not, it is created only in an empty queue
    */
-  Future<Created> create(Buffer value, boolean mayWait) {
+  Future<KeyCreation.Result> create(Buffer value, boolean mayWait) {
     shared
         .granted()
         .onSuccess(granted -> lease = granted)
-        .compose(granted -> shared.inTurn(() -> createWith(value, mayWait)))
+        .compose(granted -> shared.inTurn(() -> startCreation(value, mayWait)))
         .onSuccess(created::tryComplete)
         .onFailure(created::tryFail);
     return created.future();
   }
 
-  /** A transaction that reads nothing shares a batch with other calls, such as a release. */
-  private Future<Created> createWith(Buffer value, boolean mayWait) {
-    name = prefix + lease.id() + "-" + shared.nextNumber() + suffix;
-    Operation put = Operation.put(name, value, lease.id());
-    if (mayWait && shared.hasOldMembers()) {
-      return createIfMissing(put);
-    }
-    Txn txn = new Txn().then(put).otherwise(mayWait ? put : Operation.get(name));
-    return send(LinkCalls.txnIfNone(prefix, txn))
-        .recover(
-            failure -> {
-              if (ClientErrors.isUnsupported(failure)) {
-                shared.noteOldMember();
-              } else if (!ClientErrors.isForgotten(failure)) {
-                return Future.failedFuture(failure);
-              }
-              return createIfMissing(put);
-            });
-  }
-
-  /**
-   * For members before 0.4.0, and after later keys have overtaken an attempt. The next attempt then
-   * has a new idempotency key, and may find that the key exists.
-   */
-  private Future<Created> createIfMissing(Operation put) {
-    Txn txn =
-        new Txn()
-            .when(Condition.missing(name))
-            .then(put)
-            .then(Operation.getPrefix(prefix, 1))
-            .otherwise(Operation.get(name));
-    return send(LinkCalls.txn(txn))
-        .recover(
-            failure ->
-                ClientErrors.isForgotten(failure)
-                    ? createIfMissing(put)
-                    : Future.failedFuture(failure));
-  }
-
-  private Future<Created> send(LinkCall<TxnResult> call) {
-    return Retry.until(scheduler, Deadline.NEVER, this::isWorthRepeating, () -> attempt(call))
-        .map(this::created);
-  }
-
-  /** Takes the result of either transaction: the cluster may remember that of the first. */
-  private Created created(TxnResult result) {
-    List<OperationResult> results = result.results();
-    OperationResult own = results.get(0);
-    if (own.kind().equals("put")) {
-      boolean isFirst = results.size() == 1 ? result.succeeded() : results.get(1).count() == 1;
-      return new Created(own.revision(), isFirst ? Place.FIRST : Place.BEHIND);
-    }
-    if (own.items().isEmpty()) {
-      unrefused = 0; // No attempt has created it, and none will.
-      return new Created(0, Place.NONE);
-    }
-    return new Created(own.items().get(0).createRevision(), Place.UNKNOWN);
-  }
-
-  private boolean isWorthRepeating(Throwable failure) {
-    return deleted == null
-        && !lease.isOver()
-        && !ClientErrors.isFull(failure)
-        && (unrefused > 0 || !isLeaseReused);
-  }
-
-  private Future<TxnResult> attempt(LinkCall<TxnResult> call) {
-    if (deleted != null || channel.context().isClosed()) {
+  private Future<KeyCreation.Result> startCreation(Buffer value, boolean mayWait) {
+    if (state != State.WAITING) {
       return Future.failedFuture(ClientErrors.lockLost());
     }
-    if (creation == null) {
-      creation = new OnceKey(lease.id(), shared.nextNumber());
-    }
-    unrefused++;
-    return useCreation(call)
-        .onFailure(
-            failure -> {
-              if (failure instanceof RefusedException && !ClientErrors.isUsedUp(failure)) {
-                unrefused--;
-              }
-            });
-  }
-
-  /** The link must not repeat it: each attempt that was not refused counts. */
-  private Future<TxnResult> useCreation(LinkCall<TxnResult> call) {
-    return channel
-        .link()
-        .send(call.once(creation).as(Effect.WRITE))
-        .andThen(
-            answer -> {
-              if (answer.succeeded() || ClientErrors.isUsedUp(answer.cause())) {
-                creation = null;
-              } else if (ClientErrors.isLeaseNotFound(answer.cause())) {
-                lease.lose(answer.cause());
-              }
-            });
+    name = prefix + lease.id() + "-" + shared.nextNumber() + suffix;
+    creation = new KeyCreation(channel, shared, prefix, name, isLeaseReused);
+    return creation.start(value, mayWait);
   }
 
   // ---- Holding
 
-  /** The key has its turn. */
+  /** The key has its turn. If it has ended meanwhile, its holder learns that at once. */
   void hold() {
-    isHeld = true;
-    shared.observe(this);
+    if (state != State.ENDED) {
+      become(State.HELD);
+      shared.observe(this);
+    }
+  }
+
+  /** From now on its mark is deleted with it. Returns false unless it is held. */
+  boolean expectMark() {
+    isMarked |= state == State.HELD;
+    return state == State.HELD;
   }
 
   /** Somebody else has deleted the key of a holder. */
   void lose() {
+    boolean hasLeftMark = isMarked && state == State.HELD;
     finish(Future.succeededFuture(), Future.failedFuture(ClientErrors.keyLost(name)));
+    if (hasLeftMark) {
+      remove(Backoff.ofFailures());
+    }
   }
 
   // ---- Deletion
@@ -239,13 +169,14 @@ final class QueueKey {
    * Succeeds if the key was lost.
    */
   Future<Void> delete() {
+    expireIfOverdue();
     if (deleted != null) {
       return deleted.future();
     }
-    expireIfOverdue();
     deleted = Promise.promise();
     shared.ignore(this);
-    if (unrefused == 0 || ended.future().isComplete()) {
+    boolean mayExist = creation != null && creation.stop();
+    if (!mayExist || state == State.ENDED) {
       end(Future.succeededFuture());
     } else {
       long millis =
@@ -253,9 +184,11 @@ final class QueueKey {
       Scheduler.Pending timer =
           scheduler.after(millis, () -> abandon(ClientErrors.notReleased(name, millis)));
       deleted.future().onComplete(none -> timer.cancel());
-      if (isHeld) {
+      if (state == State.HELD) {
+        become(State.RELEASING);
         release(Deadline.in(millis / 2, scheduler));
       } else {
+        become(State.REMOVING);
         remove(Backoff.ofFailures());
       }
     }
@@ -264,33 +197,45 @@ final class QueueKey {
 
   /** Only a deletion that the link has not repeated tells whether the key was still there. */
   private void release(Deadline leavingTimeForAnotherMember) {
-    isAskingIfHeld = true;
-    channel
-        .link()
-        .send(deletion().until(leavingTimeForAnotherMember))
+    sendDeletion(Effect.WRITE, leavingTimeForAnotherMember)
         .onComplete(
             answer -> {
-              isAskingIfHeld = false;
-              if (answer.succeeded() && answer.result().deleted() == 0) {
+              if (answer.succeeded() && answer.result() == 0) {
                 lose();
               } else if (answer.succeeded() || lease.isOver()) {
                 end(Future.succeededFuture());
               } else {
+                if (state == State.RELEASING) {
+                  become(State.REMOVING);
+                }
                 removeLater(answer.cause(), Backoff.ofFailures());
               }
             });
   }
 
-  private LinkCall<DeleteResult> deletion() {
-    return LinkCalls.delete(Buffer.buffer(name), new DeleteOptions());
+  /** The result is 1 if the key was there, and else 0. */
+  private Future<Long> sendDeletion(Effect effect, Deadline deadline) {
+    if (isMarked) {
+      Txn both =
+          new Txn().then(Operation.delete(name)).then(Operation.delete(HolderLimit.markOf(name)));
+      return send(LinkCalls.txn(both), effect, deadline)
+          .map(done -> done.results().get(0).deleted());
+    }
+    return send(LinkCalls.delete(Buffer.buffer(name), new DeleteOptions()), effect, deadline)
+        .map(DeleteResult::deleted);
+  }
+
+  private <T> Future<T> send(LinkCall<T> call, Effect effect, Deadline deadline) {
+    return channel.link().send(call.as(effect).until(deadline));
   }
 
   private void remove(Backoff backoff) {
     if (lease.isOver() || channel.context().isClosed()) {
       return; // The key goes with its lease.
     }
-    useUpCreation()
-        .compose(none -> channel.link().send(deletion().as(Effect.LEASE)))
+    creation
+        .useUp()
+        .compose(none -> sendDeletion(Effect.LEASE, Deadline.NEVER))
         .onSuccess(none -> end(Future.succeededFuture()))
         .onFailure(failure -> removeLater(failure, backoff));
   }
@@ -304,19 +249,9 @@ final class QueueKey {
     }
   }
 
-  /** After this, an attempt to create the key has been applied or never will be. */
-  private Future<?> useUpCreation() {
-    return creation == null
-        ? Future.succeededFuture()
-        : useCreation(LinkCalls.txn(new Txn().then(Operation.delete(name))))
-            .recover(
-                failure ->
-                    creation == null ? Future.succeededFuture() : Future.failedFuture(failure));
-  }
-
   /** The key may still exist, so its lease must not live longer than its other keys need it. */
   private void abandon(Throwable failure) {
-    if (!ended.future().isComplete()) {
+    if (state != State.ENDED) {
       shared.retire();
       end(Future.failedFuture(failure));
     }
@@ -324,10 +259,9 @@ final class QueueKey {
 
   /** The lease is being revoked, was lost or was never granted. */
   void leaseEnded(AsyncResult<Void> how) {
-    boolean isAsWanted = deleted != null && ClientErrors.isLeaseNotFound(how.cause());
-    if (!isAsWanted) {
+    if (!ClientErrors.isLeaseNotFound(how.cause()) || deleted == null) {
       end(how);
-    } else if (!isAskingIfHeld) {
+    } else if (state != State.RELEASING) {
       end(Future.succeededFuture());
     }
     created.tryFail(lease == null && how.failed() ? how.cause() : ClientErrors.lockLost());
@@ -339,7 +273,8 @@ final class QueueKey {
 
   /** The holder is told before its lease may be revoked, and before its release completes. */
   private void finish(AsyncResult<Void> ofDeletion, AsyncResult<Void> ofHold) {
-    if (!ended.future().isComplete()) {
+    if (state != State.ENDED) {
+      become(State.ENDED);
       ended.handle(ofHold);
     }
     shared.leave(this);

@@ -7,6 +7,7 @@ import io.balsa.client.core.ClientContext;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.lease.KeptLease;
 import io.vertx.core.Future;
+import java.util.function.Supplier;
 
 /**
  * A lease that carries locks as well as its owner's keys, so that all of them go in one revision.
@@ -20,14 +21,15 @@ public final class StandingLease {
   private final Locks locks;
   private final ClientContext clientContext;
   private final KeptLease lease;
-  private final SharedLease ofLocks;
+  private final Supplier<SharedLease> ofLocks;
 
   /** On the client's scheduler. */
   StandingLease(Locks locks, ClientContext clientContext, KeptLease lease) {
     this.locks = locks;
     this.clientContext = clientContext;
     this.lease = lease;
-    ofLocks = SharedLease.borrowed(clientContext.scheduler(), lease);
+    SharedLease borrowed = SharedLease.borrowed(clientContext.scheduler(), lease);
+    ofLocks = () -> borrowed;
   }
 
   public String id() {
@@ -74,8 +76,15 @@ public final class StandingLease {
                 .holder(null)
                 .map(
                     holder ->
-                        new LockRequest(prefix, HolderLimit.EXCLUSIVE, holder, waitMillis, stop))
-                .compose(request -> locks.acquire(request, () -> ofLocks))
+                        new LockRequest(
+                            LockRequest.Kind.LOCK,
+                            prefix,
+                            HolderLimit.EXCLUSIVE,
+                            holder,
+                            ofLocks,
+                            waitMillis,
+                            stop))
+                .compose(locks::acquire)
                 .compose(
                     lock -> refresh().onFailure(failure -> lock.unlock()).<BalsaLock>map(lock)));
   }

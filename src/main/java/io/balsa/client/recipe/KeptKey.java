@@ -13,6 +13,7 @@ import io.balsa.client.lease.Leases;
 import io.balsa.client.link.Channel;
 import io.balsa.client.link.LinkCalls;
 import io.balsa.client.watch.DeletionWatch;
+import io.balsa.client.watch.Outage;
 import io.balsa.client.watch.Watches;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -238,7 +239,8 @@ public final class KeptKey {
 
   /** Waits until the key, which existed at this revision, is deleted. */
   private void watch(long revision, Backoff backoff) {
-    DeletionWatch mine = new DeletionWatch(watches, Buffer.buffer(key), revision + 1);
+    DeletionWatch mine =
+        new DeletionWatch(watches, Buffer.buffer(key), revision + 1, Outage.ENDLESS);
     deletion = mine;
     mine.deleted()
         .onComplete(

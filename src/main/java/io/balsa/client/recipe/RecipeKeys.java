@@ -4,8 +4,8 @@ import io.balsa.client.core.ClientErrors;
 import io.balsa.data.Names;
 
 /**
- * The keys of locks, semaphores, elections, counters, latches and services, under a prefix of their
- * own.
+ * The keys of locks, semaphores, elections, jobs, counters, latches and services, under a prefix of
+ * their own.
  */
 public final class RecipeKeys {
   /** The prefix of all locks. */
@@ -32,6 +32,11 @@ public final class RecipeKeys {
   /** The prefix of the keys of all candidates. */
   public static String election(String name) {
     return ELECTIONS + checked("election", name) + "/";
+  }
+
+  /** The prefix of a job's record and of its lock's keys. */
+  public static String job(String name) {
+    return "balsa/job/" + checked("job", name) + "/";
   }
 
   public static String counter(String name) {

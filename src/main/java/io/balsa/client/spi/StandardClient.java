@@ -9,6 +9,8 @@ import io.balsa.client.DeleteResult;
 import io.balsa.client.Election;
 import io.balsa.client.GetOptions;
 import io.balsa.client.Identity;
+import io.balsa.client.Job;
+import io.balsa.client.JobOptions;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Leadership;
 import io.balsa.client.Lease;
@@ -48,6 +50,7 @@ import io.balsa.client.recipe.Numbers;
 import io.balsa.client.recipe.RecipeKeys;
 import io.balsa.client.recipe.RenewalStream;
 import io.balsa.client.recipe.TypedMachine;
+import io.balsa.client.scope.Scopes;
 import io.balsa.client.watch.ItemStream;
 import io.balsa.client.watch.Watches;
 import io.balsa.machine.MachineType;
@@ -61,6 +64,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Puts the parts of a client together, passes calls on to them, and closes them in order. */
@@ -74,6 +78,7 @@ final class StandardClient implements InternalClient {
   private final CommandSession commands;
   private final Watches watches;
   private final Locks locks;
+  private final Scopes scopes;
   private final Numbers numbers;
   private final Supplier<Future<Void>> release; // Called last by close.
 
@@ -89,6 +94,7 @@ final class StandardClient implements InternalClient {
     this.commands = new CommandSession(clientContext, link, leases, COMMAND_TTL_SECONDS);
     this.watches = new Watches(channel);
     this.locks = new Locks(watches, leases);
+    this.scopes = new Scopes(channel, locks);
     this.numbers = new Numbers(watches);
     this.release = release;
   }
@@ -258,6 +264,18 @@ final class StandardClient implements InternalClient {
   }
 
   @Override
+  public <T> Future<T> withLock(
+      String name, LockOptions options, Function<BalsaLock, Future<T>> work) {
+    LockOptions copy = new LockOptions(options);
+    return scopes.withLock(() -> lock(name, copy), work);
+  }
+
+  @Override
+  public Job job(String name, JobOptions options) {
+    return scopes.job(name, RecipeKeys.job(name), options);
+  }
+
+  @Override
   public Future<BalsaLock> readLock(String name, LockOptions options) {
     return readLock(name, options, Promise.promise().future());
   }
@@ -280,12 +298,12 @@ final class StandardClient implements InternalClient {
           ClientErrors.invalid(
               "permits: found " + permits + ", expected 1 to " + HolderLimit.PERMITS_MAX));
     }
-    return locks.lock(() -> RecipeKeys.semaphore(semaphore), permits, options, stop);
+    return locks.permit(() -> RecipeKeys.semaphore(semaphore), permits, options, stop);
   }
 
   @Override
   public Election election(String name) {
-    return locks.election(RecipeKeys.election(name));
+    return scopes.election(name, RecipeKeys.election(name));
   }
 
   @Override
@@ -371,6 +389,7 @@ final class StandardClient implements InternalClient {
 
   private Future<Void> end() {
     clientContext.close();
+    scopes.end();
     commands.end();
     List<Future<?>> ending = new ArrayList<>(watches.cut());
     List.copyOf(sessions).forEach(session -> ending.add(session.close()));

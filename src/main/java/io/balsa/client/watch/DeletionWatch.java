@@ -1,44 +1,52 @@
 package io.balsa.client.watch;
 
 import io.balsa.client.Change;
+import io.balsa.client.WatchEvent;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.client.core.ClientErrors;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Waits until a key is deleted. Confined to the client's scheduler. */
+/** Waits until keys are deleted. Confined to the client's scheduler. */
 public final class DeletionWatch {
   private final Promise<Boolean> deleted = Promise.promise();
-  private final Predicate<Buffer> isAwaited;
+  private final Predicate<WatchEvent> isAwaited;
   private WatchStream watch; // Null until it is open.
   private boolean isClosing;
 
   /**
-   * Starts to wait, through any outage.
+   * Starts to wait.
    *
    * @param from the first revision at which the key may have been deleted
+   * @param outageMillis see {@link Outage}
    */
-  public DeletionWatch(Watches watches, Buffer key, long from) {
-    this(watches, key, from, Outage.ENDLESS);
-  }
-
-  /** The same for a waiter that has no lease whose loss would end its wait. */
   public DeletionWatch(Watches watches, Buffer key, long from, long outageMillis) {
-    this(watches, new WatchOptions().setKey(key).setFrom(from), outageMillis, any -> true);
+    this(
+        watches,
+        new WatchOptions().setKey(key).setFrom(from),
+        outageMillis,
+        event -> event.changes().stream().anyMatch(Change::isDelete));
   }
 
-  /** Waits, through any outage, until {@code isAwaited} accepts a deleted key with this prefix. */
-  public static DeletionWatch ofPrefix(
-      Watches watches, String prefix, long from, Predicate<Buffer> isAwaited) {
+  /** Passes on the changes of a prefix, through any outage, until it is cancelled or compacted. */
+  public static DeletionWatch following(
+      Watches watches, String prefix, long from, Consumer<WatchEvent> listener) {
     return new DeletionWatch(
-        watches, WatchOptions.ofPrefix(prefix).setFrom(from), Outage.ENDLESS, isAwaited);
+        watches,
+        WatchOptions.ofPrefix(prefix).setFrom(from),
+        Outage.ENDLESS,
+        event -> {
+          listener.accept(event);
+          return false;
+        });
   }
 
   private DeletionWatch(
-      Watches watches, WatchOptions options, long outageMillis, Predicate<Buffer> isAwaited) {
+      Watches watches, WatchOptions options, long outageMillis, Predicate<WatchEvent> isAwaited) {
     this.isAwaited = isAwaited;
     options.setOutageMillis(outageMillis);
     Outage.retry(watches.channel(), outageMillis, () -> watches.watch(options), () -> !isOver())
@@ -83,10 +91,7 @@ public final class DeletionWatch {
             })
         .handler(
             event -> {
-              if (event.changes().stream()
-                  .filter(Change::isDelete)
-                  .map(Change::key)
-                  .anyMatch(isAwaited)) {
+              if (!isClosing && isAwaited.test(event)) {
                 complete(true);
               }
             });

@@ -2,9 +2,7 @@ import io.balsa.jdk.BalsaMember;
 public class App {
   public static void main(String[] args) {
     try (var balsa = BalsaMember.start()) {
-      var lock = balsa.lock("job");
-      lock.lock();
-      try { System.out.println("locked with token " + lock.fencingToken()); } finally { lock.unlock(); }
+      balsa.lock("job").run(hold -> System.out.println("locked with token " + hold.fencingToken()));
     }
   }
 }

@@ -163,7 +163,7 @@ class LockWaitTest {
 
     assertThat(((BalsaException) failure(third)).status()).isEqualTo(403);
     BalsaLock other = await(client.lock("b", HOURS));
-    assertThat(((BalsaException) failure(client.lock("c", HOURS))).status()).isEqualTo(403);
+    assertThat(failure(client.lock("c", HOURS))).hasMessageEndingWith("prefix balsa/lock/c/");
     assertThat(other.ended().isComplete()).isFalse();
     await(other.unlock());
   }

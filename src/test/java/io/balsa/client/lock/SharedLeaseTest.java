@@ -137,10 +137,10 @@ class SharedLeaseTest {
     BalsaLock other = cluster.await(client.lock("other", HOURS));
     link.all.put(RequestKind.TXN, unknown);
     Future<BalsaLock> lock = client.lock("timeout", new LockOptions(HOURS).setWaitMillis(1));
-    cluster.until("the take and attempts to clean up are sent", () -> link.delayed.size() > 2);
+    assertThat(cluster.failure(lock)).hasMessageContaining("no member responded");
     Supplier<Future<?>> take = link.delayed.remove();
     link.all.clear();
-    assertThat(cluster.failure(lock)).hasMessageContaining("not acquired");
+    cluster.until("it has cleaned up", () -> direct.sent(RequestKind.DELETE) > 0);
 
     cluster.await(take.get());
 

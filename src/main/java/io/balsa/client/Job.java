@@ -1,0 +1,38 @@
+package io.balsa.client;
+
+import io.vertx.codegen.annotations.VertxGen;
+import io.vertx.core.Future;
+import java.util.function.Function;
+
+/**
+ * A job that succeeds at most once per period in the whole cluster, and runs on one client at a
+ * time. A period is done once a run has succeeded while it held the job's lock. A run that fails,
+ * crashes or loses the lock leaves its period open, so the work must be safe to repeat. Periods in
+ * which no client tried are not made up for.
+ *
+ * <p>Each client finds the period by its own clock; see {@link JobOptions}. A clock that is ahead
+ * starts a period early. The start of the last period that is done is in the key {@code
+ * balsa/job/NAME/done}: if a wrong clock has put it into the future, the job waits until then and
+ * logs a warning. Delete the key to go on.
+ *
+ * <p>The work is called on the caller's context. If it throws, that counts as a failed future.
+ */
+@VertxGen
+public interface Job {
+  /**
+   * Runs the work now, unless the current period is done or another client is running the job. This
+   * suits a scheduler of your own.
+   *
+   * <p>The result is whether the work ran. The future fails as the work did; with a {@link
+   * RefusedException} if the cluster was unavailable before it; and with an {@link
+   * OutcomeUnknownException} if it succeeded but may run again, because the lock was lost.
+   */
+  <T> Future<Boolean> runIfDue(Function<JobRun, Future<T>> work);
+
+  /**
+   * Runs the work at the start of each period, and at once if the current one is open, unless
+   * another client does. A client takes over from one whose run ends without success. Failures are
+   * logged, and repeated after a delay that grows from 1 to 32 s.
+   */
+  <T> Routine schedule(Function<JobRun, Future<T>> work);
+}

@@ -1,0 +1,109 @@
+package io.balsa.client.lock;
+
+import io.balsa.client.BalsaLock;
+import io.balsa.client.Condition;
+import io.balsa.client.Leadership;
+import io.balsa.client.Operation;
+import io.balsa.client.Txn;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.link.Channel;
+import io.balsa.client.link.Effect;
+import io.balsa.client.link.LinkCalls;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+
+/** A lock, permit or leadership from its grant on. Any thread. */
+final class HeldLock implements BalsaLock, Leadership {
+  private static final Buffer MARK = Buffer.buffer("mark of a downgraded writer");
+
+  private final Channel channel;
+  private final LockRequest.Kind kind;
+  private final QueueKey key;
+  private final long createRevision;
+
+  HeldLock(Channel channel, LockRequest.Kind kind, QueueKey key, long createRevision) {
+    this.channel = channel;
+    this.kind = kind;
+    this.key = key;
+    this.createRevision = createRevision;
+  }
+
+  @Override
+  public String key() {
+    return key.name();
+  }
+
+  @Override
+  public long fencingToken() {
+    return createRevision;
+  }
+
+  @Override
+  public Condition held() {
+    return Condition.createRevisionIs(key(), createRevision);
+  }
+
+  @Override
+  public Future<Void> ended() {
+    return ClientContext.toCaller(key.ended());
+  }
+
+  @Override
+  public Future<Void> unlock() {
+    return channel.context().release(key::delete);
+  }
+
+  @Override
+  public Future<Void> resign() {
+    return unlock();
+  }
+
+  @Override
+  public Future<Void> proclaim(Buffer other) {
+    return channel
+        .send(LinkCalls.txn(whileHeld(key(), other)))
+        .compose(
+            done ->
+                done.succeeded()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(ClientErrors.leadershipLost(key())));
+  }
+
+  @Override
+  public Future<Void> downgrade() {
+    return channel.context().call(this::mark);
+  }
+
+  private Future<Void> mark() {
+    if (kind != LockRequest.Kind.LOCK) {
+      return Future.failedFuture(ClientErrors.invalid(key() + ": only a lock can be downgraded"));
+    }
+    if (HolderLimit.of(key()) == HolderLimit.READERS) {
+      return Future.succeededFuture();
+    }
+    return key.expectMark()
+        ? put(HolderLimit.markOf(key()), MARK)
+        : Future.failedFuture(ClientErrors.keyLost(key()));
+  }
+
+  /** Gives an inherited key the value of its new holder. On the scheduler. */
+  Future<Void> relabel(Buffer value) {
+    return put(key(), value);
+  }
+
+  /** A delayed attempt has the same effect, or none once the hold has ended. */
+  private Future<Void> put(String name, Buffer value) {
+    return channel
+        .sendPlain(LinkCalls.txn(whileHeld(name, value)).as(Effect.LEASE))
+        .compose(
+            done ->
+                done.succeeded()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(ClientErrors.keyLost(key())));
+  }
+
+  private Txn whileHeld(String name, Buffer value) {
+    return new Txn().when(held()).then(Operation.put(name, value, key.leaseId()));
+  }
+}

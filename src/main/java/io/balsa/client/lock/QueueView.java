@@ -1,0 +1,122 @@
+package io.balsa.client.lock;
+
+import io.balsa.client.Change;
+import io.balsa.client.WatchEvent;
+import io.balsa.client.link.Channel;
+import io.balsa.client.watch.DeletionWatch;
+import io.balsa.client.watch.Watches;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tells all of a client's places in one queue where they stand. It reads the queue once, and
+ * follows its changes for as long as it is open, so many places cost little more than one.
+ */
+final class QueueView {
+  private final Watches watches;
+  private final Channel channel;
+  private final String prefix;
+  private final Map<String, Place> places = new LinkedHashMap<>(); // By the names of their keys.
+  private Holders holders; // Null until it is read.
+  private long revision;
+  private DeletionWatch changes; // Null unless it follows.
+  private boolean isReading;
+  private boolean isClosed;
+
+  QueueView(Watches watches, String prefix) {
+    this.watches = watches;
+    this.channel = watches.channel();
+    this.prefix = prefix;
+  }
+
+  /** Adds a place whose key exists. */
+  void add(Place place) {
+    places.put(place.name(), place);
+    if (holders != null) {
+      tell(place.name());
+    } else if (!isReading) {
+      read();
+    }
+  }
+
+  void remove(Place place) {
+    places.remove(place.name());
+  }
+
+  boolean isEmpty() {
+    return places.isEmpty();
+  }
+
+  void close() {
+    isClosed = true;
+    if (changes != null) {
+      changes.cancel();
+    }
+  }
+
+  private void read() {
+    holders = null;
+    isReading = true;
+    channel
+        .context()
+        .retry(() -> LockQueue.read(channel, prefix, 0), () -> !isClosed)
+        .onComplete(this::take, this::failed);
+  }
+
+  private void take(LockQueue queue) {
+    isReading = false;
+    holders = new Holders(queue.keys());
+    revision = queue.revision();
+    places.values().stream()
+        .sorted(Comparator.comparingLong(Place::revision))
+        .map(Place::name)
+        .toList()
+        .forEach(this::tell);
+    if (!isClosed) {
+      changes = DeletionWatch.following(watches, prefix, revision + 1, this::apply);
+      changes.deleted().onComplete(compacted -> readUnlessClosed(), this::failed);
+    }
+  }
+
+  private void readUnlessClosed() {
+    changes = null;
+    if (!isClosed) {
+      read();
+    }
+  }
+
+  private void apply(WatchEvent event) {
+    revision = event.revision();
+    List<String> names = new ArrayList<>();
+    for (Change change : event.changes()) {
+      String name = change.item().keyText();
+      names.addAll(change.isDelete() ? holders.remove(name) : holders.add(name));
+      names.add(name);
+    }
+    names.forEach(this::tell);
+  }
+
+  private void tell(String name) {
+    Place place = places.get(name);
+    if (place == null || place.revision() > revision) {
+      return;
+    }
+    if (holders.holds(name)) {
+      place.hasTurn();
+    } else if (holders.contains(name)) {
+      place.isBehind();
+    } else {
+      place.lost();
+    }
+  }
+
+  private void failed(Throwable failure) {
+    holders = null;
+    changes = null;
+    isReading = false;
+    List.copyOf(places.values()).forEach(place -> place.fail(failure));
+  }
+}

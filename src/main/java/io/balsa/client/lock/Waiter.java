@@ -1,0 +1,183 @@
+package io.balsa.client.lock;
+
+import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.link.Channel;
+import io.balsa.data.Checks;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+
+/**
+ * One request in a {@link LocalQueue}, with its timers and its outcome.
+ *
+ * <p>When its wait ends it becomes impatient. It is refused as busy only once somebody is known to
+ * be ahead, and fails with a timeout if nothing is known within the request timeout.
+ */
+final class Waiter {
+  private enum State {
+    /** It waits for its turn among the requests of its client. */
+    QUEUED,
+    /** Its queue keeps a place in the cluster for it. */
+    ENTERED,
+    /** It has a key whose turn it is, and that key may yet need its value. */
+    GRANTED,
+    /** It fails once the key that was kept for it is deleted. */
+    REFUSED,
+    DONE;
+
+    boolean mayBecome(State next) {
+      return switch (this) {
+        case QUEUED -> next == ENTERED || next == REFUSED;
+        case ENTERED -> next == GRANTED || next == REFUSED;
+        case GRANTED -> next == REFUSED || next == DONE;
+        case REFUSED -> next == DONE;
+        case DONE -> false;
+      };
+    }
+  }
+
+  private final Scheduler scheduler;
+  private final long timeoutMillis;
+  private final LocalQueue queue;
+  private final LockRequest request;
+  private final long number;
+  private final Promise<HeldLock> outcome = Promise.promise();
+  private State state = State.QUEUED;
+  private Scheduler.Pending waitTimer = Scheduler.Pending.NONE;
+  private Scheduler.Pending deadline; // Null until the wait has ended.
+  private RefusedException busy; // Its refusal if somebody is ahead; null while it is patient.
+  private Throwable failure; // Null until it is refused.
+
+  /** The number rises with each request of its queue. */
+  Waiter(Channel channel, LocalQueue queue, LockRequest request, long number) {
+    this.scheduler = channel.scheduler();
+    this.timeoutMillis = channel.link().timeoutMillis();
+    this.queue = queue;
+    this.request = request;
+    this.number = number;
+  }
+
+  LockRequest request() {
+    return request;
+  }
+
+  long number() {
+    return number;
+  }
+
+  Future<HeldLock> outcome() {
+    return outcome.future();
+  }
+
+  boolean isWaiting() {
+    return state == State.QUEUED || state == State.ENTERED;
+  }
+
+  boolean isImpatient() {
+    return busy != null;
+  }
+
+  RefusedException busy() {
+    return busy;
+  }
+
+  private void become(State next) {
+    Checks.invariant(state.mayBecome(next), "a lock's waiter cannot go from %s to %s", state, next);
+    state = next;
+  }
+
+  /** Starts its wait, which may end at once. */
+  void start() {
+    long millis = request.waitMillis();
+    if (millis > 0) {
+      waitTimer = scheduler.after(millis, () -> endWait(ClientErrors.lockTimeout(millis)));
+    }
+    if (request.stop().isComplete()) {
+      endWait(ClientErrors.lockBusy());
+    } else {
+      request.stop().onComplete(none -> scheduler.run(() -> endWait(ClientErrors.lockBusy())));
+    }
+  }
+
+  private void endWait(RefusedException refusal) {
+    if (state != State.DONE && busy == null) {
+      busy = refusal;
+      startDeadline();
+      queue.isImpatient(this);
+    }
+  }
+
+  private void startDeadline() {
+    if (deadline == null) {
+      deadline = scheduler.after(timeoutMillis, this::expire);
+    }
+  }
+
+  private void expire() {
+    Throwable timeout =
+        ClientErrors.timeout("lock: no member responded within " + timeoutMillis + " ms");
+    if (isWaiting()) {
+      queue.expired(this, timeout);
+    } else if (state == State.GRANTED) {
+      refuse(timeout, Future.succeededFuture());
+    } else {
+      fail();
+    }
+  }
+
+  void enter() {
+    become(State.ENTERED);
+  }
+
+  /** Takes a key that was created for this request, or for one like it. */
+  void grant(HeldLock held, LockRequest creator) {
+    become(State.GRANTED);
+    if (creator.value().equals(request.value())) {
+      succeed(held);
+      return;
+    }
+    held.relabel(request.value())
+        .onComplete(
+            labelled -> {
+              if (state != State.GRANTED) {
+                held.unlock();
+              } else if (labelled.succeeded()) {
+                succeed(held);
+              } else {
+                refuse(ClientErrors.beforeSending(labelled.cause(), "lock: "), held.unlock());
+              }
+            });
+  }
+
+  private void succeed(HeldLock held) {
+    end();
+    outcome.complete(held);
+  }
+
+  /** Fails once its key is deleted, so that the caller does not find that key in its way. */
+  void refuse(Throwable why, Future<?> deleted) {
+    become(State.REFUSED);
+    failure = why;
+    if (!deleted.isComplete()) {
+      startDeadline();
+    }
+    deleted.onComplete(none -> fail());
+  }
+
+  /** Fails a refused request now. */
+  void fail() {
+    if (state == State.REFUSED) {
+      end();
+      outcome.fail(failure);
+    }
+  }
+
+  private void end() {
+    become(State.DONE);
+    waitTimer.cancel();
+    if (deadline != null) {
+      deadline.cancel();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.balsa.client.scope;
+
+import io.balsa.client.Election;
+import io.balsa.client.KeyValue;
+import io.balsa.client.Leadership;
+import io.balsa.client.LockOptions;
+import io.balsa.client.Routine;
+import io.balsa.client.Scope;
+import io.balsa.client.core.ClientContext;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.lock.Locks;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** An election by a lock: its holder is the leader, and the value of its key is the leader's. */
+record QueueElection(
+    Scopes scopes, ClientContext clientContext, Locks locks, String name, String prefix)
+    implements Election {
+  private static final long PAUSE_MILLIS = 1_000; // Work that ends at once must not spin.
+
+  @Override
+  public Future<Leadership> campaign(Buffer value, LockOptions options) {
+    return locks.campaign(prefix, value, options, Promise.promise().future());
+  }
+
+  @Override
+  public <T> Routine whileLeading(Buffer value, LockOptions options, Function<Scope, Future<T>> work) {
+    Objects.requireNonNull(work, "work");
+    Buffer candidate = value.copy();
+    LockOptions ttl = Scopes.ttl(options.getTtlSeconds());
+    Scheduler caller = clientContext.schedulerOfCaller();
+    return scopes.repeat(
+        "election=" + name,
+        caller,
+        stop ->
+            locks
+                .campaign(prefix, candidate, ttl, stop)
+                .compose(
+                    won -> lead(HeldScope.of(clientContext, won).cancelAt(stop), caller, work)));
+  }
+
+  /** Work that fails after it was cancelled has only stopped. */
+  private static <T> Future<Long> lead(
+      HeldScope scope, Scheduler caller, Function<Scope, Future<T>> work) {
+    return scope
+        .call(caller, () -> work.apply(scope))
+        .transform(
+            done ->
+                done.succeeded() || scope.isCancelled()
+                    ? Future.succeededFuture(PAUSE_MILLIS)
+                    : Future.<Long>failedFuture(new Rounds.WorkFailure(done.cause())))
+        .eventually(() -> scope.release());
+  }
+
+  @Override
+  public Future<KeyValue> leader() {
+    return locks.leader(prefix);
+  }
+
+  @Override
+  public ReadStream<KeyValue> observe() {
+    return locks.observe(prefix);
+  }
+}

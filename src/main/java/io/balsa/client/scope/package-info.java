@@ -1,0 +1,9 @@
+/**
+ * The scoped calls, which take a hold, run the application's work and release it: under a lock,
+ * while leading, and once per period. All state is confined to the client's scheduler; the work
+ * runs on the scheduler of its caller.
+ *
+ * <p>Start with {@link io.balsa.client.scope.Scopes}. A {@code HeldScope} is one run, and a {@code
+ * Rounds} repeats runs until it is closed.
+ */
+package io.balsa.client.scope;

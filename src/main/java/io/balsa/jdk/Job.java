@@ -1,0 +1,118 @@
+package io.balsa.jdk;
+
+import io.balsa.client.JobOptions;
+import io.balsa.client.spi.InternalClient;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A job that succeeds at most once per period in the whole cluster, and runs on one instance at a
+ * time. A period is done once a run has returned while it held the job's lock. A run that throws,
+ * crashes or loses the lock leaves its period open, so the work must be safe to repeat. Periods in
+ * which no instance tried are not made up for.
+ *
+ * <pre>{@code
+ * balsa.job("billing", Duration.ofDays(1)).schedule(run -> bill(run.periodStart(), run.fencingToken()));
+ * }</pre>
+ *
+ * <p>Periods are counted from midnight on Monday, 5 January 1970, in UTC unless you set a {@link
+ * #zone}. So a period of one hour starts on the hour, one of a day at midnight, and one of seven
+ * days on Monday. All instances should use the same period and zone.
+ *
+ * <p>Each instance finds the period by its own clock, and one that is ahead starts a period early.
+ * The start of the last period that is done is in the key {@code balsa/job/NAME/done}: if a wrong
+ * clock has put it into the future, the job waits until then and logs a warning. Delete the key to
+ * go on.
+ */
+public class Job {
+  private final Loop loop;
+  private final InternalClient client;
+  private final String name;
+  private final JobOptions options;
+  private final io.balsa.client.Job job;
+
+  Job(Loop loop, InternalClient client, String name, JobOptions options) {
+    this.loop = loop;
+    this.client = client;
+    this.name = name;
+    this.options = options;
+    this.job = client.job(name, options);
+  }
+
+  /** Returns the same job with periods in the local time of this zone. */
+  public Job zone(ZoneId zone) {
+    return new Job(loop, client, name, new JobOptions(options).setZone(zone.getId()));
+  }
+
+  /**
+   * Returns the same job with another TTL than 10 s.
+   *
+   * @param ttl how long the job's lock outlives an instance that crashes or pauses; a run may take
+   *     longer
+   */
+  public Job ttl(Duration ttl) {
+    return new Job(loop, client, name, new JobOptions(options).setTtlSeconds(Ttl.seconds(ttl)));
+  }
+
+  /**
+   * Runs the work at the start of each period, and at once if the current one is open, unless
+   * another instance does. An instance takes over from one whose run ends without success. What the
+   * work throws is logged, and it runs again after a delay that grows from 1 to 32 s.
+   *
+   * <p>Work that stops because it was cancelled must throw, or its period may count as done.
+   */
+  public Routine schedule(Work<JobRun, ?> work) {
+    Objects.requireNonNull(work, "work");
+    return new Routine(
+        loop, thread -> job.schedule(run -> thread.run(new JobRun(loop, run), work)));
+  }
+
+  /**
+   * Runs the work on this thread, unless the current period is done or another instance is running
+   * the job. This suits a scheduler of your own, such as Spring's. Call it more often than once per
+   * period, and a run that has failed is repeated. The thread is not interrupted by a loss.
+   *
+   * @return whether the work ran
+   * @throws E what the work throws
+   * @throws io.balsa.client.RefusedException if the cluster is unavailable; the work has not run
+   * @throws io.balsa.client.OutcomeUnknownException if the work has returned but may run again,
+   *     because the lock was lost
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // The outcome is joined.
+  public <E extends Exception> boolean runIfDue(Work<JobRun, E> work) throws E {
+    Objects.requireNonNull(work, "work");
+    EventLoops.refuseToBlock();
+    CompletableFuture<JobRun> begun = new CompletableFuture<>(); // Null if it does not.
+    Promise<Void> done = Promise.promise();
+    CompletableFuture<Boolean> outcome =
+        loop.write(
+                () ->
+                    job.runIfDue(
+                        run -> {
+                          begun.complete(new JobRun(loop, run));
+                          return done.future();
+                        }))
+            .send();
+    outcome.whenComplete((ran, failure) -> begun.complete(null));
+    JobRun run = Call.join(begun);
+    if (run != null) {
+      try {
+        work.run(run);
+      } catch (Throwable failure) {
+        loop.run(() -> done.fail(failure));
+        Call.join(outcome.exceptionally(same -> false)); // Until the lock is released.
+        throw failure;
+      }
+      loop.run(done::complete);
+    }
+    return Call.join(outcome);
+  }
+
+  @Override
+  public String toString() {
+    return "Job[" + name + "]";
+  }
+}

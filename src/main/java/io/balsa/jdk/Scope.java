@@ -1,0 +1,77 @@
+package io.balsa.jdk;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+
+/**
+ * The leadership or lock under which work runs. The client releases it when the work has ended.
+ *
+ * <p>A paused process learns of a loss too late, so guard what the work changes with {@link #held}
+ * or the {@link #fencingToken}; see {@link Hold}.
+ */
+public class Scope {
+  private final Loop loop;
+  private final io.balsa.client.Scope scope;
+  private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+  private final CountDownLatch latch = new CountDownLatch(1);
+
+  /** Must be called on the loop. */
+  Scope(Loop loop, io.balsa.client.Scope scope) {
+    this.loop = loop;
+    this.scope = scope;
+    Runnable cancel =
+        () -> {
+          latch.countDown();
+          cancelled.complete(null);
+        };
+    loop.addCloseHook(cancel);
+    scope
+        .cancelled()
+        .onComplete(
+            none -> {
+              loop.removeCloseHook(cancel);
+              cancel.run();
+            });
+  }
+
+  /** Returns the fencing token, which is larger for each later holder. */
+  public long fencingToken() {
+    return scope.fencingToken();
+  }
+
+  /** Returns a condition that lets a transaction succeed only while the hold lasts. */
+  public Condition held() {
+    return new Condition(scope.held());
+  }
+
+  /**
+   * Returns whether the work should stop: the hold is lost or may be, or its {@link Routine} or
+   * client is being closed. Sends no request.
+   */
+  public boolean isCancelled() {
+    return scope.isCancelled() || loop.isClosed();
+  }
+
+  /** Returns a stage that completes when the work should stop, or has ended. */
+  public CompletionStage<Void> cancelled() {
+    return loop.threads().stage(cancelled);
+  }
+
+  /**
+   * Waits until the work should stop. This suits work that starts something, and stops it in a
+   * {@code finally} block.
+   *
+   * @throws InterruptedException if interrupted, as the thread of a {@link Routine} is at that time
+   */
+  public void awaitCancellation() throws InterruptedException {
+    EventLoops.refuseToBlock();
+    latch.await();
+  }
+
+  /** Runs a quick action on the loop when it is cancelled; at once if it is. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The action does not fail.
+  void onCancellation(Runnable action) {
+    cancelled.thenRun(action);
+  }
+}

@@ -1,0 +1,57 @@
+package io.balsa.jdk;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+
+/** Lends a thread to each run of a routine's work, and interrupts it when the run is cancelled. */
+final class WorkThread {
+  private final Loop loop;
+  private Thread thread; // Guarded by this. Null outside of the work.
+  private Scope running; // Likewise.
+
+  WorkThread(Loop loop) {
+    this.loop = loop;
+  }
+
+  /** Must be called on the loop. Runs do not overlap. */
+  <S extends Scope> Future<Void> run(S scope, Work<S, ?> work) {
+    Promise<Void> done = Promise.promise();
+    loop.threads()
+        .deliver(
+            () -> {
+              Throwable failure = execute(scope, work);
+              loop.run(() -> done.complete(null, failure));
+            });
+    return done.future();
+  }
+
+  /** Returns what the work has thrown; null for nothing. */
+  private <S extends Scope> Throwable execute(S scope, Work<S, ?> work) {
+    enter(Thread.currentThread(), scope);
+    scope.onCancellation(() -> interrupt(scope));
+    try {
+      work.run(scope);
+      return null;
+    } catch (Throwable e) {
+      return e;
+    } finally {
+      enter(null, null);
+      Thread.interrupted(); // It must not hit the thread's next task.
+    }
+  }
+
+  private synchronized void enter(Thread current, Scope scope) {
+    thread = current;
+    running = scope;
+  }
+
+  private synchronized void interrupt(Scope cancelled) {
+    if (cancelled.equals(running)) {
+      thread.interrupt();
+    }
+  }
+
+  synchronized boolean isCurrent() {
+    return Thread.currentThread().equals(thread);
+  }
+}
