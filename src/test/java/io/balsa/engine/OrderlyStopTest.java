@@ -65,6 +65,27 @@ class OrderlyStopTest {
   }
 
   @Test
+  void theLogBeforeTheOlderSnapshotIsReleased() throws StorageException {
+    for (int run = 0; run < 3; run++) {
+      put(LONG_LOG);
+      stop(follower);
+      follower.start();
+    }
+    put(LONG_LOG);
+
+    stop(follower);
+
+    long older = follower.store.oldestStart();
+    assertThat(older).isBetween(3L * LONG_LOG, 4L * LONG_LOG);
+    assertThat(follower.store.indexReleasingLog())
+        .as("the snapshot that the first segment waits for")
+        .isGreaterThan(older);
+    follower.start();
+    assertThat(follower.store.readCommitted(older + 1, 1)).isNotEmpty();
+    assertThat(cluster.value(follower, "key", false)).isEqualTo("value " + LONG_LOG);
+  }
+
+  @Test
   void aShortLogIsLeftToTheReplay() throws StorageException {
     put(10);
 

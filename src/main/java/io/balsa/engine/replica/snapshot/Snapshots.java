@@ -290,8 +290,8 @@ final class Snapshots {
     newestLost &= isCopy;
     newest = taking;
     indexWanted = 0;
-    if (state.isStopped()) {
-      state.out().toDisk(new DiskInput.Release(snapshot, 0)); // Only marks it in the log.
+    if (state.isStopped()) { // The raft loop has ended, and needs no entry any more.
+      state.out().toDisk(new DiskInput.Release(snapshot, Long.MAX_VALUE));
     } else {
       state.out().toRaft(new RaftInput.SnapshotTaken(snapshot));
     }
