@@ -80,6 +80,12 @@ final class ConditionChecks {
       case "diverged" -> Optional.empty(); // DivergenceCheck has the steps.
       case MachineChecks.NAME -> Optional.empty();
       case "machine-missing" -> Optional.of(MachineChecks.missing(warning, names));
+      case "machine-newer" ->
+          finding(
+              NOTICE,
+              warning,
+              names,
+              "Finish the deployment: the new version becomes active when every member has it");
       case "timers-parked" -> Optional.of(MachineChecks.parked(warning, commands));
       case "fsync-slow" ->
           finding(

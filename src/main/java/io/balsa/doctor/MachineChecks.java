@@ -94,7 +94,10 @@ final class MachineChecks {
             Step.todo("Restart " + member + " to end the thread, unless it returns")));
   }
 
-  /** Of the members with these names, which lack the code of an active machine. */
+  /**
+   * Of the members with these names, which lack an active machine or have only older versions of
+   * it.
+   */
   static Finding missing(Warning warning, String members) {
     return new Finding(
         WARNING,
@@ -104,7 +107,7 @@ final class MachineChecks {
         List.of(
             Step.todo(
                 Text.format(
-                    "Restart %s with the machine's code: addMachine, or --machines and --machine-class-path. Commands run only on a leader that has it",
+                    "Restart %s with the machine's code in the active version or a higher one: addMachine, or --machines and --machine-class-path. Commands run only on a leader that has it",
                     members)),
             Step.todo(
                 "If the machine is no longer used, delete its keys and timers instead: see balsa machine remove")));

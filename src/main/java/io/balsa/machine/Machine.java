@@ -45,7 +45,11 @@ public interface Machine<C, R> {
    *
    * <p>If old and new code must not alternate during a deployment, install a higher version beside
    * the old one. The cluster runs the old version until every member has the new one, and then
-   * switches at one log entry.
+   * switches at one log entry. A member that has only the higher version runs it before the switch,
+   * and warns.
+   *
+   * <p>The switch is final. A member that has only lower versions then runs no command, query or
+   * timer of the machine. To return to old code, release it with a still higher version.
    */
   default int version() {
     return 1;

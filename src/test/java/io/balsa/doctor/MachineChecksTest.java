@@ -127,6 +127,24 @@ class MachineChecksTest {
   }
 
   @Test
+  void aMemberBelowTheActiveVersionIsNamedWithBothVersions() {
+    String condition =
+        "machine tally is active in version 2, but only version 1 is installed on this member";
+    cluster.process("n2").warnings =
+        List.of(new Warning("machine-missing", condition + ": install it"));
+
+    assertThat(cluster.worst()).isEqualTo("WARNING machine-missing: n2: " + condition);
+    assertThat(steps(0).get(0)).contains("in the active version");
+  }
+
+  @Test
+  void aMemberThatRunsANewerVersionIsANotice() {
+    cluster.process("n2").warnings = List.of(new Warning("machine-newer", "it runs version 2"));
+
+    assertThat(cluster.worst()).isEqualTo("NOTICE machine-newer: n2: it runs version 2");
+  }
+
+  @Test
   void parkedTimersAreOneFindingWithCommandsForEachMachine() {
     String detail = "machine -a, b's has timers that failed: see balsa machine parked";
     cluster

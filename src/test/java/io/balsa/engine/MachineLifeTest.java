@@ -83,21 +83,92 @@ class MachineLifeTest {
     assertThat(result(cluster.call(command("version", null)))).isEqualTo("1");
   }
 
-  @Test
-  void aNewVersionAloneIsDeployedAndRolledBack() throws StorageException {
-    cluster.start().call(command("add", null));
-    long count = 1;
-
-    for (int version : new int[] {2, 1}) {
-      for (long id = 1; id <= 3; id++) {
-        cluster.install(id, version);
-        cluster.restart(id);
-        assertThat(result(cluster.call(command("add", null)))).isEqualTo("" + ++count);
-      }
-      engines.ticks(60);
-      assertThat(result(cluster.call(command("version", null)))).isEqualTo("" + version);
+  private void deploy(int... versions) throws StorageException {
+    for (long id = 1; id <= 3; id++) {
+      cluster.install(id, versions);
+      cluster.restart(id);
     }
+    engines.ticks(80);
+  }
+
+  @Test
+  void aNewVersionAloneRunsWithAWarningUntilItIsActive() throws StorageException {
+    cluster.start().call(command("add", null));
+    EngineMember first = engines.follower();
+    cluster.install(first.id, 2);
+    cluster.restart(first.id);
+    engines.ticks(20);
+    cluster.call(new Request.TransferLeader("m" + first.id));
+
+    assertThat(result(cluster.call(command("version", null)))).isEqualTo("2");
+    assertThat(cluster.status(first).warnings())
+        .singleElement()
+        .satisfies(
+            warning -> {
+              assertThat(warning.name()).isEqualTo("machine-newer");
+              assertThat(warning.detail()).contains("active in version 1", "runs version 2");
+            });
+
+    deploy(2);
+    assertThat(cluster.status(first).warnings()).isEmpty();
     cluster.assertMembersAgree();
+  }
+
+  @Test
+  void aMemberBelowTheActiveVersionCountsAsOneWithoutTheMachine() throws StorageException {
+    cluster.start().call(command("add", null));
+    deploy(1, 2);
+    EngineMember old = engines.follower();
+    cluster.install(old.id, 1);
+    cluster.restart(old.id);
+    String both = "active in version 2, but only version 1 is installed on this member";
+
+    assertRefused(engines.call(old, cluster.query(view -> 0)), Refusal.MACHINE_INACTIVE, both);
+    assertThat(cluster.status(old).warnings())
+        .singleElement()
+        .satisfies(
+            warning -> {
+              assertThat(warning.name()).isEqualTo("machine-missing");
+              assertThat(warning.detail()).contains(both);
+            });
+
+    cluster.call(new Request.TransferLeader("m" + old.id));
+    assertThat(result(engines.call(old, command("version", null)))).isEqualTo("2");
+    assertThat(engines.leader()).isNotSameAs(old);
+  }
+
+  @Test
+  void aClusterBelowTheActiveVersionRunsNothingAndKeepsItsTimers() throws StorageException {
+    cluster.start().call(command("add", null));
+    deploy(1, 2);
+    cluster.schedule("t", 5, "add");
+    deploy(1);
+    EngineMember leader = engines.leader();
+    long term = leader.view.term();
+
+    assertRefused(
+        engines.call(engines.follower(), command("add", null)),
+        Refusal.MACHINE_INACTIVE,
+        "active in version 2, but only version 1 is installed on the leader, m" + leader.id);
+    assertThat(cluster.listed(leader).use().dueTimers()).isEqualTo(1);
+    assertThat(engines.leader().view.term()).as("no member succeeds it").isEqualTo(term);
+
+    deploy(2);
+    assertThat(cluster.count()).isEqualTo("2");
+  }
+
+  @Test
+  void aNewMemberBelowTheActiveVersionAnswersNoQuery() throws StorageException {
+    cluster.start().call(command("add", null));
+    deploy(2);
+    Reply added = cluster.call(new Request.MemberAdd("new", List.of("http://new"), true));
+    long id = ((Reply.Members) added).changed();
+    cluster.install(id, 1);
+    EngineMember joined = engines.join(id, "new");
+    engines.ticks(50);
+
+    assertRefused(
+        engines.call(joined, cluster.query(view -> 0)), Refusal.MACHINE_INACTIVE, "only version 1");
   }
 
   @Test
@@ -147,7 +218,7 @@ class MachineLifeTest {
     assertRefused(
         engines.call(engines.follower(), command("add", null)),
         Refusal.MACHINE_INACTIVE,
-        "machine scripted is not installed on the leader, m" + leader.id);
+        "machine scripted is active, but not installed on the leader, m" + leader.id);
     assertThat(engines.leader()).isSameAs(leader);
   }
 

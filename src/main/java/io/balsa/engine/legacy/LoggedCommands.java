@@ -48,7 +48,7 @@ public final class LoggedCommands {
 
   /** Throws {@link MissingMachineException} unless exactly this version is installed. */
   public Program<?, ?> require(String machine, int version) {
-    Program<?, ?> program = code.nearest(machine, version);
+    Program<?, ?> program = code.runnable(machine, version);
     if (program == null || program.version() != version) {
       throw new MissingMachineException(machine, version, code.versions(machine));
     }

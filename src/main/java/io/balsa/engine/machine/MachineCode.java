@@ -1,11 +1,12 @@
 package io.balsa.engine.machine;
 
 import io.balsa.data.Checks;
+import io.balsa.data.Text;
 import io.balsa.machine.Machine;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -59,15 +60,26 @@ public final class MachineCode {
 
   /**
    * The code that this member runs while a version is active: that version, or else the next higher
-   * one, or else the highest. Null if the machine is not installed.
+   * one. Null if it has neither, because a lower version may not understand the machine's keys.
    */
-  public Program<?, ?> nearest(String name, int active) {
+  public Program<?, ?> runnable(String name, int active) {
+    Map.Entry<Integer, Program<?, ?>> found =
+        machines.getOrDefault(name, Collections.emptyNavigableMap()).ceilingEntry(active);
+    return found == null ? null : found.getValue();
+  }
+
+  /**
+   * Why no code is {@link #runnable}.
+   *
+   * @param member how the reader knows this member
+   */
+  public String whyNotRunnable(String name, int active, String member) {
     NavigableMap<Integer, Program<?, ?>> versions = machines.get(name);
-    if (versions == null) {
-      return null;
-    }
-    return Objects.requireNonNullElse(versions.ceilingEntry(active), versions.lastEntry())
-        .getValue();
+    return versions == null
+        ? Text.format("machine %s is active, but not installed on %s", name, member)
+        : Text.format(
+            "machine %s is active in version %d, but only version %d is installed on %s",
+            name, active, versions.lastKey(), member);
   }
 
   public Set<Long> skipped() {

@@ -566,6 +566,7 @@ public sealed interface Reply {
     public static final String NO_DISCOVERY = "no-discovery";
     public static final String MACHINE_STUCK = "machine-stuck";
     public static final String MACHINE_MISSING = "machine-missing";
+    public static final String MACHINE_NEWER = "machine-newer";
     public static final String TIMERS_PARKED = "timers-parked";
 
     /** All that there are. */
@@ -584,6 +585,7 @@ public sealed interface Reply {
             NO_DISCOVERY,
             MACHINE_STUCK,
             MACHINE_MISSING,
+            MACHINE_NEWER,
             TIMERS_PARKED);
   }
 

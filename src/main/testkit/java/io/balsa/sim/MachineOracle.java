@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * The part of the {@link Oracle} that judges a machine. Each outcome that takes effect is that of a
  * leader's run, and equals a run on the true state, with nothing in flight; no command or timer
  * takes effect twice; the invariants hold after each; a query is answered from a revision that was
- * current while it was under way.
+ * current while it was under way; no code below the active version runs.
  */
 final class MachineOracle {
   private static final int RECENT_MAX = 8;
@@ -123,6 +123,9 @@ final class MachineOracle {
 
   /** A member has run the application's code to its end. */
   void ran(MachineRun run) {
+    int version = run.program().version();
+    int active = versionAt(run.revision());
+    Violation.unless(version >= active, "%s ran version %d while %d is active", run, version, active);
     MachineRun.Outcome outcome = run.outcome();
     if (outcome.answer().refusal() == Refusal.COMMAND_LIMIT) {
       throw new MachineDefect(run + " exceeds a limit: " + outcome.answer().value());

@@ -36,7 +36,7 @@ final class Releases {
   }
 
   private static Program<?, ?> program(Machine<?, ?> machine) {
-    return new MachineCode(List.of(machine), Set.of()).nearest(machine.type().name(), 1);
+    return new MachineCode(List.of(machine), Set.of()).runnable(machine.type().name(), 1);
   }
 
   private static Machine<?, ?> create(Class<?> type) {

@@ -61,13 +61,20 @@ final class SimMachine {
     return all;
   }
 
-  /** Plans the upgrade of each founder, and the skips of time, among the faults. */
+  /**
+   * Plans the upgrade of each founder, a rollback of one, and the skips of time, among the faults.
+   */
   void begin() {
     long span = world.options.faultNanos();
     if (application.upgrade() != null) {
       for (SimMember member : world.members()) {
         awaitingUpgrade.add(member.id);
         world.timeline.at(span / 3 + random.nextLong(span / 3), () -> upgrade(member));
+      }
+      if (world.testsBalsa()) {
+        SimMember first = world.members().iterator().next();
+        world.timeline.at(span / 12 * 9, () -> rollBack(first));
+        world.timeline.at(span / 12 * 11, () -> upgrade(first));
       }
     }
     for (int i = 0; i < SKIPS; i++) {
@@ -78,6 +85,15 @@ final class SimMachine {
 
   private void upgrade(SimMember member) {
     awaitingUpgrade.remove(member.id);
+    restart(member);
+  }
+
+  private void rollBack(SimMember member) {
+    awaitingUpgrade.add(member.id);
+    restart(member);
+  }
+
+  private static void restart(SimMember member) {
     if (member.isRunning()) {
       member.end(-1);
     }

@@ -41,7 +41,7 @@
  * <tr><td>a write with a name is applied once, and answered the same each time</td>
  * <td>{@link io.balsa.sim.KeyClient}</td><td>{@code cluster.SessionCounterTest}</td></tr>
  * <tr><td>a machine's outcome is that of a run on the committed state, and takes effect once; each timer
- * fires once and not early; queries are linearizable</td>
+ * fires once and not early; queries are linearizable; no code below the active version runs</td>
  * <td>{@link io.balsa.sim.MachineOracle}, {@link io.balsa.sim.MachineClient}</td>
  * <td>{@code engine.MachineCommandsTest}</td></tr>
  * <tr><td>hashes and backups of each member hold the state at their revision, with all values</td>

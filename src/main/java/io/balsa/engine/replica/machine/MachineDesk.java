@@ -1,5 +1,6 @@
 package io.balsa.engine.replica.machine;
 
+import java.util.function.Function;
 import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
@@ -403,10 +404,14 @@ public final class MachineDesk implements ReplicaPart {
                             Reply.Warning.MACHINE_STUCK,
                             "code of machine %s has passed its deadline and still runs. If it never returns, restart this member",
                             name -> served(name).stuckThreads() > 0)),
-            warning(
+            warningOfEach(
                 Reply.Warning.MACHINE_MISSING,
-                "machine %s is active, but not installed on this member: install it with addMachine or --machines, or remove it",
-                name -> !state.options().machines.names().contains(name)),
+                ServedMachine::missingCode,
+                "install it with addMachine or --machines, or remove it"),
+            warningOfEach(
+                Reply.Warning.MACHINE_NEWER,
+                ServedMachine::newerCode,
+                "install both versions, or they take turns until every member has the new one"),
             warning(
                 Reply.Warning.TIMERS_PARKED,
                 "machine %s has timers that failed: see balsa machine parked",
@@ -420,6 +425,18 @@ public final class MachineDesk implements ReplicaPart {
     return machines.isEmpty()
         ? Optional.empty()
         : Optional.of(new Reply.Warning(name, Text.format(detail, machines)));
+  }
+
+  /** One warning for conditions whose text differs between machines. */
+  private Optional<Reply.Warning> warningOfEach(
+      String name, Function<ServedMachine, Optional<String>> condition, String advice) {
+    String conditions =
+        active().stream()
+            .flatMap(machine -> condition.apply(served(machine)).stream())
+            .collect(Collectors.joining("; "));
+    return conditions.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Reply.Warning(name, conditions + ": " + advice));
   }
 
   // ---- Life cycle

@@ -73,11 +73,12 @@ final class MachineQueries {
     Request.MachineQuery query = (Request.MachineQuery) next.request();
     Integer version = state.machines().active().get(query.machine());
     Program<?, ?> program =
-        version == null ? null : state.options().machines.nearest(query.machine(), version);
+        version == null ? null : state.options().machines.runnable(query.machine(), version);
     if (version == null) {
       answers.answer(next.caller(), MachineDesk.notFound(query.machine()));
     } else if (program == null) {
-      refuse(next, "machine " + query.machine() + " is not installed on this member");
+      refuse(
+          next, state.options().machines.whyNotRunnable(query.machine(), version, "this member"));
     } else if (lane.isExhausted()) {
       refuse(next, lane.abandoned() + " queries have never returned on this member: restart it");
     } else {

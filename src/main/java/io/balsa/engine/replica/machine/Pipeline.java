@@ -114,7 +114,7 @@ final class Pipeline {
     Integer version = state.machines().active().get(machine);
     return version == null || lane.isExhausted()
         ? null
-        : state.options().machines.nearest(machine, version);
+        : state.options().machines.runnable(machine, version);
   }
 
   /** Proposes the outcome of the run that has ended, and begins the next. */
@@ -354,9 +354,10 @@ final class Pipeline {
           "%d commands of machine %s have never returned on the leader, %s: restart that member",
           lane.abandoned(), machine, leader);
     }
-    return Text.format(
-        "machine %s is not %s on the leader, %s",
-        machine, state.machines().active().containsKey(machine) ? "installed" : "active", leader);
+    Integer version = state.machines().active().get(machine);
+    return version == null
+        ? Text.format("machine %s is not active on the leader, %s", machine, leader)
+        : state.options().machines.whyNotRunnable(machine, version, "the leader, " + leader);
   }
 
   /** This member leads no more. The members send their commands to the next leader. */

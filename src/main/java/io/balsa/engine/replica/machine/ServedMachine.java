@@ -1,5 +1,8 @@
 package io.balsa.engine.replica.machine;
 
+import java.util.Optional;
+import io.balsa.data.Text;
+import io.balsa.engine.machine.Program;
 import io.balsa.data.Refusal;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.machine.Lane;
@@ -79,9 +82,35 @@ final class ServedMachine implements ReplicaPart {
     return usage;
   }
 
-  /** Whether this member could run its commands. */
+  /** Whether this member could run its commands. The machine must be active. */
   boolean canLead() {
-    return state.options().machines.names().contains(name) && !commandLane.isExhausted();
+    return program() != null && !commandLane.isExhausted();
+  }
+
+  private int activeVersion() {
+    return state.machines().active().get(name);
+  }
+
+  private Program<?, ?> program() {
+    return state.options().machines.runnable(name, activeVersion());
+  }
+
+  /** For a warning, if this member has no code that may run. The machine must be active. */
+  Optional<String> missingCode() {
+    return program() == null
+        ? Optional.of(state.options().machines.whyNotRunnable(name, activeVersion(), "this member"))
+        : Optional.empty();
+  }
+
+  /** The same if its code is above the active version. */
+  Optional<String> newerCode() {
+    return Optional.ofNullable(program())
+        .filter(program -> program.version() > activeVersion())
+        .map(
+            program ->
+                Text.format(
+                    "machine %s is active in version %d, but this member lacks that and runs version %d",
+                    name, activeVersion(), program.version()));
   }
 
   /** Of the requests of this member's clients, and of those in the leader's queue. */
