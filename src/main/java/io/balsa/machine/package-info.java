@@ -25,6 +25,6 @@
  * <p>A machine shares the member's JVM. If a command terminates the process, as an {@code
  * OutOfMemoryError} does with {@code -XX:+ExitOnOutOfMemoryError}, it can also terminate the next
  * leaders until its client gives up, but no restart replays it. A timer that does so is parked
- * after four attempts.
+ * after four attempts, or five if it came due together with others.
  */
 package io.balsa.machine;

@@ -195,6 +195,98 @@ class MachineTimersTest {
     assertThat(cluster.count()).isEqualTo("1");
   }
 
+  /** Sets timers "t0000" and up, which come due while no member runs. The middle one is named. */
+  private void inherit(int count, String middle) throws StorageException {
+    for (int from = 0; from < count; from += 200) {
+      int first = from;
+      result(
+          cluster.run(
+              state -> {
+                for (int i = first; i < first + 200; i++) {
+                  String command = i == count / 2 ? middle : "add";
+                  state.schedule("t%04d".formatted(i), Duration.ofSeconds(30), command);
+                }
+                return null;
+              }));
+    }
+    for (EngineMember member : engines.members.values()) {
+      member.clockAheadMillis = 60_000;
+      cluster.restart(member.id);
+    }
+  }
+
+  @Test
+  void inheritedTimersShareTheirTrials() throws StorageException {
+    cluster.start();
+    inherit(1_000, "add");
+    engines.ticks(60);
+
+    assertThat(cluster.count()).isEqualTo("1000");
+    assertThat(engines.leader().replica.appliedIndex()).isLessThan(1_100);
+  }
+
+  @Test
+  void anElectionDuringABacklogSlowsOnlyOneBatchAndParksNothing() throws StorageException {
+    cluster.start();
+    AtomicInteger runs = new AtomicInteger();
+    cluster.define("counted", state -> runs.incrementAndGet() + add(state, "n"));
+    inherit(1_000, "counted");
+
+    for (int election = 1; election <= 3; election++) {
+      int before = runs.get();
+      engines.until("it runs", () -> runs.get() > before);
+      cluster.restart(engines.leader().id);
+    }
+    engines.ticks(60);
+
+    assertThat(cluster.count()).isEqualTo("1000");
+    assertThat(engines.leader().replica.appliedIndex()).isLessThan(1_250);
+  }
+
+  @Test
+  void aTimerThatEndsItsLeadersIsParkedAloneOutOfABacklog() throws StorageException {
+    cluster.start();
+    AtomicInteger runs = new AtomicInteger();
+    cluster.define("kill", state -> runs.incrementAndGet());
+    inherit(400, "kill");
+
+    for (int death = 1; death <= 4; death++) { // One in its batch, and three alone.
+      int before = runs.get();
+      engines.until("it runs", () -> runs.get() > before);
+      cluster.restart(engines.leader().id);
+    }
+    engines.ticks(60);
+
+    assertThat(runs).hasValue(4);
+    assertThat(parked("t0200")).startsWith("3 leaders have failed");
+    assertThat(cluster.count()).isEqualTo("399");
+  }
+
+  @Test
+  void noCommandRunsBesideASuspectedTimer() throws StorageException {
+    cluster.start();
+    AtomicInteger timers = new AtomicInteger();
+    AtomicInteger commands = new AtomicInteger();
+    cluster.define("sound", state -> timers.incrementAndGet());
+    cluster.schedule("t", 1, "sound");
+    for (int run = 1; run <= 2; run++) {
+      int before = timers.get();
+      engines.until("it runs", () -> timers.get() > before);
+      cluster.restart(engines.leader().id);
+    }
+    engines.until("it runs as a suspect", () -> timers.get() == 3);
+
+    engines.loses = message -> message instanceof Message.AppendResponse;
+    Request command = cluster.define("kill", state -> commands.incrementAndGet());
+    engines.ask(engines.leader(), command, 7_000);
+    engines.ticks(2);
+    assertThat(commands).as("its failure would count against the timer").hasValue(0);
+
+    engines.loses = message -> false;
+    engines.ticks(10);
+    assertThat(commands).hasValue(1);
+  }
+
   @Test
   void aTimerThatALeaderWithAFastClockHasTriedIsNotEarlyAtTheNext() throws StorageException {
     cluster.start();

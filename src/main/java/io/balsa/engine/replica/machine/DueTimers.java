@@ -2,7 +2,6 @@ package io.balsa.engine.replica.machine;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.Envelope;
-import io.balsa.engine.MachineEntry;
 import io.balsa.engine.machine.Overlay;
 import io.balsa.engine.machine.Task;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -16,26 +15,17 @@ import java.util.random.RandomGenerator;
 
 /**
  * Chooses the next timer of one machine for the leader of one term. It walks the due timers in
- * order, and passes over those that find no room, so that a later one can free it.
- *
- * <p>A timer may end the process that runs it, for example by exhausting the heap. It would then
- * end every next leader too. So a timer that was due before this term runs only after the log has
- * counted the attempt, and is parked when too many have had no outcome.
+ * order, and passes over those that find no room, so that a later one can free it. {@link Trials}
+ * guard against a timer that ends leaders.
  */
 final class DueTimers {
-  static final int ATTEMPTS_MAX = 3;
-
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final ReplicaState state;
-  private final String machine;
   private final MachineKeys keys;
-  private final Consumer<Envelope.Payload> proposals;
   private final RandomGenerator random;
-  private final KeyRange inherited; // The keys of timers that an earlier leader may have begun.
-  private Bytes suspect; // Of the last trial before this term; it goes first. Null once it has.
-  private MachineEntry.Trial trial; // Proposed for the next timer; null for none.
-  private Bytes tried = Bytes.EMPTY; // The inherited timers up to this one have had their trial.
+  private final Trials trials;
+  private Bytes alone; // The suspect, from its run until its outcome's fate is known; else null.
   private Bytes walked = Bytes.EMPTY; // The last one of this walk.
   private Bytes blocked = Bytes.EMPTY; // The last one without room. Walks begin behind it.
   private long blockedNanos;
@@ -47,53 +37,62 @@ final class DueTimers {
       Consumer<Envelope.Payload> proposals,
       RandomGenerator random) {
     this.state = state;
-    this.machine = machine;
     this.keys = new MachineKeys(machine);
-    this.proposals = proposals;
     this.random = random;
-    this.inherited = keys.dueBy(state.clockMillis());
-    MachineEntry.Trial last = state.cluster().trial(machine);
-    this.suspect = last == null || last.attempts() == 0 ? null : last.due();
+    this.trials = new Trials(state, machine, keys.dueBy(state.clockMillis()), proposals);
+  }
+
+  /**
+   * Whether commands must wait for the suspect. If one of them ended this leader, the suspect's
+   * trial would count that against it.
+   */
+  boolean holdsBackCommands(Overlay overlay) {
+    return awaitsSuspect(overlay) || (trials.isTryingSuspect() && dueSuspect(overlay) != null);
+  }
+
+  private boolean awaitsSuspect(Overlay overlay) {
+    alone = alone != null && overlay.touches(alone) ? alone : null;
+    return alone != null;
   }
 
   /** Null if none can run now. */
   Task next(Overlay overlay) {
-    Bytes due = isAtEnd ? null : find(overlay);
-    isAtEnd = due == null;
+    if (awaitsSuspect(overlay)) {
+      return null;
+    }
+    Bytes suspect = dueSuspect(overlay);
+    Bytes due = suspect != null ? suspect : walk(overlay);
     if (due == null) {
       return null;
     }
-    MachineEntry.Trial last = state.cluster().trial(machine);
-    long attempts = last != null && last.due().equals(due) ? last.attempts() : 0;
-    boolean isCounted = trial != null && trial.due().equals(due);
-    if (isCounted && !trial.equals(last)) {
-      return null; // Not applied yet.
-    }
-    if (!isCounted && attempts >= ATTEMPTS_MAX) {
-      pass(due);
-      return new Task.Park(due, attempts + " leaders have failed or resigned while they ran it");
-    }
-    if (!isCounted && needsTrial(due)) {
-      trial = new MachineEntry.Trial(machine, due, attempts + 1);
-      proposals.accept(trial);
+    String verdict = trials.verdict(due);
+    if (verdict == null && !trials.admits(due)) {
       return null;
     }
-    pass(due);
-    return new Task.Timer(due, state.clockMillis(), random.nextLong());
+    trials.begun(due);
+    alone = suspect;
+    walked = suspect != null ? walked : due;
+    return verdict != null
+        ? new Task.Park(due, verdict)
+        : new Task.Timer(due, state.clockMillis(), random.nextLong());
   }
 
-  private boolean needsTrial(Bytes due) {
-    return due.equals(suspect) || (inherited.contains(due) && due.compareTo(tried) > 0);
+  /** Null unless the suspect is still there, and due: the last leader's clock may have been ahead. */
+  private Bytes dueSuspect(Overlay overlay) {
+    Bytes suspect = trials.suspect();
+    return suspect != null
+            && state.store().contains(suspect)
+            && !overlay.touches(suspect)
+            && keys.dueBy(state.clockMillis()).contains(suspect)
+        ? suspect
+        : null;
   }
 
-  private Bytes find(Overlay overlay) {
-    if (suspect != null && (!state.store().contains(suspect) || overlay.touches(suspect))) {
-      suspect = null;
+  private Bytes walk(Overlay overlay) {
+    if (isAtEnd) {
+      return null;
     }
     KeyRange all = keys.dueBy(state.clockMillis());
-    if (suspect != null && all.contains(suspect)) { // The last leader's clock may have been ahead.
-      return suspect;
-    }
     while (walked.append(0).compareTo(all.end()) < 0) {
       KeyRange rest = walked.isEmpty() ? all : new KeyRange(walked.append(0), all.end());
       List<PinnedReader.Found> first = PinnedReader.first(state.store(), rest, 1);
@@ -105,38 +104,20 @@ final class DueTimers {
       }
       walked = first.get(0).key();
     }
+    isAtEnd = true;
     return null;
-  }
-
-  private void pass(Bytes due) {
-    trial = null;
-    if (due.equals(suspect)) {
-      suspect = null;
-    } else {
-      walked = due;
-      tried = later(tried, due);
-    }
   }
 
   /** A timer has run, but stays due: it finds no room, or its value cannot be read. */
   void block(Bytes due) {
     blockedNanos = blocked.isEmpty() ? state.nowNanos() : blockedNanos;
-    blocked = later(blocked, due);
-    MachineEntry.Trial last = state.cluster().trial(machine);
-    if (trial == null && last != null && last.due().equals(due) && last.attempts() > 0) {
-      proposals.accept(new MachineEntry.Trial(machine, due, 0));
-    }
-  }
-
-  private static Bytes later(Bytes first, Bytes second) {
-    return first.compareTo(second) > 0 ? first : second;
+    blocked = blocked.compareTo(due) > 0 ? blocked : due;
+    trials.acquit(due);
   }
 
   /** Begins the next walk if the last has ended. */
   void tick() {
-    if (trial != null && !trial.equals(state.cluster().trial(machine))) {
-      proposals.accept(trial); // It may be lost, and a second one changes nothing.
-    }
+    trials.tick();
     if (isAtEnd) {
       blocked = state.nowNanos() - blockedNanos < RETRY_NANOS ? blocked : Bytes.EMPTY;
       rewind();

@@ -162,7 +162,7 @@ final class Pipeline {
   }
 
   private boolean beginJob(Program<?, ?> program) {
-    CommandQueue.Job next = queue.poll();
+    CommandQueue.Job next = timers.holdsBackCommands(inFlight.overlay()) ? null : queue.poll();
     if (next == null) {
       return false;
     }
