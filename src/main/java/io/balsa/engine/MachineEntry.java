@@ -60,7 +60,7 @@ public sealed interface MachineEntry extends Envelope.Payload {
    * command again, unless it is in the log of that leader's term and {@code previous} is the
    * machine's last outcome: then the machine's keys are exactly those that the run has read.
    *
-   * @param ticket null for a timer
+   * @param ticket null unless a client has asked for it
    * @param once null for none
    * @param answer null if the leader did not run the command, because its user is denied or its
    *     session has an answer

@@ -13,7 +13,8 @@ public interface Codec {
    *       <code>{"Reserve":{"item":"nails"}}</code>. So is a Kotlin {@code object}. {@link
    *       EncodedAs} keeps a name when the code is renamed.
    *   <li>A missing component is null, zero or empty. An unknown one is ignored, but a command or
-   *       query is refused unless that component is null, zero, false or empty.
+   *       query is refused unless that component is null, zero, false or empty. So is a timer's
+   *       command if the timer was set after newer code than this was deployed.
    *   <li>Sets and maps are sorted, unless declared as {@code LinkedHashSet} or {@code
    *       LinkedHashMap}. A {@code Collection}, {@code List}, {@code Set} or {@code Map} is decoded
    *       as unmodifiable. A {@code byte[]} is Base64.

@@ -117,7 +117,7 @@ public final class LoggedCommands {
     MachineEntry.Stamp stamp = entry.stamp();
     return entry instanceof MachineEntry.Call call
         ? new Task.Command(call.command(), stamp.millis(), stamp.seed())
-        : new Task.Timer(((MachineEntry.Timer) entry).due(), stamp.millis(), stamp.seed());
+        : new Task.Timer(((MachineEntry.Timer) entry).due(), stamp.millis(), stamp.seed(), false);
   }
 
   /** Other members may have the memory or the class, so a refusal would make this one diverge. */

@@ -213,7 +213,10 @@ public final class MachineRun {
     attempt.delete(of.keys().timer(name));
     C command;
     try {
-      command = present(of.type().codec().decode(stored.toArray(), of.type().commands()));
+      command =
+          timer.isOfNewerCode()
+              ? decode(of.type(), stored)
+              : present(of.type().codec().decode(stored.toArray(), of.type().commands()));
     } catch (RuntimeException e) {
       throw attempt.codecFailed("the timer's command cannot be decoded", e);
     }

@@ -1,16 +1,23 @@
 package io.balsa.engine.machine;
 
+import io.balsa.data.Bytes;
 import io.balsa.machine.Codec;
 import io.balsa.machine.Machine;
 import io.balsa.machine.MachineType;
 import io.balsa.mvcc.command.MachineKeys;
 
-/** One version of a machine, with what it said about itself when it was installed. */
+/**
+ * One version of a machine, with what it said about itself when it was installed.
+ *
+ * @param fingerprint as {@link Fingerprint#of}; may be null
+ */
 public record Program<C, R>(
-    Machine<C, R> code, MachineType<C, R> type, int version, MachineKeys keys) {
+    Machine<C, R> code, MachineType<C, R> type, int version, MachineKeys keys, Bytes fingerprint) {
   static <C, R> Program<C, R> of(Machine<C, R> code) {
     MachineType<C, R> type = code.type();
-    return new Program<>(code, type, code.version(), new MachineKeys(type.name()));
+    int version = code.version();
+    return new Program<>(
+        code, type, version, new MachineKeys(type.name()), Fingerprint.of(type, version));
   }
 
   public Program<C, R> withCodec(Codec codec) {
@@ -18,6 +25,7 @@ public record Program<C, R>(
         code,
         new MachineType<>(type.name(), type.commands(), type.results(), codec),
         version,
-        keys);
+        keys,
+        fingerprint);
   }
 }

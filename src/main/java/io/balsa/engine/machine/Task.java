@@ -19,8 +19,10 @@ public sealed interface Task {
    * Deletes a timer and applies its command.
    *
    * @param due the key that holds the command
+   * @param isOfNewerCode whether newer code may have set it. Its command is then decoded like a
+   *     client's, so that no component is dropped
    */
-  record Timer(Bytes due, long millis, long seed) implements Task {}
+  record Timer(Bytes due, long millis, long seed, boolean isOfNewerCode) implements Task {}
 
   /** Sets a failed timer aside. Runs no code of the application. */
   record Park(Bytes due, String reason) implements Task {}

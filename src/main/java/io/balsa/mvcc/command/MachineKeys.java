@@ -9,6 +9,7 @@ import java.util.Optional;
  * <ul>
  *   <li>{@code keys/KEY}: the application's values
  *   <li>{@code version/NUMBER}: the version that runs, without a value
+ *   <li>{@code code/FINGERPRINT}: code that a leader has had, without a value
  *   <li>{@code clock}: the latest time that a command has seen
  *   <li>{@code due/TIME/TIMER}: the command of a timer
  *   <li>{@code timers/TIMER}: the time of a timer
@@ -26,6 +27,7 @@ public final class MachineKeys {
   private static final int DIGITS = 16;
   private static final Bytes KEYS = Bytes.utf8("keys/");
   private static final Bytes VERSION = Bytes.utf8("version/");
+  private static final Bytes CODE = Bytes.utf8("code/");
   private static final Bytes CLOCK = Bytes.utf8("clock");
   private static final Bytes DUE = Bytes.utf8("due/");
   private static final Bytes TIMERS = Bytes.utf8("timers/");
@@ -81,6 +83,14 @@ public final class MachineKeys {
     String digits = after(root.length() + VERSION.length(), key).toString();
     long version = digits.matches("[0-9]{16}") ? Long.parseLong(digits) : 0;
     return version <= Integer.MAX_VALUE ? (int) version : 0;
+  }
+
+  public Bytes code(Bytes fingerprint) {
+    return root.append(CODE).append(fingerprint);
+  }
+
+  public KeyRange codes() {
+    return KeyRange.prefix(root.append(CODE));
   }
 
   public Bytes clock() {

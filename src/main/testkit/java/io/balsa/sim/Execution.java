@@ -12,21 +12,35 @@ import java.nio.charset.StandardCharsets;
  * A run of the application's code on a leader, with all that is needed to repeat it.
  *
  * @param isUpgraded whether it was the code of the upgrade
+ * @param isOfNewerCode as of {@link Task.Timer}
  * @param input a client's command, or the key of a timer
  */
 record Execution(
-    boolean isUpgraded, boolean isTimer, String input, long millis, long seed, Effect effect)
+    boolean isUpgraded,
+    boolean isTimer,
+    boolean isOfNewerCode,
+    String input,
+    long millis,
+    long seed,
+    Effect effect)
     implements Serializable {
   /** Null unless it is a command or timer. The run must have an outcome. */
   static Execution of(MachineRun run, Releases releases) {
     boolean isUpgraded = releases.isUpgrade(run.program());
     if (run.task() instanceof Task.Timer timer) {
       return new Execution(
-          isUpgraded, true, text(timer.due()), timer.millis(), timer.seed(), Effect.of(run));
+          isUpgraded,
+          true,
+          timer.isOfNewerCode(),
+          text(timer.due()),
+          timer.millis(),
+          timer.seed(),
+          Effect.of(run));
     }
     return run.task() instanceof Task.Command command
         ? new Execution(
             isUpgraded,
+            false,
             false,
             text(command.input()),
             command.millis(),
@@ -47,7 +61,7 @@ record Execution(
   MachineRun again(Releases releases, Store store) {
     Task task =
         isTimer
-            ? new Task.Timer(inputBytes(), millis, seed)
+            ? new Task.Timer(inputBytes(), millis, seed, isOfNewerCode)
             : new Task.Command(inputBytes(), millis, seed);
     return new MachineRun(releases.reference(isUpgraded), task, store, new Overlay());
   }

@@ -125,7 +125,8 @@ final class MachineOracle {
   void ran(MachineRun run) {
     int version = run.program().version();
     int active = versionAt(run.revision());
-    Violation.unless(version >= active, "%s ran version %d while %d is active", run, version, active);
+    Violation.unless(
+        version >= active, "%s ran version %d while %d is active", run, version, active);
     MachineRun.Outcome outcome = run.outcome();
     if (outcome.answer().refusal() == Refusal.COMMAND_LIMIT) {
       throw new MachineDefect(run + " exceeds a limit: " + outcome.answer().value());
@@ -167,6 +168,7 @@ final class MachineOracle {
     OpResult.Answered answer = outcome.answer();
     if (answer == null
         || isParking(outcome)
+        || recordsCode(outcome)
         || (answer.refusal() != null && answer.refusal() != Refusal.COMMAND_REFUSED)) {
       return List.of();
     }
@@ -177,6 +179,10 @@ final class MachineOracle {
             .toList();
     Violation.unless(!found.isEmpty(), "no leader has computed the outcome %s", outcome.id());
     return found;
+  }
+
+  private boolean recordsCode(MachineEntry.Outcome outcome) {
+    return !outcome.writes().within(keys.codes()).isEmpty();
   }
 
   private boolean isParking(MachineEntry.Outcome outcome) {
@@ -225,7 +231,7 @@ final class MachineOracle {
         world.coverage.count(Rare.OUTCOME_VOID);
       } else if (outcome.answer() == null) {
         world.coverage.count(Rare.COMMAND_REPEATED);
-      } else {
+      } else if (!recordsCode(outcome)) {
         tookEffect(outcome, (Result.Written) result, before);
       }
     }

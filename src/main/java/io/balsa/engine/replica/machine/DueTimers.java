@@ -55,8 +55,12 @@ final class DueTimers {
     return alone != null;
   }
 
-  /** Null if none can run now. */
-  Task next(Overlay overlay) {
+  /**
+   * Null if none can run now.
+   *
+   * @param supersededAt as {@link CodeHistory#supersededAt}, of the code that will run it
+   */
+  Task next(Overlay overlay, long supersededAt) {
     if (awaitsSuspect(overlay)) {
       return null;
     }
@@ -74,10 +78,18 @@ final class DueTimers {
     walked = suspect != null ? walked : due;
     return verdict != null
         ? new Task.Park(due, verdict)
-        : new Task.Timer(due, state.clockMillis(), random.nextLong());
+        : new Task.Timer(
+            due, state.clockMillis(), random.nextLong(), isSetAfter(supersededAt, due));
   }
 
-  /** Null unless the suspect is still there, and due: the last leader's clock may have been ahead. */
+  private boolean isSetAfter(long revision, Bytes due) {
+    return revision < state.store().revision()
+        && PinnedReader.first(state.store(), KeyRange.of(due), 1).get(0).modRevision() > revision;
+  }
+
+  /**
+   * Null unless the suspect is still there, and due: the last leader's clock may have been ahead.
+   */
   private Bytes dueSuspect(Overlay overlay) {
     Bytes suspect = trials.suspect();
     return suspect != null

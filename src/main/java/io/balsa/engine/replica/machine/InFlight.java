@@ -35,13 +35,13 @@ final class InFlight {
   /**
    * What a run is for, and what it has read.
    *
-   * @param job null for a timer
-   * @param due the key of a timer; null for a job
+   * @param job null for a timer, and for a record of the {@link CodeHistory}
+   * @param due the key of a timer; else null
    * @param previous {@link #last} when the run began
    */
   record Origin(CommandQueue.Job job, Bytes due, MachineEntry.Link previous) {}
 
-  /** An outcome and its job, which is null for a timer. */
+  /** An outcome and its job, which is null unless it is a client's. */
   record Proposed(MachineEntry.Outcome outcome, CommandQueue.Job job, int bytes) {}
 
   private final ReplicaState state;

@@ -55,6 +55,8 @@ final class Pipeline {
   private final InFlight inFlight;
   private final NavigableMap<Long, CommandQueue.Job> voided = new TreeMap<>(); // By sequence.
   private DueTimers timers; // Null until it has begun.
+  private int recordedVersion; // Of the code whose record is applied or in flight; 0 for none.
+  private long supersededAt; // Of that code.
   private boolean isBroken;
   private boolean isPaused; // Until the next tick.
   private boolean isTimersTurn;
@@ -126,6 +128,7 @@ final class Pipeline {
       voided.descendingMap().values().forEach(queue::putBack);
       voided.clear();
       isBroken = false;
+      recordedVersion = 0;
       if (timers != null) {
         timers.rewind();
       }
@@ -134,8 +137,23 @@ final class Pipeline {
     if (program != null && timers == null) {
       timers = new DueTimers(state, machine, this::proposeOwn, random);
     }
+    if (program != null && program.version() != recordedVersion) {
+      record(program);
+    }
     while (program != null && run == null && inFlight.hasRoom() && begin(program)) {
       isTimersTurn = !isTimersTurn;
+    }
+  }
+
+  /** The record takes a few bytes once, so no quota holds it up, or the commands behind it. */
+  private void record(Program<?, ?> program) {
+    recordedVersion = program.version();
+    supersededAt = CodeHistory.supersededAt(program, state.store());
+    StagedWrites writes = CodeHistory.record(program, state.store(), inFlight.overlay());
+    if (writes.keys() > 0) {
+      InFlight.Origin of = new InFlight.Origin(null, null, inFlight.last());
+      OpResult.Answered done = new OpResult.Answered(null, Bytes.EMPTY);
+      inFlight.propose(of, done, writes, writes.puts().indexBytes(), false);
     }
   }
 
@@ -153,7 +171,7 @@ final class Pipeline {
   }
 
   private boolean beginTimer(Program<?, ?> program) {
-    Task task = timers.next(inFlight.overlay());
+    Task task = timers.next(inFlight.overlay(), supersededAt);
     if (task != null) {
       Bytes due = task instanceof Task.Park park ? park.due() : ((Task.Timer) task).due();
       begin(program, task, new InFlight.Origin(null, due, inFlight.last()));

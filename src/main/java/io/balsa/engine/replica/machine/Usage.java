@@ -21,6 +21,7 @@ final class Usage {
   private final ReplicaState state;
   private final MachineKeys keys;
   private final KeyRange parked;
+  private final KeyRange codes;
   private long commands;
   private long refusals;
   private long runNanos;
@@ -30,6 +31,7 @@ final class Usage {
     this.state = state;
     this.keys = new MachineKeys(machine);
     this.parked = KeyRange.prefix(keys.parked(Bytes.EMPTY));
+    this.codes = keys.codes();
     this.loggedNanos = state.nowNanos() - LOG_PERIOD_NANOS;
   }
 
@@ -50,7 +52,7 @@ final class Usage {
 
   /** An outcome has taken effect. */
   void applied(MachineEntry.Outcome outcome) {
-    if (outcome.answer() != null) {
+    if (outcome.answer() != null && outcome.writes().within(codes).isEmpty()) {
       boolean isParking =
           outcome.ticket() == null
               && outcome.writes().within(parked).values().stream().anyMatch(Optional::isPresent);
