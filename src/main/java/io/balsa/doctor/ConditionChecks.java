@@ -86,6 +86,14 @@ final class ConditionChecks {
               warning,
               names,
               "Finish the deployment: the new version becomes active when every member has it");
+      case "machine-clock-ahead" ->
+          finding(
+              WARNING,
+              warning,
+              names,
+              "Check the clock of "
+                  + names
+                  + ". If it is right, new timers fire after their delay, but now() stays ahead until the clock has caught up");
       case "timers-parked" -> Optional.of(MachineChecks.parked(warning, commands));
       case "fsync-slow" ->
           finding(

@@ -25,7 +25,8 @@ public interface State extends View {
   /**
    * Returns the time of this command, with millisecond precision: the leader's clock, but never
    * earlier than the time of a previous command. A leader whose clock is ahead therefore advances
-   * it permanently.
+   * it permanently. The time then stands still until the leader's clock has caught up, except that
+   * a {@linkplain #schedule timer}'s command always finds that its delay has passed.
    */
   Instant now();
 
@@ -35,10 +36,13 @@ public interface State extends View {
   Random random();
 
   /**
-   * Sets a timer, and replaces any timer of the same name. When the leader's clock has passed
-   * {@link #now} plus the delay, the machine applies the command once, also after an election, a
-   * restart or a restore. The timer fires within about one heartbeat interval of that time, and the
-   * result is discarded.
+   * Sets a timer, and replaces any timer of the same name. When the delay has passed on the
+   * leader's clock, the machine applies the command once, also after an election, a restart or a
+   * restore. The timer fires within about one heartbeat interval of that time, and the result is
+   * discarded.
+   *
+   * <p>In the timer's command, {@link #now} is at least that of this command plus the delay. If
+   * {@code now} is ahead of the leader's clock, that delays the timer by one second at most.
    *
    * <p>If the command is refused, the timer is parked until an operator retries or drops it, or the
    * machine cancels or replaces it. A timer whose command would exceed the quota stays due instead.

@@ -52,7 +52,8 @@ public final class LoggedCommands {
     if (program == null || program.version() != version) {
       throw new MissingMachineException(machine, version, code.versions(machine));
     }
-    return program.type().codec() == Codec.json() ? program.withCodec(JsonCodec.INSTANCE) : program;
+    Codec codec = program.type().codec();
+    return program.logged(codec == Codec.json() ? JsonCodec.INSTANCE : codec);
   }
 
   /** Whether the operator has told this member not to run the entry's code. */

@@ -4,7 +4,6 @@ import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.machine.MachineType;
-import io.balsa.machine.State;
 import io.balsa.mvcc.PinnedReader;
 import io.balsa.mvcc.StagedWrites;
 import io.balsa.mvcc.Store;
@@ -187,7 +186,16 @@ public final class MachineRun {
     if (task instanceof Task.Unpark unpark) {
       return Parking.unpark(unpark, program.keys(), attempt);
     }
-    Object result = call(program, attempt);
+    TimerAhead ahead = null;
+    if (task instanceof Task.Timer timer) {
+      ahead = TimerAhead.read(timer.due(), program.keys(), attempt);
+      if (ahead != null
+          && ahead.isPremature(program.keys().millisOf(timer.due()), timer.millis())) {
+        ahead.postpone(timer.due(), program.keys(), attempt);
+        return Parking.DONE;
+      }
+    }
+    Object result = call(program, attempt, ahead);
     Bytes encoded;
     try {
       encoded = Bytes.copyOf(program.type().codec().encode(result));
@@ -198,13 +206,13 @@ public final class MachineRun {
     return new OpResult.Answered(null, encoded);
   }
 
-  private <C, R> R call(Program<C, R> of, Attempt attempt) {
+  private <C, R> R call(Program<C, R> of, Attempt attempt, TimerAhead ahead) {
     if (task instanceof Task.Query query) {
       return of.code().query(decode(of.type(), query.input()), new MachineView(of, attempt));
     }
     if (task instanceof Task.Command command) {
-      State state = new MachineState(of, attempt, command.millis(), command.seed(), null);
-      return of.code().apply(decode(of.type(), command.input()), state);
+      MachineState state = new MachineState(of, attempt, command.millis(), command.seed());
+      return apply(of, decode(of.type(), command.input()), state);
     }
     Task.Timer timer = (Task.Timer) task;
     Bytes name = of.keys().timerOf(timer.due());
@@ -220,8 +228,13 @@ public final class MachineRun {
     } catch (RuntimeException e) {
       throw attempt.codecFailed("the timer's command cannot be decoded", e);
     }
-    return of.code()
-        .apply(command, new MachineState(of, attempt, timer.millis(), timer.seed(), name));
+    return apply(of, command, new MachineState(of, attempt, timer, ahead));
+  }
+
+  private static <C, R> R apply(Program<C, R> of, C command, MachineState state) {
+    R result = of.code().apply(command, state);
+    state.finish();
+    return result;
   }
 
   private <C> C decode(MachineType<C, ?> type, Bytes input) {

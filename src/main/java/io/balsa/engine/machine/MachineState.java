@@ -5,22 +5,45 @@ import io.balsa.data.Checks;
 import io.balsa.machine.State;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** What a command changes: values, timers and the machine's clock. All of them are keys. */
 final class MachineState extends MachineView implements State {
   private final long proposedMillis;
   private final long seed;
-  private final Bytes firing; // The name of the timer that sent the command; null for a client.
-  private Instant now; // Null until it is asked for: most commands need no clock.
+  private final boolean isLogged;
+  private final SortedMap<Bytes, Long> delays = new TreeMap<>(); // Of its timers, by due key.
+  private final List<Bytes> obsolete = new ArrayList<>(); // Keys of a TimerAhead.
+  private Bytes firing; // The name of the timer that sent the command; null for a client.
+  private long earliestMillis; // That now() may return.
+  private Instant time; // Null until it is needed: most commands need no clock.
   private Random random;
 
-  MachineState(Program<?, ?> program, Attempt attempt, long millis, long seed, Bytes firing) {
+  /** For a client's command. */
+  MachineState(Program<?, ?> program, Attempt attempt, long millis, long seed) {
     super(program, attempt);
     this.proposedMillis = millis;
     this.seed = seed;
-    this.firing = firing;
+    this.isLogged = program.isLogged();
+  }
+
+  /**
+   * For a timer's command.
+   *
+   * @param ahead null for an ordinary timer
+   */
+  MachineState(Program<?, ?> program, Attempt attempt, Task.Timer timer, TimerAhead ahead) {
+    this(program, attempt, timer.millis(), timer.seed());
+    firing = keys.timerOf(timer.due());
+    if (ahead != null) {
+      earliestMillis = ahead.endMillis();
+      obsolete.add(keys.ahead(timer.due()));
+    }
   }
 
   @Override
@@ -39,17 +62,24 @@ final class MachineState extends MachineView implements State {
     attempt.delete(keys.data(key(key, "key")));
   }
 
+  /** A timer advances the time only if its command asks, so that a leader's clock can catch up. */
   @Override
   public Instant now() {
     attempt.checkOpen();
-    if (now == null) {
-      long lastMillis = millis(attempt.get(keys.clock()));
-      if (proposedMillis > lastMillis) {
-        attempt.put(keys.clock(), text(proposedMillis));
-      }
-      now = Instant.ofEpochMilli(Math.max(proposedMillis, lastMillis));
+    advanceTo(Math.max(proposedMillis, earliestMillis));
+    return time;
+  }
+
+  /** Returns the machine's time, which never goes back. */
+  private long advanceTo(long millis) {
+    if (time == null) {
+      time = Instant.ofEpochMilli(millis(attempt.get(keys.clock())));
     }
-    return now;
+    if (millis > time.toEpochMilli()) {
+      attempt.put(keys.clock(), text(millis));
+      time = Instant.ofEpochMilli(millis);
+    }
+    return time.toEpochMilli();
   }
 
   @Override
@@ -75,19 +105,44 @@ final class MachineState extends MachineView implements State {
         type.commands().getName());
     Bytes encoded = encode("the command of timer ", name, command);
     Bytes timer = key(name, "timer name");
-    long dueMillis = now().toEpochMilli() + delay.plusNanos(999_999).toMillis();
+    long delayMillis = delay.plusNanos(999_999).toMillis();
+    long timeMillis = advanceTo(proposedMillis);
+    boolean isAhead = !isLogged && timeMillis - proposedMillis > TimerAhead.SKEW_MILLIS_MAX;
+    long dueMillis = (isAhead ? proposedMillis : timeMillis) + delayMillis;
+    Bytes due = keys.due(dueMillis, timer);
     cancel(name);
     attempt.put(keys.timer(timer), text(dueMillis));
-    attempt.put(keys.due(dueMillis, timer), encoded);
+    attempt.put(due, encoded);
+    delays.put(due, delayMillis);
+  }
+
+  /**
+   * The code has returned, and the machine's time is final. Stages the keys of each {@link
+   * TimerAhead}, which do not count against the command's limits.
+   */
+  void finish() {
+    obsolete.forEach(attempt.writes()::delete);
+    delays.forEach(
+        (due, delayMillis) -> {
+          TimerAhead ahead = new TimerAhead(time.toEpochMilli(), time.toEpochMilli() + delayMillis);
+          if (ahead.endMillis() > keys.millisOf(due)) {
+            attempt.writes().put(keys.ahead(due), ahead.encode());
+          }
+        });
   }
 
   @Override
   public void cancel(String name) {
     Bytes timer = key(name, "timer name");
-    Bytes due = attempt.get(keys.timer(timer));
-    if (due != null) {
+    Bytes dueMillis = attempt.get(keys.timer(timer));
+    if (dueMillis != null) {
+      Bytes due = keys.due(millis(dueMillis), timer);
       attempt.delete(keys.timer(timer));
-      attempt.delete(keys.due(millis(due), timer));
+      attempt.delete(due);
+      delays.remove(due);
+      if (attempt.contains(keys.ahead(due))) {
+        obsolete.add(keys.ahead(due));
+      }
     } else if (attempt.contains(keys.parked(timer))) {
       attempt.delete(keys.parked(timer));
       attempt.delete(keys.parkedCommand(timer));

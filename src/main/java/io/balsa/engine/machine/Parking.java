@@ -11,7 +11,7 @@ import io.balsa.mvcc.command.OpResult;
  * largest timer must fit too.
  */
 final class Parking {
-  private static final OpResult.Answered DONE = new OpResult.Answered(null, Bytes.EMPTY);
+  static final OpResult.Answered DONE = new OpResult.Answered(null, Bytes.EMPTY);
 
   private Parking() {}
 
@@ -22,6 +22,9 @@ final class Parking {
     writes.put(keys.parked(timer), Bytes.utf8(task.reason()));
     writes.delete(task.due());
     writes.delete(keys.timer(timer));
+    if (attempt.contains(keys.ahead(task.due()))) {
+      writes.delete(keys.ahead(task.due()));
+    }
     return DONE;
   }
 

@@ -567,6 +567,7 @@ public sealed interface Reply {
     public static final String MACHINE_STUCK = "machine-stuck";
     public static final String MACHINE_MISSING = "machine-missing";
     public static final String MACHINE_NEWER = "machine-newer";
+    public static final String MACHINE_CLOCK_AHEAD = "machine-clock-ahead";
     public static final String TIMERS_PARKED = "timers-parked";
 
     /** All that there are. */
@@ -586,6 +587,7 @@ public sealed interface Reply {
             MACHINE_STUCK,
             MACHINE_MISSING,
             MACHINE_NEWER,
+            MACHINE_CLOCK_AHEAD,
             TIMERS_PARKED);
   }
 

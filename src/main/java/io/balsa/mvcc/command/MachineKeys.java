@@ -13,6 +13,8 @@ import java.util.Optional;
  *   <li>{@code clock}: the latest time that a command has seen
  *   <li>{@code due/TIME/TIMER}: the command of a timer
  *   <li>{@code timers/TIMER}: the time of a timer
+ *   <li>{@code ahead/TIME/TIMER}: the machine's times for a timer that was set while they were
+ *       ahead of the leader's clock
  *   <li>{@code parked/TIMER}: why a timer has failed
  *   <li>{@code parked-commands/TIMER}: its command
  * </ul>
@@ -31,6 +33,7 @@ public final class MachineKeys {
   private static final Bytes CLOCK = Bytes.utf8("clock");
   private static final Bytes DUE = Bytes.utf8("due/");
   private static final Bytes TIMERS = Bytes.utf8("timers/");
+  private static final Bytes AHEAD = Bytes.utf8("ahead/");
   private static final Bytes PARKED = Bytes.utf8("parked/");
   private static final Bytes PARKED_COMMANDS = Bytes.utf8("parked-commands/");
 
@@ -113,6 +116,16 @@ public final class MachineKeys {
   /** The name in a {@link #due} key. */
   public Bytes timerOf(Bytes due) {
     return after(root.length() + DUE.length() + DIGITS + 1, due);
+  }
+
+  /** The time in a {@link #due} key. */
+  public long millisOf(Bytes due) {
+    return Long.parseLong(due.slice(root.length() + DUE.length(), DIGITS).toString());
+  }
+
+  /** Belongs to a {@link #due} key. Few timers have one. */
+  public Bytes ahead(Bytes due) {
+    return root.append(AHEAD).append(after(root.length() + DUE.length(), due));
   }
 
   public Bytes parked(Bytes name) {

@@ -412,6 +412,10 @@ public final class MachineDesk implements ReplicaPart {
                 Reply.Warning.MACHINE_NEWER,
                 ServedMachine::newerCode,
                 "install both versions, or they take turns until every member has the new one"),
+            warningOfEach(
+                Reply.Warning.MACHINE_CLOCK_AHEAD,
+                ServedMachine::timeAhead,
+                "this clock is behind, or an earlier leader's was ahead"),
             warning(
                 Reply.Warning.TIMERS_PARKED,
                 "machine %s has timers that failed: see balsa machine parked",

@@ -53,6 +53,7 @@ final class Pipeline {
   private final BooleanSupplier mayRun;
   private final CommandQueue queue;
   private final InFlight inFlight;
+  private final MachineTime time;
   private final NavigableMap<Long, CommandQueue.Job> voided = new TreeMap<>(); // By sequence.
   private DueTimers timers; // Null until it has begun.
   private int recordedVersion; // Of the code whose record is applied or in flight; 0 for none.
@@ -91,6 +92,11 @@ final class Pipeline {
     this.mayRun = mayRun;
     this.queue = new CommandQueue(state);
     this.inFlight = new InFlight(state, machine, proposals);
+    this.time = new MachineTime(state, machine);
+  }
+
+  MachineTime time() {
+    return time;
   }
 
   CommandQueue queue() {
@@ -137,8 +143,11 @@ final class Pipeline {
     if (program != null && timers == null) {
       timers = new DueTimers(state, machine, this::proposeOwn, random);
     }
-    if (program != null && program.version() != recordedVersion) {
-      record(program);
+    if (program != null) {
+      time.step();
+      if (program.version() != recordedVersion) {
+        record(program);
+      }
     }
     while (program != null && run == null && inFlight.hasRoom() && begin(program)) {
       isTimersTurn = !isTimersTurn;
@@ -318,7 +327,9 @@ final class Pipeline {
   /** An outcome of this term is applied, or void. */
   void applied(long sequence, boolean isVoid) {
     InFlight.Proposed proposed = inFlight.remove(sequence);
-    if (proposed != null && isVoid) {
+    if (proposed != null && !isVoid) {
+      time.applied(proposed.outcome());
+    } else if (proposed != null) {
       breakChain();
       if (proposed.job() != null) {
         voided.put(sequence, proposed.job());

@@ -1,18 +1,18 @@
 package io.balsa.engine.replica.machine;
 
-import java.util.Optional;
-import io.balsa.data.Text;
-import io.balsa.engine.machine.Program;
 import io.balsa.data.Refusal;
+import io.balsa.data.Text;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.machine.Lane;
 import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.machine.Program;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.Proposer;
 import io.balsa.engine.request.Reply;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
@@ -111,6 +111,11 @@ final class ServedMachine implements ReplicaPart {
                 Text.format(
                     "machine %s is active in version %d, but this member lacks that and runs version %d",
                     name, activeVersion(), program.version()));
+  }
+
+  /** The same if this member leads, and the machine's time is far ahead of its clock. */
+  Optional<String> timeAhead() {
+    return pipeline == null ? Optional.empty() : pipeline.time().farAhead();
   }
 
   /** Of the requests of this member's clients, and of those in the leader's queue. */
