@@ -50,6 +50,7 @@ final class EngineCluster {
   long snapshotEntries = 1_000_000;
   long replayEntries = 1_000_000;
   long leaseCheckpointMillis = 300_000;
+  long slowRequestMillis; // 0 logs none.
   WalOptions walOptions = new WalOptions(64 << 10, 0);
   MemoryBudget budget; // Null for the default.
   ValueOptions valueOptions = ValueOptions.of(0);
@@ -120,6 +121,7 @@ final class EngineCluster {
             1_000,
             ReplicaOptions.AutoCompaction.NONE)
         .withMachines(machines.getOrDefault(self.id(), MachineCode.NONE))
+        .withSlowRequestMillis(slowRequestMillis)
         .withLeaseCheckpointMillis(leaseCheckpointMillis);
   }
 

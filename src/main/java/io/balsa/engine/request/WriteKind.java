@@ -1,5 +1,6 @@
 package io.balsa.engine.request;
 
+import io.balsa.data.Decimals;
 import io.balsa.data.Refusal;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
@@ -10,28 +11,55 @@ import io.balsa.mvcc.command.Result;
 /**
  * What kind of result a write has for its client.
  *
- * @param result the type of the result
  * @param isConditional whether the write was guarded by a {@link Precondition}
  * @param once the name of the write; null for none
  * @param inParts null if the answer comes in one piece
  */
-public record WriteKind(
-    Class<? extends OpResult> result, boolean isConditional, Once once, Request.InParts inParts) {
+public record WriteKind(Type type, boolean isConditional, Once once, Request.InParts inParts) {
+  /** What the client has asked for. */
+  public enum Type {
+    PUT,
+    DELETE,
+    TXN,
+    ADD,
+    COMMAND;
+
+    /** Whether such a write can have this result. */
+    private boolean canHave(OpResult result) {
+      return switch (this) {
+        case PUT -> result instanceof OpResult.Put;
+        case DELETE -> result instanceof OpResult.Deleted;
+        case TXN -> result instanceof OpResult.Txn;
+        case ADD ->
+            result instanceof OpResult.Answered answer
+                && (answer.refusal() == null
+                    ? Decimals.parse(answer.value()).isPresent()
+                    : isOfAdditions(answer.refusal()));
+        case COMMAND ->
+            result instanceof OpResult.Answered answer && !isOfAdditions(answer.refusal());
+      };
+    }
+
+    private static boolean isOfAdditions(Refusal refusal) {
+      return refusal == Refusal.NOT_A_NUMBER || refusal == Refusal.COUNTER_OVERFLOW;
+    }
+  }
+
   /** The kind of {@code write}. */
   public static WriteKind of(Request.Write write) {
-    Class<? extends OpResult> result = OpResult.Txn.class;
+    Type type = Type.TXN;
     if (write.op() instanceof Op.Put put) {
-      result = put.adds() ? OpResult.Answered.class : OpResult.Put.class;
+      type = put.adds() ? Type.ADD : Type.PUT;
     } else if (write.op() instanceof Op.DeleteRange) {
-      result = OpResult.Deleted.class;
+      type = Type.DELETE;
     }
-    return new WriteKind(result, !write.onlyIf().isEmpty(), write.once(), write.inParts());
+    return new WriteKind(type, !write.onlyIf().isEmpty(), write.once(), write.inParts());
   }
 
   /** The answer to the client whose write had this outcome, now or when it was sent first. */
   public Reply reply(Result.Written written) {
     OpResult outcome = isConditional ? Precondition.unguarded(written.result()) : written.result();
-    if (result.isInstance(outcome)) {
+    if (type.canHave(outcome)) {
       return Reply.of(written.revision(), outcome);
     }
     if (isConditional && outcome instanceof OpResult.Ranged found) {

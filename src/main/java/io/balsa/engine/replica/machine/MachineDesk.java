@@ -1,6 +1,5 @@
 package io.balsa.engine.replica.machine;
 
-import java.util.function.Function;
 import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
@@ -33,7 +32,6 @@ import io.balsa.engine.request.Request;
 import io.balsa.engine.request.WriteKind;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.mvcc.command.Once;
-import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.message.Entry;
 import java.util.ArrayList;
@@ -47,6 +45,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -59,7 +58,7 @@ import java.util.stream.Stream;
 public final class MachineDesk implements ReplicaPart {
   // Each sequence of submissions has numbers of its own, far below those of the member's proposals.
   private static final int SEQUENCE_BITS = 48;
-  private static final WriteKind REMOVAL = new WriteKind(OpResult.Deleted.class, false, null, null);
+  private static final WriteKind REMOVAL = new WriteKind(WriteKind.Type.DELETE, false, null, null);
 
   private final ReplicaState state;
   private final AnswerBatches answers;
@@ -223,7 +222,7 @@ public final class MachineDesk implements ReplicaPart {
   }
 
   private static WriteKind kind(Once once) {
-    return new WriteKind(OpResult.Answered.class, false, once, null);
+    return new WriteKind(WriteKind.Type.COMMAND, false, once, null);
   }
 
   private static String machineOf(ClientRequest asked) {

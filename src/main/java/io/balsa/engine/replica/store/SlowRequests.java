@@ -3,9 +3,9 @@ package io.balsa.engine.replica.store;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
-import io.balsa.mvcc.command.OpResult;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,8 +134,7 @@ public final class SlowRequests implements ReplicaPart {
     if (pending.kind() == null) {
       return "change"; // Of leases, members or users, or a compaction.
     }
-    Class<? extends OpResult> result = pending.kind().result();
-    return result == OpResult.Put.class ? "put" : result == OpResult.Txn.class ? "txn" : "delete";
+    return pending.kind().type().name().toLowerCase(Locale.ROOT);
   }
 
   private static long millis(long nanos) {

@@ -1,0 +1,66 @@
+package io.balsa.engine;
+
+import static io.balsa.engine.MachineCluster.SESSION;
+import static io.balsa.engine.MachineCluster.assertRefused;
+import static io.balsa.engine.MachineCluster.command;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
+import io.balsa.engine.replica.store.SlowRequests;
+import io.balsa.engine.request.Request;
+import io.balsa.kit.LogLines;
+import io.balsa.mvcc.command.Once;
+import io.balsa.mvcc.command.Op;
+import io.balsa.storage.file.StorageException;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Additions and commands have results of one type, and must not pass for each other. */
+class WriteKindsTest {
+  private static final Once FIRST = new Once(SESSION, 1);
+  private static final Once SECOND = new Once(SESSION, 2);
+
+  private final MachineCluster cluster = new MachineCluster();
+  private final EngineCluster engines = cluster.engines;
+
+  private static Request addition(String key, Once once) {
+    return new Request.Write(Op.Put.adding(Bytes.utf8(key), 1, false), once);
+  }
+
+  private void startAtVersion4() throws StorageException {
+    LongStream.rangeClosed(1, 3).forEach(id -> engines.releases.put(id, 4));
+    cluster.start().call(command("add", null));
+  }
+
+  private void assertReused(Request request) throws StorageException {
+    assertRefused(cluster.call(request), Refusal.IDEMPOTENCY_KEY_REUSED, "already used");
+  }
+
+  @Test
+  void anAnswerThatOnlyTheOtherKindCanHaveIsRefused() throws StorageException {
+    startAtVersion4();
+    cluster.call(command("add", FIRST));
+    cluster.call(new Request.Write(Op.Put.of(Bytes.utf8("text"), Bytes.utf8("x"), 0)));
+    assertRefused(cluster.call(addition("text", SECOND)), Refusal.NOT_A_NUMBER, "text");
+
+    assertReused(addition("n", FIRST));
+    assertReused(command("add", SECOND));
+  }
+
+  @Test
+  void slowAdditionsAndCommandsAreLoggedAsSuch() throws StorageException {
+    engines.slowRequestMillis = 1_000;
+    cluster.start().call(command("add", null));
+    EngineMember leader = engines.leader();
+    engines.cutOff(leader.id);
+
+    try (LogLines log = LogLines.of(SlowRequests.class.getPackage())) {
+      engines.call(leader, addition("n", null));
+      engines.call(leader, command("add", null));
+
+      assertThat(log.count("WARN", "timed out", "kind=add ")).isEqualTo(1);
+      assertThat(log.count("WARN", "timed out", "kind=command ")).isEqualTo(1);
+    }
+  }
+}
