@@ -1,5 +1,6 @@
 package io.balsa.engine.replica;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.PeerInput;
@@ -176,7 +177,21 @@ final class Applier implements StateMachine.Listener {
   public void commandApplied(Envelope proposal, Command command, Result result) {
     state.counts().proposalsApplied++;
     follow(command, result);
-    written(waitingFor(proposal), result);
+    Proposals.Pending pending = waitingFor(proposal);
+    if (pending != null) {
+      written(pending, command instanceof Command.WriteOnce ? readable(proposal, result) : result);
+    }
+  }
+
+  /** The result of a session's write, or a refusal if it has keys that the caller may not read. */
+  private Result readable(Envelope proposal, Result result) {
+    Refusal denied =
+        state.auth().isEnabled()
+                && proposal.payload() instanceof Envelope.KeyValueCommand kv
+                && result instanceof Result.Written written
+            ? state.machine().access().checkResult(kv.by(), written.result())
+            : null;
+    return denied == null ? result : new Result.Refused(denied, denied.etcdText());
   }
 
   @Override

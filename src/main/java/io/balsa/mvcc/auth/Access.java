@@ -7,9 +7,11 @@ import io.balsa.mvcc.auth.Permission.Type;
 import io.balsa.mvcc.command.Command;
 import io.balsa.mvcc.command.Compare;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.Op;
+import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.lease.Lease;
 import java.util.List;
 
@@ -58,6 +60,32 @@ public record Access(Auth auth, Store store) {
     if (auth.isEnabled() && isKnown && store.lease(lease).map(Lease::owner).orElse(1L) == 0) {
       store.claim(lease, by.owner());
     }
+  }
+
+  /**
+   * Why the result of a session's write must not be given to this caller, or null. It may be the
+   * remembered result of another user's write, from when the session had no owner.
+   */
+  public Refusal checkResult(Credentials by, OpResult result) {
+    for (OpResult leaf : result.leaves()) {
+      for (KeyValue item : items(leaf)) {
+        Refusal refusal = auth.check(by, KeyRange.of(item.key()), Type.READ);
+        if (refusal != null) {
+          return refusal;
+        }
+      }
+    }
+    return null;
+  }
+
+  private static List<KeyValue> items(OpResult leaf) {
+    if (leaf instanceof OpResult.Put put) {
+      return put.previous() == null ? List.of() : List.of(put.previous());
+    }
+    if (leaf instanceof OpResult.Deleted deleted) {
+      return deleted.previous();
+    }
+    return leaf instanceof OpResult.Ranged ranged ? ranged.items() : List.of();
   }
 
   /** Why an operation must not be done, or null. */

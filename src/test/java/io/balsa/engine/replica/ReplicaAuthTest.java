@@ -281,6 +281,25 @@ class ReplicaAuthTest {
   }
 
   @Test
+  void aSessionWithoutOwnerRepeatsValuesOnlyToThoseWhoMayReadThem() {
+    colleague(3);
+    Credentials root = Credentials.connected("root");
+    reply(new Request.Change(new Command.LeaseGrant(7, 60)), root);
+    Op read = Op.Range.of(KeyRange.of(Bytes.utf8("secret")), 0, 0, false);
+    Op txn = new Op.Txn(List.of(), List.of(put("secret", "v"), read), List.of());
+    Request write = new Request.Write(txn, new Once(7, 1));
+    Reply first = reply(write, root);
+    solo.commitNotice(2, new Envelope.Upgrade(ClusterVersion.LATEST));
+    assertThat(first).isInstanceOf(Reply.Done.class);
+
+    Op own = new Op.Txn(List.of(), List.of(put("k", "v")), List.of());
+    for (int i = 0; i < 2; i++) { // The second time, the session is this user's.
+      assertRefused(new Request.Write(own, new Once(7, 1)), user, Refusal.PERMISSION_DENIED);
+    }
+    assertThat(reply(write, Credentials.TRUSTED)).isEqualTo(first);
+  }
+
+  @Test
   void aCommandIsNotAnsweredFromTheSessionOfAnother() {
     Credentials other = colleague(ClusterVersion.LATEST);
     Permission all = new Permission(Permission.Type.READWRITE, new MachineKeys("m").all());
