@@ -13,7 +13,12 @@ public final class Sha256 {
 
   /** The first 64 bits of the hash of a text. */
   public static long prefix(String text) {
-    return ByteBuffer.wrap(digest().digest(Bytes.utf8(text).toArray())).getLong();
+    return prefix(Bytes.utf8(text));
+  }
+
+  /** The first 64 bits of the hash of some bytes. */
+  public static long prefix(Bytes bytes) {
+    return ByteBuffer.wrap(digest().digest(bytes.toArray())).getLong();
   }
 
   /** A new digest, which has no bytes yet. */

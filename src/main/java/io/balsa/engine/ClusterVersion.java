@@ -8,7 +8,8 @@ package io.balsa.engine;
  * <p>Version 3 limits what a write may read ({@link io.balsa.mvcc.WorkLimits}), and adds the {@link
  * Envelope.Notice}s and the {@link MachineEntry}s. Version 4 has the outcomes of machines' commands
  * in the log, in place of the commands, additions to numbers, owners of sessions, and a limit on
- * the answers that sessions remember.
+ * the answers that sessions remember. In version 5 they also remember which counter or machine an
+ * answer is from.
  */
 public final class ClusterVersion {
   /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */
@@ -17,8 +18,11 @@ public final class ClusterVersion {
   /** From this version on, only the leader runs the application's code. */
   public static final int OUTCOMES = 4;
 
+  /** From this version on, a session repeats an answer only for the same counter or machine. */
+  public static final int ANSWER_SOURCES = 5;
+
   /** Of this release. */
-  public static final int LATEST = 4;
+  public static final int LATEST = 5;
 
   private ClusterVersion() {}
 }

@@ -54,7 +54,7 @@ final class Addition implements Store.Applying {
                 "the value of " + put.key() + " is not a decimal number of 64 bits");
     long revision = store.revisionAfterCommit();
     if (once != null) {
-      store.remember(once, revision, answer);
+      store.remember(once, put.key(), revision, answer);
     }
     return new Result.Written(revision, answer);
   }

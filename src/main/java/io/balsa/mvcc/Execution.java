@@ -213,10 +213,10 @@ final class Execution implements Store.Applying {
       whole = remembered.result();
     }
     if (whole instanceof Result.Written known) {
-      store.remember(once, known.revision(), known.result());
+      store.remember(once, null, known.revision(), known.result());
       return known;
     }
-    store.remember(once, store.revisionAfterCommit(), null);
+    store.remember(once, null, store.revisionAfterCommit(), null);
     return written;
   }
 }

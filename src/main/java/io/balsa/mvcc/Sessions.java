@@ -1,9 +1,11 @@
 package io.balsa.mvcc;
 
+import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
+import io.balsa.data.Sha256;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.OpResultCodec;
@@ -23,10 +25,20 @@ final class Sessions {
    *
    * @param revision the store's after the write
    * @param result as {@link OpResultCodec} has it: a result as it is would keep alive the values of
-   *     items that are overwritten since; empty if it was too large
+   *     items that are overwritten since; empty if it was too large. It may follow the mark of its
+   *     source
    */
   record Answer(long sequence, long revision, Bytes result) {
     private static final int OBJECT_BYTES = 40; // With its place in the array.
+
+    private boolean hasMark() {
+      return result.length() > MARK_BYTES && result.at(0) == MARKED;
+    }
+
+    OpResult decode() throws MalformedException {
+      return OpResultCodec.decode(
+          hasMark() ? result.slice(MARK_BYTES, result.length() - MARK_BYTES) : result);
+    }
 
     private long bytes() {
       return OBJECT_BYTES + Version.heapBytes(result.length());
@@ -41,6 +53,8 @@ final class Sessions {
   /** Of a lease that has made no write. */
   static final Answer[] NONE = {};
 
+  private static final int MARKED = 0; // No encoded result begins with it.
+  private static final int MARK_BYTES = 1 + Long.BYTES;
   private static final int SESSION_BYTES = 80; // A node, its key and an array.
 
   // By sequence, ascending, at least one and at most Once.WINDOW. An array is replaced and never
@@ -49,6 +63,16 @@ final class Sessions {
   private long bytes;
   private long longBytes;
   private long longBytesMax = Long.MAX_VALUE;
+  private boolean remembersSources;
+
+  void rememberSources(boolean isOn) {
+    remembersSources = isOn;
+  }
+
+  /** A hash, because a key may be long; a secure one, because it stands in for a permission. */
+  private static Bytes mark(Bytes source) {
+    return new ByteWriter(MARK_BYTES).u8(MARKED).fixed64(Sha256.prefix(source)).toBytes();
+  }
 
   void limitLongAnswers(long max) {
     longBytesMax = max;
@@ -68,12 +92,12 @@ final class Sessions {
     return new TreeMap<>(sessions);
   }
 
-  /** What a write is answered that must not be applied any more; null if it is a new one. */
-  Result answer(Once once) {
+  /** As {@link Store#knownAnswer}. */
+  Result answer(Once once, Bytes source) {
     Answer[] answers = sessions.getOrDefault(once.session(), NONE);
     int place = place(answers, once.sequence());
     if (isAt(answers, place, once.sequence())) {
-      return repeated(once, answers[place]);
+      return repeated(once, source, answers[place]);
     }
     if (answers.length > 0
         && once.sequence() <= answers[answers.length - 1].sequence - Once.WINDOW) {
@@ -98,12 +122,15 @@ final class Sessions {
   /**
    * Remembers the answer to a new write, in place of that of the lowest sequence if need be.
    *
+   * @param source as for {@link Store#knownAnswer}
    * @param result null if it is known to be too large
    */
-  Answer add(Once once, long revision, OpResult result) {
+  Answer add(Once once, Bytes source, long revision, OpResult result) {
     boolean small = result != null && OpResultCodec.bytesMax(result) <= Once.ANSWER_BYTES_MAX;
+    Bytes encoded = small ? OpResultCodec.encode(result) : Bytes.EMPTY;
+    boolean isMarked = small && source != null && remembersSources;
     Answer answer =
-        new Answer(once.sequence(), revision, small ? OpResultCodec.encode(result) : Bytes.EMPTY);
+        new Answer(once.sequence(), revision, isMarked ? mark(source).append(encoded) : encoded);
     add(once.session(), answer);
     return longBytes > longBytesMax ? forgetLongAnswers(once) : answer;
   }
@@ -171,7 +198,7 @@ final class Sessions {
     return place < answers.length && answers[place].sequence == sequence;
   }
 
-  private static Result repeated(Once once, Answer answer) {
+  private static Result repeated(Once once, Bytes source, Answer answer) {
     if (answer.result.isEmpty()) {
       return new Refused(
           Refusal.ANSWER_FORGOTTEN,
@@ -182,8 +209,15 @@ final class Sessions {
               + Once.ANSWER_BYTES_MAX
               + " bytes, or sessions had no memory left for it, and is not remembered");
     }
+    if (source != null && answer.hasMark() && !answer.result.startsWith(mark(source))) {
+      return new Refused(
+          Refusal.IDEMPOTENCY_KEY_REUSED,
+          "idempotency key: already used for another counter or machine: "
+              + once
+              + ", expected a new one");
+    }
     try {
-      return new Written(answer.revision, OpResultCodec.decode(answer.result));
+      return new Written(answer.revision, answer.decode());
     } catch (MalformedException e) {
       throw new InvariantException("answer to " + once + " cannot be read: " + e.getMessage());
     }

@@ -2,6 +2,7 @@ package io.balsa.mvcc;
 
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.command.KeyRange;
+import io.balsa.mvcc.command.MachineKeys;
 import io.balsa.mvcc.command.Once;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
@@ -92,7 +93,8 @@ public final class StagedWrites {
    *
    * @param once under which the answer is remembered, or null; it must be new
    */
-  public Result.Written commit(Store store, OpResult.Answered answer, Once once, Effort effort) {
+  public Result.Written commit(
+      Store store, String machine, OpResult.Answered answer, Once once, Effort effort) {
     writes.forEach(
         (key, value) -> {
           Version newest = store.tree().locate(key);
@@ -103,7 +105,7 @@ public final class StagedWrites {
             store.delete(newest);
           }
         });
-    return store.commit(answer, once);
+    return store.commit(answer, once, new MachineKeys(machine).root());
   }
 
   @Override

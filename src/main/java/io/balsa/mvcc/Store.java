@@ -139,7 +139,8 @@ public final class Store {
       return write(write.op(), null, limits);
     }
     if (command instanceof Command.WriteOnce write) {
-      Result known = knownAnswer(write.once());
+      Bytes counter = write.op() instanceof Op.Put put && put.adds() ? put.key() : null;
+      Result known = knownAnswer(write.once(), counter);
       return known != null ? effort -> known : write(write.op(), write.once(), limits);
     }
     if (command instanceof Command.LeaseRevoke revoke) {
@@ -210,6 +211,14 @@ public final class Store {
    */
   public void limitLongAnswers(long bytes) {
     sessions.limitLongAnswers(bytes);
+  }
+
+  /**
+   * Whether sessions remember the {@linkplain #knownAnswer source} of new answers. It changes what
+   * commands mean, so it must follow from the log alone.
+   */
+  public void rememberSources(boolean isOn) {
+    sessions.rememberSources(isOn);
   }
 
   /** Of {@link #indexBytes}, what sessions remember. */
@@ -447,18 +456,23 @@ public final class Store {
     return refused != null ? effort -> refused : new Execution(this, op, once, limits);
   }
 
-  /** What a write is answered that must not be applied; null if it is a new one. */
-  public Result knownAnswer(Once once) {
+  /**
+   * What a write is answered that must not be applied; null if it is a new one.
+   *
+   * @param source the key of an addition, or the root of a command's machine, because their answers
+   *     do not show it; null for another write
+   */
+  public Result knownAnswer(Once once, Bytes source) {
     return leases.contains(once.session())
-        ? sessions.answer(once)
+        ? sessions.answer(once, source)
         : new Refused(
             Refusal.LEASE_NOT_FOUND,
             once + " may have been applied before: the session has ended, or there never was one");
   }
 
-  /** As {@link Sessions#add(Once, long, OpResult)}. */
-  void remember(Once once, long at, OpResult result) {
-    Sessions.Answer answer = sessions.add(once, at, result);
+  /** As {@link Sessions#add(Once, Bytes, long, OpResult)}. */
+  void remember(Once once, Bytes source, long at, OpResult result) {
+    Sessions.Answer answer = sessions.add(once, source, at, result);
     hash.add(EFFECT_ANSWER).add(once.session()).add(answer.sequence());
     hash.add(answer.revision()).add(answer.result());
   }
@@ -468,8 +482,9 @@ public final class Store {
    * exceptions differ between JVMs.
    *
    * @param once under which the answer is remembered, or null
+   * @param root of the machine's keys
    */
-  Result.Written commit(OpResult.Answered answer, Once once) {
+  Result.Written commit(OpResult.Answered answer, Once once, Bytes root) {
     commit();
     if (answer.refusal() == null) {
       hash.add(EFFECT_MACHINE_RESULT).add(answer.value());
@@ -477,7 +492,7 @@ public final class Store {
       hash.add(EFFECT_MACHINE_REFUSAL);
     }
     if (once != null) {
-      sessions.add(once, revision, answer);
+      sessions.add(once, root, revision, answer);
       hash.add(EFFECT_ANSWER).add(once.session()).add(once.sequence());
     }
     return new Result.Written(revision, answer);

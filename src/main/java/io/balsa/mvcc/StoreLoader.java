@@ -6,7 +6,6 @@ import io.balsa.data.Checks;
 import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
 import io.balsa.mvcc.command.Once;
-import io.balsa.mvcc.command.OpResultCodec;
 import io.balsa.mvcc.lease.Lease;
 
 /**
@@ -221,7 +220,7 @@ public final class StoreLoader {
         answer.result().length(),
         Once.ANSWER_BYTES_MAX);
     if (!answer.result().isEmpty()) {
-      OpResultCodec.decode(answer.result());
+      answer.decode();
     }
     store.sessions().add(session, answer);
     lastSequence = answer.sequence();

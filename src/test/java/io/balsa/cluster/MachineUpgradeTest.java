@@ -97,9 +97,9 @@ class MachineUpgradeTest {
     cluster.members().forEach(member -> restart(member, OLD));
     for (ServerProcess member : cluster.members()) {
       until(
-          member + " is at cluster version 4",
+          member + " is at cluster version 5",
           LIMIT,
-          () -> member.endpoint().get("/v1/status").json().getInteger("clusterVersion") == 4);
+          () -> member.endpoint().get("/v1/status").json().getInteger("clusterVersion") == 5);
     }
     clients.awaitProgress(100);
 

@@ -71,10 +71,10 @@ class UpgradeTest {
       }
     }
     until(
-        "the cluster version is 4",
+        "the cluster version is 5",
         LIMIT,
         () ->
-            members.stream().allMatch(member -> Integer.valueOf(4).equals(clusterVersion(member))));
+            members.stream().allMatch(member -> Integer.valueOf(5).equals(clusterVersion(member))));
     callAndCompare("all upgraded");
     restartUnderCalls(members.get(0));
     callAndCompare("one restarted");

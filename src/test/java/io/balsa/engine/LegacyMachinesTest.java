@@ -40,7 +40,7 @@ class LegacyMachinesTest {
       cluster.restart(id);
     }
     engines.ticks(50);
-    assertThat(cluster.status(engines.leader()).agreement().clusterVersion()).isEqualTo(4);
+    assertThat(cluster.status(engines.leader()).agreement().clusterVersion()).isEqualTo(5);
   }
 
   @Test

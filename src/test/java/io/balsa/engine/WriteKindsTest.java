@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.engine.replica.store.SlowRequests;
+import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.LogLines;
 import io.balsa.mvcc.command.Once;
@@ -62,5 +63,46 @@ class WriteKindsTest {
       assertThat(log.count("WARN", "timed out", "kind=add ")).isEqualTo(1);
       assertThat(log.count("WARN", "timed out", "kind=command ")).isEqualTo(1);
     }
+  }
+
+  @Test
+  void aNumberIsRepeatedOnlyForItsOwnCounterAlsoFromASnapshot() throws StorageException {
+    engines.snapshotEntries = 5;
+    cluster.start().call(command("add", null));
+    Reply added = cluster.call(addition("n", FIRST));
+    Reply ran = cluster.call(command("add", SECOND));
+    for (int i = 0; i < 10; i++) {
+      cluster.call(addition("other", null));
+    }
+    for (long id = 1; id <= 3; id++) {
+      cluster.restart(id);
+    }
+
+    assertReused(command("add", FIRST));
+    assertReused(addition("other", FIRST));
+    assertReused(addition("n", SECOND));
+    assertThat(cluster.call(addition("n", FIRST))).isInstanceOf(Reply.Done.class).isEqualTo(added);
+    assertThat(cluster.call(command("add", SECOND))).isInstanceOf(Reply.Done.class).isEqualTo(ran);
+    cluster.assertMembersAgree();
+  }
+
+  @Test
+  void answersFromClusterVersion4AreRepeatedAfterTheUpgrade() throws StorageException {
+    startAtVersion4();
+    Reply added = cluster.call(addition("n", FIRST));
+    Reply ran = cluster.call(command("add", SECOND));
+    assertThat(cluster.call(addition("other", FIRST)))
+        .as("as members of 0.4.0 apply it")
+        .isEqualTo(added);
+
+    engines.releases.clear();
+    for (long id = 1; id <= 3; id++) {
+      cluster.restart(id);
+    }
+    engines.ticks(50);
+
+    assertThat(cluster.status(engines.leader()).agreement().clusterVersion()).isEqualTo(5);
+    assertThat(cluster.call(addition("n", FIRST))).isEqualTo(added);
+    assertThat(cluster.call(command("add", SECOND))).isEqualTo(ran);
   }
 }

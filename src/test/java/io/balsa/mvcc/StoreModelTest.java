@@ -446,7 +446,8 @@ class StoreModelTest {
           assertThat(store.sessions().copy().get(session)).hasSize(answers.size());
           answers.forEach(
               (sequence, answer) ->
-                  Program.check(store.sessions().answer(new Once(session, sequence)), answer));
+                  Program.check(
+                      store.sessions().answer(new Once(session, sequence), null), answer));
         });
     long first = Math.max(1, model.compactRevision);
     for (long revision = first; revision <= model.revision(); revision++) {

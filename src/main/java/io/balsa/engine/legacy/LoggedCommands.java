@@ -146,7 +146,7 @@ public final class LoggedCommands {
     Once once = entry instanceof MachineEntry.Call call ? call.once() : null;
     // Without a refusal's code, which a member of 0.3.0 could not read in a snapshot.
     OpResult.Answered plain = new OpResult.Answered(answer.refusal(), answer.value());
-    return outcome.writes().commit(store, plain, once, effort);
+    return outcome.writes().commit(store, entry.machine(), plain, once, effort);
   }
 
   // ---- A command that does not return

@@ -147,7 +147,7 @@ public final class Machines {
     if (denied != null) {
       return new Result.Refused(denied, denied.etcdText());
     }
-    return once == null ? null : store.knownAnswer(once);
+    return once == null ? null : store.knownAnswer(once, new MachineKeys(machine).root());
   }
 
   /**
@@ -197,7 +197,7 @@ public final class Machines {
     if (outcome.once() != null) {
       new Access(auth, store).claim(outcome.by(), outcome.once().session());
     }
-    return outcome.writes().commit(store, outcome.answer(), outcome.once(), effort);
+    return outcome.writes().commit(store, machine, outcome.answer(), outcome.once(), effort);
   }
 
   private Applied applyLegacy(MachineEntry.Work work, Store store, Effort effort) {
@@ -230,7 +230,12 @@ public final class Machines {
         writes.delete(old.key());
       }
       writes.put(keys.version(activation.version()), Bytes.EMPTY);
-      writes.commit(store, new OpResult.Answered(null, Bytes.EMPTY), null, Effort.step());
+      writes.commit(
+          store,
+          activation.machine(),
+          new OpResult.Answered(null, Bytes.EMPTY),
+          null,
+          Effort.step());
       active.put(activation.machine(), activation.version());
       if (cluster.hasOutcomes()) { // Voids what the old version has computed.
         cluster.setLastOutcome(activation.machine(), MachineEntry.Link.after(index));

@@ -8,6 +8,7 @@ import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
@@ -322,6 +323,7 @@ public final class StateMachine {
 
   private void followCluster() {
     store.limitLongAnswers(cluster.longAnswerBytesMax());
+    store.rememberSources(cluster.version() >= ClusterVersion.ANSWER_SOURCES);
   }
 
   private void applyChange(Entry entry, Listener listener) throws MalformedException {
