@@ -61,6 +61,7 @@ final class EngineMember implements Outbox, Host {
   boolean hangs; // The application's code is begun, and never returns.
   final List<MachineRun> hanging = new ArrayList<>();
   long clockAheadMillis;
+  long valueReads;
   RaftView view;
   PeerInput.Members told;
   SnapshotIo snapshotAnswer; // The last one for the transport.
@@ -265,6 +266,7 @@ final class EngineMember implements Outbox, Host {
 
   @Override
   public void toValues(ValueInput input) {
+    valueReads += input instanceof ValueInput.Read ? 1 : 0;
     queues.get(Part.VALUES).add(input);
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
+import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.replica.machine.MachineDesk;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -209,6 +210,7 @@ class MachineTimersTest {
                 return null;
               }));
     }
+    engines.ticks(30);
     for (EngineMember member : engines.members.values()) {
       member.clockAheadMillis = 60_000;
       cluster.restart(member.id);
@@ -223,6 +225,18 @@ class MachineTimersTest {
 
     assertThat(cluster.count()).isEqualTo("1000");
     assertThat(engines.leader().replica.appliedIndex()).isLessThan(1_100);
+  }
+
+  @Test
+  void overdueTimersShareTheirReadsFromTheDisk() throws StorageException {
+    engines.valueOptions = ValueOptions.of(8 << 20);
+    engines.snapshotEntries = 1; // So the restart leaves the cache empty.
+    cluster.start();
+    inherit(1_000, "add");
+    engines.ticks(60);
+
+    assertThat(cluster.count()).isEqualTo("1000");
+    assertThat(engines.leader().valueReads).isBetween(1L, 50L);
   }
 
   @Test

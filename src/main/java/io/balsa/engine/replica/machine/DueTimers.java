@@ -20,6 +20,8 @@ import java.util.random.RandomGenerator;
  */
 final class DueTimers {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final int READ_AHEAD_TIMERS = 128;
+  private static final int READ_AHEAD_BYTES = 256 << 10;
 
   private final ReplicaState state;
   private final MachineKeys keys;
@@ -27,6 +29,7 @@ final class DueTimers {
   private final Trials trials;
   private Bytes alone; // The suspect, from its run until its outcome's fate is known; else null.
   private Bytes walked = Bytes.EMPTY; // The last one of this walk.
+  private Bytes readAhead = Bytes.EMPTY; // The last one of this walk whose value was asked for.
   private Bytes blocked = Bytes.EMPTY; // The last one without room. Walks begin behind it.
   private long blockedNanos;
   private boolean isAtEnd;
@@ -69,6 +72,9 @@ final class DueTimers {
     if (due == null) {
       return null;
     }
+    if (suspect == null && due.compareTo(readAhead) > 0) {
+      readAheadFrom(due);
+    }
     String verdict = trials.verdict(due);
     if (verdict == null && !trials.admits(due)) {
       return null;
@@ -80,6 +86,22 @@ final class DueTimers {
         ? new Task.Park(due, verdict)
         : new Task.Timer(
             due, state.clockMillis(), random.nextLong(), isSetAfter(supersededAt, due));
+  }
+
+  /** Has the next timers' commands fetched into the cache, so that not each waits for the disk. */
+  private void readAheadFrom(Bytes due) {
+    KeyRange rest = new KeyRange(due, keys.dueBy(state.clockMillis()).end());
+    long bytes = 0;
+    try (PinnedReader reader = new PinnedReader(state.store())) {
+      for (PinnedReader.Found timer : PinnedReader.first(state.store(), rest, READ_AHEAD_TIMERS)) {
+        bytes += timer.valueLength();
+        if (bytes > READ_AHEAD_BYTES) {
+          return;
+        }
+        reader.value(timer.key());
+        readAhead = timer.key();
+      }
+    }
   }
 
   private boolean isSetAfter(long revision, Bytes due) {
@@ -139,6 +161,7 @@ final class DueTimers {
   /** Begins the walk anew. */
   void rewind() {
     walked = blocked;
+    readAhead = blocked;
     isAtEnd = false;
   }
 }
