@@ -94,6 +94,12 @@ final class ConditionChecks {
               "Check the clock of "
                   + names
                   + ". If it is right, new timers fire after their delay, but now() stays ahead until the clock has caught up");
+      case "machine-overloaded" ->
+          finding(
+              WARNING,
+              warning,
+              names,
+              "A machine runs one command and one query at a time: shorten them, send fewer, or split the machine");
       case "timers-parked" -> Optional.of(MachineChecks.parked(warning, commands));
       case "fsync-slow" ->
           finding(

@@ -211,7 +211,7 @@ public final class Session implements Sender {
     private boolean isWorthRepeating(Throwable failure) {
       boolean awaitsRoom =
           isCommand
-              && ClientErrors.isOverload(failure)
+              && (ClientErrors.isOverload(failure) || ClientErrors.is(failure, ErrorKinds.TIMEOUT))
               && call.deadline().remainingMillis() > link.timeoutMillis();
       return !lease.isOver() && (doubt != null || awaitsRoom);
     }

@@ -568,6 +568,7 @@ public sealed interface Reply {
     public static final String MACHINE_MISSING = "machine-missing";
     public static final String MACHINE_NEWER = "machine-newer";
     public static final String MACHINE_CLOCK_AHEAD = "machine-clock-ahead";
+    public static final String MACHINE_OVERLOADED = "machine-overloaded";
     public static final String TIMERS_PARKED = "timers-parked";
 
     /** All that there are. */
@@ -588,6 +589,7 @@ public sealed interface Reply {
             MACHINE_MISSING,
             MACHINE_NEWER,
             MACHINE_CLOCK_AHEAD,
+            MACHINE_OVERLOADED,
             TIMERS_PARKED);
   }
 

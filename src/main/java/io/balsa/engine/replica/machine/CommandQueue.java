@@ -1,21 +1,25 @@
 package io.balsa.engine.replica.machine;
 
+import io.balsa.engine.machine.MachineRun;
+import java.util.function.Predicate;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** The requests for one machine that the leader of one term has taken and not run, in order. */
+/**
+ * The requests for one machine that the leader of one term has taken and not run. Each sequence of
+ * a member keeps its order. A request that cannot be run in time is refused before its member stops
+ * waiting, which would leave its outcome unknown.
+ */
 final class CommandQueue {
   private static final long JOB_BYTES = 200; // Beside its input.
 
@@ -23,7 +27,11 @@ final class CommandQueue {
   record Job(MachineEntry.Ticket ticket, MachineEntry.Submission submission, long sinceNanos) {
     /** Whether its member has stopped waiting for it. */
     boolean isLate(long nowNanos) {
-      return nowNanos - sinceNanos >= TimeUnit.MILLISECONDS.toNanos(submission.timeoutMillis());
+      return nowNanos - deadlineNanos() >= 0;
+    }
+
+    private long deadlineNanos() {
+      return sinceNanos + TimeUnit.MILLISECONDS.toNanos(submission.timeoutMillis());
     }
 
     private long bytes() {
@@ -32,11 +40,14 @@ final class CommandQueue {
   }
 
   private final ReplicaState state;
-  private final Deque<Job> waiting = new ArrayDeque<>();
+  private final Usage usage;
+  private final Backlog<Job> waiting =
+      new Backlog<>(job -> job.ticket().run(), Job::sinceNanos, Job::deadlineNanos);
   private final Map<Long, Long> lastNumbers = new HashMap<>(); // By the run of a member.
   private long bytes;
 
-  CommandQueue(ReplicaState state) {
+  CommandQueue(ReplicaState state, Usage usage) {
+    this.usage = usage;
     this.state = state;
   }
 
@@ -59,6 +70,7 @@ final class CommandQueue {
       }
     }
     if (!refused.isEmpty()) {
+      usage.overloaded();
       String detail =
           Text.format("commands of %d bytes are waiting at the leader, which is the limit", bytes);
       refuse(refused, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
@@ -69,31 +81,57 @@ final class CommandQueue {
     return bytes;
   }
 
-  /** The next that somebody waits for; null for none. */
+  /** The next that can be run in time; null for none. */
   Job poll() {
-    for (Job job = waiting.poll(); job != null; job = waiting.poll()) {
+    List<Job> late = new ArrayList<>();
+    Job job = waiting.poll();
+    for (; job != null && !waiting.hasTime(job, state.nowNanos()); job = waiting.poll()) {
       bytes -= job.bytes();
-      if (!job.isLate(state.nowNanos())) {
-        return job;
-      }
+      late.add(job);
     }
-    return null;
+    refuseAsLate(late);
+    bytes -= job == null ? 0 : job.bytes();
+    return job;
+  }
+
+  /** As {@link Backlog#ran}. */
+  void ran(MachineRun run, long elapsedNanos) {
+    waiting.ran(run, elapsedNanos);
   }
 
   /** Puts back the one that was taken last, which has had no effect. */
   void putBack(Job job) {
-    waiting.addFirst(job);
+    waiting.putBack(job);
     bytes += job.bytes();
   }
 
-  /** Refuses those that came before this time. */
-  void refuseBefore(long nanos, Reply.Refused refused) {
-    List<Job> old = new ArrayList<>();
-    while (!waiting.isEmpty() && waiting.element().sinceNanos() - nanos < 0) {
-      bytes -= waiting.element().bytes();
-      old.add(waiting.remove());
+  /** Refuses those that can no longer be run in time. */
+  void shed() {
+    refuseAsLate(takeIf(job -> !waiting.hasTime(job, state.nowNanos())));
+  }
+
+  private void refuseAsLate(List<Job> late) {
+    if (!late.isEmpty()) {
+      usage.overloaded();
+      String detail =
+          Text.format(
+              "the leader could not run the command in time, and %d others are waiting",
+              waiting.size() + late.size() - 1);
+      refuse(late, new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     }
-    refuse(old, refused);
+  }
+
+  /** Refuses those that came before this time, or whose time is nearly over. */
+  void refuseBefore(long nanos, Reply.Refused refused) {
+    refuse(
+        takeIf(job -> job.sinceNanos() - nanos < 0 || !waiting.hasTime(job, state.nowNanos())),
+        refused);
+  }
+
+  private List<Job> takeIf(Predicate<Job> condition) {
+    List<Job> taken = waiting.takeIf(condition);
+    taken.forEach(job -> bytes -= job.bytes());
+    return taken;
   }
 
   /** Refuses jobs without an entry. They must have no outcome that may still be applied. */

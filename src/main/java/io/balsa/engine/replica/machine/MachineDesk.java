@@ -56,8 +56,6 @@ import java.util.stream.Stream;
  * that is installed but not active waits, as just after the first start of a cluster.
  */
 public final class MachineDesk implements ReplicaPart {
-  // Each sequence of submissions has numbers of its own, far below those of the member's proposals.
-  private static final int SEQUENCE_BITS = 48;
   private static final WriteKind REMOVAL = new WriteKind(WriteKind.Type.DELETE, false, null, null);
 
   private final ReplicaState state;
@@ -107,17 +105,18 @@ public final class MachineDesk implements ReplicaPart {
   private ServedMachine served(String machine) {
     ServedMachine found = served.get(machine);
     if (found == null) {
-      long first = Proposals.somewhereFrom((served.size() + 1L) << SEQUENCE_BITS, random);
-      long sentBytesMax = LogMemory.of(state.options().budget.logBytes()).proposedBytes();
-      Proposals sequence = new Proposals(state.self(), first, sentBytesMax, Long.MAX_VALUE, random);
-      Proposer submissions = new Proposer(state, sequence, slow, answers::answer);
+      Submissions submissions =
+          new Submissions(
+              state,
+              served.size() + 1L,
+              random,
+              sequence -> new Proposer(state, sequence, slow, answers::answer));
       found =
           new ServedMachine(
               state,
               machine,
               answers,
               submissions,
-              random.nextLong(),
               (lane, usage) ->
                   new Pipeline(state, machine, admission, proposals, random, lane, usage, mayRun));
       served.put(machine, found);
@@ -210,11 +209,13 @@ public final class MachineDesk implements ReplicaPart {
     String machine = machineOf(asked);
     long millis =
         TimeUnit.NANOSECONDS.toMillis(Math.max(0, asked.deadlineNanos() - state.nowNanos()));
+    Submissions all = served(machine).submissions();
+    Submissions.Sequence sequence = all.sequenceFor(asked.caller().client(), once);
     MachineEntry submission =
         new MachineEntry.Submission(
-            machine, kind, input, once, admission.inLog(asked.by()), served(machine).run(), millis);
-    Proposals sequence = served(machine).submissions().proposals();
-    return admission.propose(asked, submission, kind(once), sequence, waitingBytesMax());
+            machine, kind, input, once, admission.inLog(asked.by()), sequence.run(), millis);
+    long bytesMax = waitingBytesMax() - (all.bytes() - sequence.proposals().bytes());
+    return admission.propose(asked, submission, kind(once), sequence.proposals(), bytesMax);
   }
 
   private Reply propose(ClientRequest asked, MachineEntry entry, WriteKind kind) {
@@ -252,7 +253,6 @@ public final class MachineDesk implements ReplicaPart {
   /** Sends the leader the requests that wait for it. */
   public void send() {
     for (ServedMachine machine : served.values()) {
-      machine.submissions().proposals().termApplied(state.applied().term());
       machine.submissions().send();
     }
   }
@@ -313,10 +313,7 @@ public final class MachineDesk implements ReplicaPart {
       return null;
     }
     machine.usage().applied(outcome);
-    MachineEntry.Ticket ticket = outcome.ticket();
-    return ticket != null && ticket.member() == state.self() && ticket.run() == machine.run()
-        ? machine.submissions().proposals().applied(ticket.number(), state.nowNanos())
-        : null;
+    return outcome.ticket() == null ? null : machine.submissions().applied(outcome.ticket());
   }
 
   /** Another entry was applied just now, which {@code origin} proposed. */
@@ -382,7 +379,7 @@ public final class MachineDesk implements ReplicaPart {
 
   /** How many requests of this member's clients wait for an outcome. */
   public int pending() {
-    return served.values().stream().mapToInt(each -> each.submissions().proposals().size()).sum();
+    return served.values().stream().mapToInt(each -> each.submissions().size()).sum();
   }
 
   /** The memory of those requests, and at the leader of all members' that wait for their run. */
@@ -415,6 +412,10 @@ public final class MachineDesk implements ReplicaPart {
                 Reply.Warning.MACHINE_CLOCK_AHEAD,
                 ServedMachine::timeAhead,
                 "this clock is behind, or an earlier leader's was ahead"),
+            warning(
+                Reply.Warning.MACHINE_OVERLOADED,
+                "machine %s has refused calls that it could not run in time: send fewer, or make them faster",
+                name -> served(name).usage().isOverloaded()),
             warning(
                 Reply.Warning.TIMERS_PARKED,
                 "machine %s has timers that failed: see balsa machine parked",

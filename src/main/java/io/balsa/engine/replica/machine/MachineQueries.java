@@ -13,8 +13,6 @@ import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.CorruptValueException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.function.Predicate;
 
 /**
@@ -26,9 +24,12 @@ final class MachineQueries {
   private final AnswerBatches answers;
   private final Lane lane;
   private final Usage usage;
-  private final Deque<ClientRequest> waiting = new ArrayDeque<>();
+  private final Backlog<ClientRequest> waiting =
+      new Backlog<>(
+          query -> query.caller().client(), ClientRequest::sinceNanos, ClientRequest::deadlineNanos);
   private ClientRequest asked; // Null while none has its turn.
   private MachineRun run; // Of that one.
+  private long runNanos; // When it began.
 
   MachineQueries(ReplicaState state, AnswerBatches answers, Lane lane, Usage usage) {
     this.state = state;
@@ -41,6 +42,7 @@ final class MachineQueries {
     if (waiting.size() < state.options().readsMax) {
       waiting.add(query);
     } else {
+      usage.overloaded();
       String detail = Text.format("%d queries are waiting, which is the limit", waiting.size());
       answers.answer(query.caller(), new Reply.Refused(Refusal.TOO_MANY_REQUESTS, detail));
     }
@@ -56,6 +58,7 @@ final class MachineQueries {
     if (run != null && run.outcome() != null) {
       state.counts().readsServed++;
       usage.ran(run);
+      waiting.ran(run, state.nowNanos() - runNanos);
       finish(Reply.of(run.revision(), run.outcome().answer()));
     } else if (run != null) {
       try {
@@ -64,8 +67,8 @@ final class MachineQueries {
         finish(new Reply.Refused(Refusal.VALUE_CORRUPT, e.getMessage()));
       }
     }
-    while (asked == null && !waiting.isEmpty()) {
-      begin(waiting.remove());
+    while (asked == null && waiting.size() > 0) {
+      begin(waiting.poll());
     }
   }
 
@@ -81,14 +84,29 @@ final class MachineQueries {
           next, state.options().machines.whyNotRunnable(query.machine(), version, "this member"));
     } else if (lane.isExhausted()) {
       refuse(next, lane.abandoned() + " queries have never returned on this member: restart it");
+    } else if (!waiting.hasTime(next, state.nowNanos())) {
+      refuseAsLate(next);
     } else {
       asked = next;
+      runNanos = state.nowNanos();
       run = new MachineRun(program, new Task.Query(query.query()), state.store(), new Overlay());
     }
   }
 
   private void refuse(ClientRequest query, String detail) {
     answers.answer(query.caller(), new Reply.Refused(Refusal.MACHINE_INACTIVE, detail));
+  }
+
+  /** Refuses those that can no longer be run in time. */
+  void shed() {
+    waiting.takeIf(query -> !waiting.hasTime(query, state.nowNanos())).forEach(this::refuseAsLate);
+  }
+
+  private void refuseAsLate(ClientRequest query) {
+    usage.overloaded();
+    answers.answer(
+        query.caller(),
+        new Reply.Refused(Refusal.TIMEOUT, "the machine could not run the query in time"));
   }
 
   private void finish(Reply reply) {
@@ -112,7 +130,7 @@ final class MachineQueries {
   /** The store was replaced: the query under way begins again. */
   void restart() {
     if (asked != null) {
-      waiting.addFirst(asked);
+      waiting.putBack(asked);
       asked = null;
       closeRun();
     }
@@ -122,7 +140,6 @@ final class MachineQueries {
     if (asked != null && condition.test(asked)) {
       finish(refused);
     }
-    waiting.stream().filter(condition).forEach(query -> answers.answer(query.caller(), refused));
-    waiting.removeIf(condition);
+    waiting.takeIf(condition).forEach(query -> answers.answer(query.caller(), refused));
   }
 }

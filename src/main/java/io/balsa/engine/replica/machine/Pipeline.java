@@ -90,7 +90,7 @@ final class Pipeline {
     this.lane = lane;
     this.usage = usage;
     this.mayRun = mayRun;
-    this.queue = new CommandQueue(state);
+    this.queue = new CommandQueue(state, usage);
     this.inFlight = new InFlight(state, machine, proposals);
     this.time = new MachineTime(state, machine);
   }
@@ -318,6 +318,7 @@ final class Pipeline {
       inFlight.detachOverlay();
     }
     usage.ran(run);
+    queue.ran(run, state.nowNanos() - runNanos);
     run.close();
     run = null;
   }
@@ -373,6 +374,8 @@ final class Pipeline {
     if (hasBegun() && program() == null) {
       queue.refuseBefore(
           state.nowNanos() - TROUBLE_NANOS, new Reply.Refused(Refusal.MACHINE_INACTIVE, trouble()));
+    } else if (hasBegun()) {
+      queue.shed();
     }
   }
 

@@ -22,13 +22,12 @@ import java.util.function.BiFunction;
 final class ServedMachine implements ReplicaPart {
   private final ReplicaState state;
   private final String name;
-  private final Proposer submissions;
+  private final Submissions submissions;
   private final Usage usage;
   private final Lane commandLane;
   private final Lane queryLane;
   private final MachineQueries queries;
   private final BiFunction<Lane, Usage, Pipeline> pipelines;
-  private final long run; // Tells this process's tickets from those of earlier ones.
   private Pipeline pipeline; // Null unless this member leads.
 
   /**
@@ -41,8 +40,7 @@ final class ServedMachine implements ReplicaPart {
       ReplicaState state,
       String name,
       AnswerBatches answers,
-      Proposer submissions,
-      long run,
+      Submissions submissions,
       BiFunction<Lane, Usage, Pipeline> pipelines) {
     this.state = state;
     this.name = name;
@@ -52,7 +50,6 @@ final class ServedMachine implements ReplicaPart {
     this.commandLane = new Lane(timeoutNanos);
     this.queryLane = new Lane(timeoutNanos);
     this.queries = new MachineQueries(state, answers, queryLane, usage);
-    this.run = run;
     this.pipelines = pipelines;
     this.pipeline = newPipeline();
   }
@@ -61,11 +58,7 @@ final class ServedMachine implements ReplicaPart {
     return state.view().isLeader() ? pipelines.apply(commandLane, usage) : null;
   }
 
-  long run() {
-    return run;
-  }
-
-  Proposer submissions() {
+  Submissions submissions() {
     return submissions;
   }
 
@@ -120,7 +113,7 @@ final class ServedMachine implements ReplicaPart {
 
   /** Of the requests of this member's clients, and of those in the leader's queue. */
   long pendingBytes() {
-    return submissions.proposals().bytes() + (pipeline == null ? 0 : pipeline.queue().bytes());
+    return submissions.bytes() + (pipeline == null ? 0 : pipeline.queue().bytes());
   }
 
   int stuckThreads() {
@@ -181,6 +174,7 @@ final class ServedMachine implements ReplicaPart {
     commandLane.tick(now);
     queryLane.tick(now);
     submissions.tick();
+    queries.shed();
     queries.refuseIf(
         query -> query.isLate(now),
         new Reply.Refused(Refusal.TIMEOUT, "the machine did not answer the query in time"));
@@ -222,7 +216,7 @@ final class ServedMachine implements ReplicaPart {
   @Override
   public void storeReplaced(Replacement why) {
     queries.restart();
-    submissions.overtaken(submissions.proposals().takeIf(Proposals.Pending::isSent));
+    submissions.storeReplaced(why);
   }
 
   @Override

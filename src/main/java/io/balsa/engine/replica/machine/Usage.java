@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 final class Usage {
   private static final Logger LOG = LoggerFactory.getLogger(Usage.class);
   private static final long LOG_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long OVERLOAD_NANOS = TimeUnit.MINUTES.toNanos(1); // Outlasts a scrape.
 
   private final ReplicaState state;
   private final MachineKeys keys;
@@ -26,6 +27,7 @@ final class Usage {
   private long refusals;
   private long runNanos;
   private long loggedNanos;
+  private long overloadedNanos;
 
   Usage(ReplicaState state, String machine) {
     this.state = state;
@@ -33,6 +35,16 @@ final class Usage {
     this.parked = KeyRange.prefix(keys.parked(Bytes.EMPTY));
     this.codes = keys.codes();
     this.loggedNanos = state.nowNanos() - LOG_PERIOD_NANOS;
+    this.overloadedNanos = state.nowNanos() - OVERLOAD_NANOS;
+  }
+
+  /** A call was refused because too many were waiting. */
+  void overloaded() {
+    overloadedNanos = state.nowNanos();
+  }
+
+  boolean isOverloaded() {
+    return state.nowNanos() - overloadedNanos < OVERLOAD_NANOS;
   }
 
   /** A run on this member has ended. */

@@ -138,10 +138,16 @@ public final class Proposals {
     }
   }
 
+  /** Writes into a payload how long its caller still waits. */
+  public interface Retiming {
+    Bytes apply(Bytes payload, long leftMillis);
+  }
+
   private record Own(Bytes payload, ConfChange change) {}
 
   private static final long NUMBERS_SKIPPED_MAX = 1L << 40;
   private static final long DEFERRED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  private static final long RETIMING_NANOS = TimeUnit.MILLISECONDS.toNanos(50); // Of waiting here.
   private static final int DEFERRED_SHARE = 4; // At most this part of a proposal's timeout.
 
   private final long self;
@@ -155,6 +161,7 @@ public final class Proposals {
   private final List<Own> own = new ArrayList<>();
   private Map<Long, Trace> traces = Map.of(); // Of what was sent last, by number.
 
+  private Retiming retiming; // Null if the payloads have no timeout.
   private long bytes;
   private long indexBytes;
   private long keptBytes;
@@ -181,6 +188,18 @@ public final class Proposals {
    */
   public static long somewhereFrom(long least, RandomGenerator random) {
     return least + random.nextLong(NUMBERS_SKIPPED_MAX);
+  }
+
+  /** Returns this, whose payloads have a timeout that is corrected when they are sent late. */
+  public Proposals retimedBy(Retiming correction) {
+    retiming = correction;
+    return this;
+  }
+
+  /** Since the oldest was sent that is not applied; 0 if there is none. */
+  public long oldestWaitNanos(long nowNanos) {
+    Pending oldest = sent.peek();
+    return oldest == null ? 0 : nowNanos - oldest.sentNanos;
   }
 
   public int size() {
@@ -289,6 +308,9 @@ public final class Proposals {
       if (pending == null) {
         break;
       }
+      if (retiming != null && nowNanos - pending.sinceNanos > RETIMING_NANOS) {
+        retime(pending, nowNanos);
+      }
       batch.add(pending.send(self, nextNumber++, term, nowNanos));
       if (pending.trace != null) {
         traces = traces.isEmpty() ? new HashMap<>() : traces;
@@ -304,6 +326,13 @@ public final class Proposals {
     }
     own.clear();
     return batch;
+  }
+
+  private void retime(Pending pending, long nowNanos) {
+    long leftMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, pending.deadlineNanos - nowNanos));
+    bytes -= pending.bytes();
+    pending.payload = retiming.apply(pending.payload, leftMillis);
+    bytes += pending.bytes();
   }
 
   private static Entry entry(Bytes envelope, ConfChange change) {

@@ -1,0 +1,87 @@
+package io.balsa.engine.replica.machine;
+
+import io.balsa.data.ServiceTime;
+import io.balsa.engine.machine.MachineRun;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/**
+ * The calls that wait for a machine's thread. Each caller has a line, and the lines take turns. The
+ * {@link ServiceTime} decides whether a call may still be begun.
+ */
+final class Backlog<T> {
+  private final Function<T, Object> caller;
+  private final ToLongFunction<T> sinceNanos;
+  private final ToLongFunction<T> deadlineNanos;
+  private final Map<Object, Deque<T>> lines = new LinkedHashMap<>(); // None is empty.
+  private final ServiceTime runs = new ServiceTime();
+  private int size;
+
+  Backlog(Function<T, Object> caller, ToLongFunction<T> sinceNanos, ToLongFunction<T> deadlineNanos) {
+    this.caller = caller;
+    this.sinceNanos = sinceNanos;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  int size() {
+    return size;
+  }
+
+  void add(T call) {
+    lineOf(call).addLast(call);
+  }
+
+  /** Puts back one that was taken, ahead of its caller's others. */
+  void putBack(T call) {
+    lineOf(call).addFirst(call);
+  }
+
+  private Deque<T> lineOf(T call) {
+    size++;
+    return lines.computeIfAbsent(caller.apply(call), first -> new ArrayDeque<>());
+  }
+
+  /** The next call; null for none. */
+  T poll() {
+    if (size == 0) {
+      return null;
+    }
+    Object next = lines.keySet().iterator().next();
+    Deque<T> line = lines.remove(next);
+    T call = line.remove();
+    size--;
+    if (!line.isEmpty()) {
+      lines.put(next, line);
+    }
+    return call;
+  }
+
+  List<T> takeIf(Predicate<T> condition) {
+    List<T> taken = new ArrayList<>();
+    lines.values().forEach(line -> line.removeIf(call -> condition.test(call) && taken.add(call)));
+    lines.values().removeIf(Deque::isEmpty);
+    size -= taken.size();
+    return taken;
+  }
+
+  boolean hasTime(T call, long nowNanos) {
+    return runs.allows(
+        deadlineNanos.applyAsLong(call) - nowNanos, nowNanos - sinceNanos.applyAsLong(call));
+  }
+
+  /**
+   * A call has run.
+   *
+   * @param elapsedNanos by the replica's clock, which does not move between the runs of one turn
+   */
+  void ran(MachineRun run, long elapsedNanos) {
+    runs.add(Math.max(run.nanos(), elapsedNanos));
+  }
+}

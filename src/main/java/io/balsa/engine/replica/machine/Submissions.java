@@ -1,0 +1,157 @@
+package io.balsa.engine.replica.machine;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.InvariantException;
+import io.balsa.data.MalformedException;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.LogMemory;
+import io.balsa.engine.MachineEntry;
+import io.balsa.engine.RaftView;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.replica.replication.Client;
+import io.balsa.engine.replica.replication.Proposals;
+import io.balsa.engine.replica.state.ReplicaPart;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.replica.store.Proposer;
+import io.balsa.engine.request.Reply;
+import io.balsa.mvcc.command.Once;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.random.RandomGenerator;
+
+/**
+ * The requests of this member's clients for one machine, from their admission to their outcomes.
+ *
+ * <p>The leader keeps the order of a sequence, so a client with one command would wait for the
+ * whole backlog of the others. While there is such a backlog, it uses a second sequence, and the
+ * leader lets the sequences take turns.
+ */
+final class Submissions implements ReplicaPart {
+  // Each machine has numbers of its own, far below those of the member's proposals.
+  private static final int MACHINE_BITS = 48;
+  private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final int FEW = 4;
+
+  /**
+   * One sequence.
+   *
+   * @param run tells its tickets from those of other sequences and of earlier processes
+   */
+  record Sequence(long run, Proposer proposer) {
+    Proposals proposals() {
+      return proposer.proposals();
+    }
+  }
+
+  private final ReplicaState state;
+  private final Sequence usual;
+  private final Sequence express;
+  private final List<Sequence> both;
+
+  /**
+   * Without requests.
+   *
+   * @param machine counts this process's machines, from 1
+   */
+  Submissions(
+      ReplicaState state,
+      long machine,
+      RandomGenerator random,
+      Function<Proposals, Proposer> proposers) {
+    this.state = state;
+    long first = Proposals.somewhereFrom(machine << MACHINE_BITS, random);
+    long run = random.nextLong();
+    long sentBytesMax = LogMemory.of(state.options().budget.logBytes()).proposedBytes();
+    LongFunction<Proposer> from =
+        number ->
+            proposers.apply(
+                new Proposals(state.self(), number, sentBytesMax, Long.MAX_VALUE, random)
+                    .retimedBy(Submissions::retimed));
+    usual = new Sequence(run, from.apply(first));
+    express = new Sequence(run + 1, from.apply(first + (1L << (MACHINE_BITS - 1))));
+    both = List.of(usual, express);
+  }
+
+  /** The leader must know how long the member still waits. */
+  private static Bytes retimed(Bytes payload, long leftMillis) {
+    MachineEntry.Submission old;
+    try {
+      old = (MachineEntry.Submission) Envelope.decode(Envelope.seal(1, 1, payload)).payload();
+    } catch (MalformedException e) {
+      throw new InvariantException("a command of this member cannot be read: " + e.getMessage());
+    }
+    return Envelope.encode(
+        new MachineEntry.Submission(
+            old.machine(), old.kind(), old.input(), old.once(), old.by(), old.run(), leftMillis));
+  }
+
+  /**
+   * The sequence for a client's next request. A repetition whose answer is known runs no code.
+   *
+   * @param once null for none
+   */
+  Sequence sequenceFor(Client client, Once once) {
+    Proposals backlog = usual.proposals();
+    if (backlog.oldestWaitNanos(state.nowNanos()) < BACKLOG_NANOS) {
+      return usual;
+    }
+    int own = backlog.sizeOf(client);
+    boolean isLight = own + express.proposals().sizeOf(client) < FEW && backlog.size() > 2 * own;
+    return isLight || (once != null && state.store().remembers(once)) ? express : usual;
+  }
+
+  int size() {
+    return usual.proposals().size() + express.proposals().size();
+  }
+
+  long bytes() {
+    return usual.proposals().bytes() + express.proposals().bytes();
+  }
+
+  /** Sends the leader the requests that wait for it. */
+  void send() {
+    for (Sequence sequence : both) {
+      sequence.proposals().termApplied(state.applied().term());
+      sequence.proposer().send();
+    }
+  }
+
+  /** As {@link Proposer#refused}. */
+  void refused(ReplicaInput.Refused refused) {
+    both.forEach(sequence -> sequence.proposer().refused(refused));
+  }
+
+  /** An outcome has taken effect. Returns its request if that waits here, and else null. */
+  Proposals.Pending applied(MachineEntry.Ticket ticket) {
+    for (Sequence sequence : both) {
+      if (ticket.member() == state.self() && ticket.run() == sequence.run()) {
+        return sequence.proposals().applied(ticket.number(), state.nowNanos());
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public void tick() {
+    both.forEach(sequence -> sequence.proposer().tick());
+  }
+
+  @Override
+  public void viewChanged(RaftView older) {
+    both.forEach(sequence -> sequence.proposer().viewChanged(older));
+  }
+
+  @Override
+  public void storeReplaced(Replacement why) {
+    for (Sequence sequence : both) {
+      sequence.proposer().overtaken(sequence.proposals().takeIf(Proposals.Pending::isSent));
+    }
+  }
+
+  @Override
+  public void endAll(Reply.Refused refused) {
+    both.forEach(sequence -> sequence.proposer().endAll(refused));
+  }
+}
