@@ -12,6 +12,7 @@ import java.util.List;
 
 /** A TCP relay to one port of this machine that can hold back all bytes, or cut all connections. */
 public final class FaultyProxy {
+  private final Vertx vertx;
   private final NetClient client;
   private final int target;
   private final NetServer server;
@@ -19,10 +20,12 @@ public final class FaultyProxy {
   private boolean frozen;
   private int hangUps;
   private boolean hangsUp;
+  private volatile long bytesPerSecond; // 0 for unlimited.
   private long bytesUntilCut = Long.MAX_VALUE;
 
   private FaultyProxy(Vertx vertx, int target) {
     this.client = held(vertx.createNetClient());
+    this.vertx = vertx;
     this.target = target;
     this.server = vertx.createNetServer().connectHandler(this::relay);
   }
@@ -63,6 +66,11 @@ public final class FaultyProxy {
   public synchronized void thaw() {
     frozen = false;
     sockets.forEach(NetSocket::resume);
+  }
+
+  /** Limits each direction of each connection. The bytes queue in the sockets before it. */
+  public void narrow(long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
   }
 
   /** Closes all connections once, in place of relaying the byte that comes after so many more. */
@@ -141,7 +149,10 @@ public final class FaultyProxy {
             return;
           }
           to.write(bytes);
-          if (to.writeQueueFull()) {
+          if (bytesPerSecond != 0) {
+            from.pause();
+            vertx.setTimer(1 + bytes.length() * 1_000L / bytesPerSecond, id -> resume(from));
+          } else if (to.writeQueueFull()) {
             from.pause();
             to.drainHandler(none -> resume(from));
           }

@@ -63,7 +63,7 @@ public final class ClientCluster {
   }
 
   /** No limit of the members slows a call down or compacts the history. */
-  private static SimOptions ampleOptions() {
+  static SimOptions ampleOptions() {
     return new SimOptions(
         /* members= */ 3,
         /* faultNanos= */ 0,

@@ -5,6 +5,7 @@ import io.balsa.client.RangeResult;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.core.Deadline;
+import io.balsa.client.link.Effect;
 import io.balsa.client.link.LeaseStatus;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCall;
@@ -22,6 +23,8 @@ enum ClientFlaw {
   NONE(""),
   /** A session repeats an addition without its idempotency key. */
   REPEATS_WITHOUT_KEY("the counter is"),
+  /** Failover repeats a write that has no idempotency key. */
+  FAILS_OVER_PLAIN_WRITES("the counter is"),
   /** A waiter leaves without using up the idempotency key that creates its key. */
   DOES_NOT_USE_UP_CREATION("not served|orphaned key"),
   /** A renewal counts as soon as it is sent. */
@@ -63,6 +66,9 @@ enum ClientFlaw {
       JsonObject document = call.remote().document().get();
       if (flaw == REPEATS_WITHOUT_KEY && kind == RequestKind.ADD) {
         return link.send(with(call, null, call.deadline()));
+      }
+      if (flaw == FAILS_OVER_PLAIN_WRITES && call.effect() == Effect.WRITE) {
+        return link.send(call.as(Effect.WRITE_ONCE));
       }
       if (flaw == RESTARTS_ITS_DEADLINE) {
         return link.send(with(call, call.once(), Deadline.NEVER));
@@ -114,6 +120,11 @@ enum ClientFlaw {
     private static <T> LinkCall<T> with(LinkCall<T> call, OnceKey once, Deadline deadline) {
       return new LinkCall<>(
           call.kind(), call.effect(), call.remote(), call.local(), once, deadline);
+    }
+
+    @Override
+    public Runnable failover() {
+      return link.failover();
     }
 
     @Override

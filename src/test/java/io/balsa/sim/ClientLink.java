@@ -3,15 +3,18 @@ package io.balsa.sim;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.Deadline;
-import io.balsa.client.link.Effect;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.link.ClientLimits;
+import io.balsa.client.link.ConnectedAttempt;
+import io.balsa.client.link.ConnectionCheck;
+import io.balsa.client.link.Endpoints;
+import io.balsa.client.link.FailoverLink;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.FaultException;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.LocalResults;
 import io.balsa.client.link.OnceKey;
-import io.balsa.client.link.RemoteLink;
-import io.balsa.client.link.RepeatedCall;
+import io.balsa.data.Endpoint;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.KeyRange;
@@ -26,29 +29,38 @@ import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
- * The shipped retries and failover over simulated connections. Each endpoint is a load balancer,
- * which gives a new connection to any member that runs.
+ * Simulated connections beneath the shipped retries and failover. Each endpoint is a load balancer,
+ * which gives a new connection to any member that runs. Calls and watches share a connection.
  */
-final class ClientLink extends RemoteLink {
+final class ClientLink extends FailoverLink<ClientLink.Connection> {
   static final long TIMEOUT_MILLIS = 3_000;
 
   static final int STALL_MILLIS_MAX = 9_000;
   private static final int ENDPOINTS = 2;
   private static final long WINDOW_BYTES = 4 << 10;
+  // A receiver sees a long message arrive in parts, and HTTP/2 acknowledges each half window.
+  private static final long PART_BYTES = 32 << 10;
+  private static final long PING_BYTES = 17;
   private static final Requests.Limits LIMITS = new Requests.Limits(1 << 20, 128);
 
   private final Timeline timeline;
   private final ClientScheduler scheduler;
   private final String name;
-  private final long seed;
+  private final Random random;
   private final boolean meetsOldMembers;
-  private final List<Connection> connections = new ArrayList<>();
+  private final Set<Connection> connections = new LinkedHashSet<>(); // With the retired ones.
+  private final Map<Endpoint, Connection> inUse = new LinkedHashMap<>();
   private final Pipe up = new Pipe();
   private final Pipe down = new Pipe();
   private long oneWayNanos;
@@ -56,7 +68,8 @@ final class ClientLink extends RemoteLink {
   private long messages;
   private long bytes;
   private int connectionsCut;
-  private int current;
+  private Simulation cluster;
+  private int connectionsMade;
   private long watches;
   private long requestsStalledUntil;
   private long answersStalledUntil;
@@ -84,21 +97,41 @@ final class ClientLink extends RemoteLink {
       long seed,
       boolean meetsOldMembers,
       long timeoutMillis) {
-    super(() -> scheduler, timeoutMillis);
+    this(timeline, scheduler, name, seed, meetsOldMembers, timeoutMillis, ENDPOINTS);
+  }
+
+  /** The same with another number of endpoints. */
+  ClientLink(
+      Timeline timeline,
+      ClientScheduler scheduler,
+      String name,
+      long seed,
+      boolean meetsOldMembers,
+      long timeoutMillis,
+      int endpoints) {
+    super(
+        () -> scheduler,
+        timeoutMillis,
+        ClientLimits.DEFAULT,
+        Endpoints.of(
+            IntStream.rangeClosed(1, endpoints).mapToObj(i -> "balancer:" + i).toList(), false),
+        /* renewsToken= */ false);
     this.timeline = timeline;
     this.name = name;
-    this.seed = seed;
+    this.random = new Random(seed);
     this.scheduler = scheduler;
     this.meetsOldMembers = meetsOldMembers;
   }
 
   /** From now on its endpoints lead to this cluster. */
   void connectTo(Simulation world) {
-    connections.clear();
-    for (int i = 0; i < ENDPOINTS; i++) {
-      connections.add(new Connection(world, name + "/" + i, seed + i));
-      world.add(connections.get(i));
-    }
+    cut();
+    cluster = world;
+  }
+
+  /** The members to which it has connections that take requests. */
+  List<SimMember> members() {
+    return inUse.values().stream().map(Connection::member).toList();
   }
 
   // ---- The network
@@ -132,9 +165,19 @@ final class ClientLink extends RemoteLink {
   private final class Pipe {
     private long freeAt;
 
-    void carry(long size, Runnable arrival) {
+    /** Carries a message; {@code onPart} runs for each part that arrives before the last. */
+    void carry(long size, Runnable onPart, Runnable arrival) {
       messages++;
       bytes += size;
+      long rest = size;
+      for (; bytesPerSecond != 0 && rest > PART_BYTES; rest -= PART_BYTES) {
+        pass(PART_BYTES, onPart);
+      }
+      pass(rest, arrival);
+    }
+
+    /** The same for bytes that are no message. */
+    void pass(long size, Runnable arrival) {
       long nanos = bytesPerSecond == 0 ? 0 : size * Timeline.SECONDS / bytesPerSecond;
       freeAt = Math.max(freeAt, timeline.now()) + nanos;
       if (freeAt + oneWayNanos == timeline.now()) {
@@ -161,7 +204,7 @@ final class ClientLink extends RemoteLink {
   }
 
   void cut() {
-    connections.forEach(Connection::replace);
+    List.copyOf(connections).forEach(Connection::close);
   }
 
   // ---- Calls
@@ -182,15 +225,13 @@ final class ClientLink extends RemoteLink {
       return Future.failedFuture(
           ClientErrors.refused(fault.status(), fault.kind(), fault.detail()));
     }
-    return repeat(
-            call.effect(),
-            call.deadline(),
-            ENDPOINTS,
-            false,
-            limitMillis -> {
+    return this.<Reply>repeat(
+            call,
+            (endpoint, limitMillis) -> {
               Attempt<Reply> attempt = new Attempt<>(limitMillis);
-              attempt.via.send(request, memberMillis(limitMillis), attempt);
-              return attempt;
+              return attempt.start(
+                  endpoint,
+                  via -> via.send(call.kind(), request, memberMillis(limitMillis), attempt));
             })
         .map(call.local().result());
   }
@@ -210,55 +251,112 @@ final class ClientLink extends RemoteLink {
   @Override
   public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
     KeyRange keys = Requests.watched(Fields.local(options.toJson()));
-    return repeat(
-        Effect.READ,
-        Deadline.NEVER,
-        ENDPOINTS,
-        false,
-        limitMillis -> {
+    return repeatWatch(
+        (endpoint, limitMillis) -> {
           Attempt<OpenWatch> attempt = new Attempt<>(limitMillis);
-          attempt.via.open(new Watch(attempt, sink), keys, options.getFrom());
-          return attempt;
+          return attempt.start(
+              endpoint, via -> via.open(new Watch(attempt, sink), keys, options.getFrom()));
         });
   }
 
   @Override
-  public Runnable failover() {
-    Connection asked = connections.get(current);
-    return () -> leave(asked);
-  }
-
-  private void leave(Connection connection) {
-    if (connections.get(current).equals(connection)) {
-      current = (current + 1) % ENDPOINTS;
+  protected void askIfLeader(Endpoint endpoint, Runnable ifLeader) {
+    Connection via = connectionTo(endpoint);
+    if (via != null) {
+      via.ping(
+          () -> {
+            if (via.isToLeader()) {
+              ifLeader.run();
+            }
+          });
     }
   }
 
-  /** Runs on the client what a member has sent. */
+  @Override
+  protected void retire(Connection connection) {
+    if (inUse.remove(connection.endpoint, connection)) {
+      connectionsCut++;
+      connection.drain();
+    }
+  }
+
+  @Override
+  public Future<Void> close() {
+    Future<Void> closed = super.close();
+    cut();
+    return closed;
+  }
+
+  /** Null if no member runs. */
+  private Connection connectionTo(Endpoint endpoint) {
+    Connection present = inUse.get(endpoint);
+    if (present != null && (!present.isConnected() || present.isStuck())) {
+      present.close();
+    }
+    if (!inUse.containsKey(endpoint) && !cluster.running().isEmpty()) {
+      Connection connection = new Connection(endpoint);
+      cluster.add(connection);
+      connections.add(connection);
+      inUse.put(endpoint, connection);
+      connection.connect();
+      connection.shakeHands();
+    }
+    return inUse.get(endpoint);
+  }
+
+  private int connectMillis() {
+    return ClientLimits.connectMillis(timeoutMillis(), ClientLimits.CONNECT_MILLIS_MAX);
+  }
+
+  /** Runs on the client what the network has brought. */
   private void receive(Runnable action) {
     timeline.at(answersStalledUntil, () -> scheduler.later(action));
   }
 
-  private final class Attempt<T> implements RepeatedCall.Attempted<T> {
-    private final Connection via = connections.get(current);
+  private final class Attempt<T> implements ConnectedAttempt<T, Connection> {
     private final Promise<T> outcome = Promise.promise();
+    private Connection via; // Null as long as nothing was sent.
 
     Attempt(long limitMillis) {
-      scheduler.after(
-          limitMillis,
-          () -> {
-            if (fail(Fault.timeout("no response")) && limitMillis >= timeoutMillis() / 4) {
-              connectionsCut++;
-              via.replace();
-            }
-          });
+      Scheduler.Pending limit =
+          scheduler.after(
+              limitMillis,
+              () ->
+                  fail(
+                      via == null ? Fault.notSent("no connection") : Fault.timeout("no response")));
+      outcome.future().onComplete(done -> limit.cancel());
+    }
+
+    /** Sends it as soon as there is an open connection. */
+    Attempt<T> start(Endpoint endpoint, Consumer<Connection> send) {
+      Connection connection = connectionTo(endpoint);
+      if (connection == null) {
+        receive(() -> fail(Fault.notSent("no member runs")));
+      } else if (connection.isOpen()) {
+        sendOn(connection, send);
+      } else {
+        Scheduler.Pending limit =
+            scheduler.after(connectMillis(), () -> fail(Fault.notSent("no connection")));
+        connection
+            .opened
+            .future()
+            .onComplete(done -> limit.cancel())
+            .onSuccess(none -> sendOn(connection, send))
+            .onFailure(broken -> fail(Fault.notSent("the connection broke")));
+      }
+      return this;
+    }
+
+    private void sendOn(Connection connection, Consumer<Connection> send) {
+      if (!outcome.future().isComplete()) {
+        via = connection;
+        connection.add(this);
+        send.accept(connection);
+      }
     }
 
     boolean fail(Fault fault) {
-      if (!outcome.future().isComplete() && fault.leavesEndpoint()) {
-        leave(via);
-      }
-      return outcome.tryFail(new FaultException(fault));
+      return !outcome.future().isComplete() && outcome.tryFail(new FaultException(fault));
     }
 
     @Override
@@ -267,8 +365,18 @@ final class ClientLink extends RemoteLink {
     }
 
     @Override
+    public Connection connection() {
+      return via;
+    }
+
+    @Override
+    public void abandon(Fault fault) {
+      fail(fault);
+    }
+
+    @Override
     public void close() {
-      fail(Fault.closed(true));
+      fail(Fault.closed(via != null));
     }
   }
 
@@ -318,81 +426,207 @@ final class ClientLink extends RemoteLink {
     }
   }
 
-  private final class Connection extends SimClient {
+  /** One connection, from its handshake until it is closed. */
+  final class Connection extends SimClient {
+    private final Endpoint endpoint;
+    private final long startNanos = timeline.now();
+    private final Promise<Void> opened = Promise.promise();
+    private final Set<Attempt<?>> attempts = new LinkedHashSet<>();
     private final Map<Long, Watch> open = new TreeMap<>();
+    private ConnectionCheck check; // Null until it is open.
+    private boolean isDraining;
+    private boolean isOver;
 
-    Connection(Simulation world, String name, long seed) {
-      super(world, name, seed);
+    private Connection(Endpoint endpoint) {
+      super(
+          cluster,
+          ClientLink.this.name + "/" + ++connectionsMade,
+          ClientLink.this.random.nextLong());
+      this.endpoint = endpoint;
     }
 
     @Override
-    void begin() {
-      connect();
-    }
+    void begin() {}
 
-    private boolean reconnect() {
-      if (isConnected()) {
-        return true;
+    // ---- Its life
+
+    /** Takes no time, unless the member is paused. */
+    private void shakeHands() {
+      if (!isConnected()) {
+        close();
+      } else if (timeline.now() < member().pausedUntil()) {
+        timeline.at(member().pausedUntil(), () -> scheduler.later(this::shakeHands));
+      } else if (!isOver) {
+        check =
+            ConnectionCheck.start(
+                scheduler, timeoutMillis(), () -> ping(() -> {}), () -> silent(endpoint, this));
+        opened.complete();
       }
-      disconnected();
-      return connect();
     }
 
-    /** A request that is late still arrives, though its attempt is over. */
-    void send(Request request, long timeoutMillis, Attempt<Reply> attempt) {
-      up.carry(WireSizes.of(request), () -> arrive(request, timeoutMillis, attempt));
+    private boolean isOpen() {
+      return check != null;
     }
 
-    private void arrive(Request request, long timeoutMillis, Attempt<Reply> attempt) {
+    /** Whether its handshake has taken longer than the HTTP transport waits for one. */
+    private boolean isStuck() {
+      long millisMax = connectMillis() + ClientLimits.quietMillis(timeoutMillis());
+      return !isOpen() && timeline.now() - startNanos > millisMax * Timeline.MILLIS;
+    }
+
+    private boolean isToLeader() {
+      return isConnected() && member() == world.leader();
+    }
+
+    private void add(Attempt<?> attempt) {
+      attempts.add(attempt);
+      attempt
+          .outcome()
+          .onComplete(
+              done -> {
+                attempts.remove(attempt);
+                closeIfDrained();
+              });
+    }
+
+    private void drain() {
+      isDraining = true;
+      List.copyOf(open.values()).forEach(watch -> scheduler.later(() -> watch.end("replaced")));
+      closeIfDrained();
+    }
+
+    private void closeIfDrained() {
+      if (isDraining && attempts.isEmpty()) {
+        close();
+      }
+    }
+
+    private void close() {
+      if (isOver) {
+        return;
+      }
+      isOver = true;
+      connections.remove(this);
+      inUse.remove(endpoint, this);
+      disconnect();
+      if (isOpen()) {
+        check.stop();
+      }
+      List<Watch> watched = List.copyOf(open.values());
+      List<Attempt<?>> lost = List.copyOf(attempts);
+      open.clear();
+      receive(
+          () -> {
+            opened.tryFail("closed");
+            watched.forEach(watch -> watch.end("the connection broke"));
+            lost.forEach(attempt -> attempt.fail(Fault.lost("the connection broke")));
+          });
+    }
+
+    @Override
+    void disconnected() {
+      close();
+    }
+
+    // ---- Bytes
+
+    /** Runs on the client what the member has sent. */
+    private void deliver(Runnable action) {
+      receive(
+          () -> {
+            if (isOpen()) {
+              check.received();
+            }
+            action.run();
+          });
+    }
+
+    private void carryBack(long size, Runnable action) {
+      down.carry(size, () -> deliver(() -> {}), () -> deliver(action));
+    }
+
+    private void ping(Runnable onEcho) {
+      up.pass(PING_BYTES, () -> echo(onEcho));
+    }
+
+    /** The member acknowledges bytes as soon as it reads them. */
+    private void echo(Runnable onEcho) {
+      if (isConnected()) {
+        long readAt = Math.max(requestsStalledUntil, member().pausedUntil());
+        if (timeline.now() < readAt) {
+          timeline.at(readAt, () -> echo(onEcho));
+        } else {
+          down.pass(PING_BYTES, () -> deliver(onEcho));
+        }
+      }
+    }
+
+    // ---- Calls
+
+    private void send(RequestKind kind, Request request, long limitMillis, Attempt<Reply> attempt) {
+      Runnable arrival = () -> arrive(kind, request, limitMillis, attempt);
+      up.carry(
+          WireSizes.of(request),
+          () -> echo(() -> {}),
+          () -> timeline.at(arrivalOf(request), arrival));
+    }
+
+    private long arrivalOf(Request request) {
       long arrival = Math.max(timeline.now(), requestsStalledUntil);
       if (request instanceof Request.Write write && write.once() != null) {
         arrival += nextDelayNanos;
         nextDelayNanos = 0;
       }
-      timeline.at(
-          arrival,
+      return arrival;
+    }
+
+    /** A request that is late still reaches a member, as from the buffer of a proxy. */
+    private void arrive(
+        RequestKind kind, Request request, long limitMillis, Attempt<Reply> attempt) {
+      if (!isOver && isConnected()) {
+        ask(request, limitMillis, reply -> answered(kind, attempt, reply));
+        return;
+      }
+      close();
+      if (isConnected() || connect()) {
+        ask(request, limitMillis, reply -> {});
+      }
+    }
+
+    private void answered(RequestKind kind, Attempt<Reply> attempt, Reply reply) {
+      if (reply == null) { // Its time limit or the end of the connection fails the attempt.
+        return;
+      }
+      boolean isLeader = isToLeader();
+      carryBack(
+          WireSizes.of(reply),
           () -> {
-            if (reconnect()) {
-              ask(request, timeoutMillis, reply -> carryBack(attempt, reply));
-            } else {
-              receive(() -> attempt.fail(Fault.notSent("no member runs")));
+            if (reply instanceof Reply.Refused refused) {
+              attempt.fail(Fault.of(Problem.of(refused)));
+              return;
             }
+            if (kind.writesKeys()) {
+              answeredWrite(endpoint, isLeader);
+            }
+            attempt.outcome.tryComplete(reply);
           });
     }
 
-    private void carryBack(Attempt<Reply> attempt, Reply reply) {
-      if (reply == null) {
-        receive(() -> attempt.fail(Fault.lost("the connection broke")));
-      } else {
-        down.carry(WireSizes.of(reply), () -> receive(() -> answer(attempt, reply)));
-      }
+    // ---- Watches
+
+    private void open(Watch watch, KeyRange keys, long from) {
+      open.put(watch.number, watch);
+      control(
+          watch, new Request.WatchOpen(watch.number, keys, from, false, WINDOW_BYTES, null, true));
     }
 
-    private void answer(Attempt<Reply> attempt, Reply reply) {
-      if (reply instanceof Reply.Refused refused) {
-        attempt.fail(Fault.of(Problem.of(refused)));
-      } else {
-        attempt.outcome.tryComplete(reply);
-      }
-    }
-
-    void open(Watch watch, KeyRange keys, long from) {
-      if (reconnect()) {
-        open.put(watch.number, watch);
-        control(
-            watch,
-            new Request.WatchOpen(watch.number, keys, from, false, WINDOW_BYTES, null, true));
-      } else {
-        receive(() -> watch.end("no member runs"));
-      }
-    }
-
-    void control(Watch watch, Request request) {
-      if (isConnected() && open.containsKey(watch.number)) {
+    private void control(Watch watch, Request request) {
+      if (open.containsKey(watch.number)) {
         up.carry(
             WireSizes.of(request),
+            () -> {},
             () -> {
-              if (isConnected()) {
+              if (!isOver && isConnected()) {
                 tell(request);
               }
             });
@@ -403,19 +637,8 @@ final class ClientLink extends RemoteLink {
     void told(WatchEvent event) {
       Watch watch = open.get(event.watch());
       if (watch != null) {
-        down.carry(WireSizes.of(event), () -> receive(() -> watch.take(event)));
+        carryBack(WireSizes.of(event), () -> watch.take(event));
       }
-    }
-
-    void replace() {
-      disconnect();
-      disconnected();
-    }
-
-    @Override
-    void disconnected() {
-      open.values().forEach(watch -> receive(() -> watch.end("the connection broke")));
-      open.clear();
     }
   }
 }

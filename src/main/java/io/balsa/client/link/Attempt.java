@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** One attempt at a request, on the context on which it is started. Its failure is a fault. */
-abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
+abstract class Attempt<T> implements HttpAttempt<T> {
   static final long ANSWER_BYTES_MAX = 256 << 20;
   static final long CANCEL = 8; // RFC 9113 §7.
   private static final long REFUSED_STREAM = 7; // It was not looked at (RFC 9113 §8.7).
@@ -70,6 +70,11 @@ abstract class Attempt<T> implements RepeatedCall.Attempted<T> {
   @Override
   public final void close() {
     fail(Fault.closed(request != null));
+  }
+
+  @Override
+  public final void abandon(Fault fault) {
+    fail(fault);
   }
 
   @Override

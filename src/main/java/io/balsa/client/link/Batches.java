@@ -95,7 +95,7 @@ final class Batches {
    * @param call from {@link #encode}
    * @param alone sends the call as a request of its own, with a time limit
    */
-  RepeatedCall.Attempted<JsonObject> start(
+  HttpAttempt<JsonObject> start(
       Endpoint endpoint, Buffer call, long limitMillis, LongFunction<Attempt<JsonObject>> alone) {
     ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
     Lane lane = new Lane(Thread.currentThread(), endpoint);

@@ -17,7 +17,7 @@ import java.util.function.LongFunction;
  * One attempt at a call that may travel in a batch, with its own time limit and outcome. Confined
  * to the event loop of its context, on which it completes.
  */
-final class CarriedAttempt implements RepeatedCall.Attempted<JsonObject> {
+final class CarriedAttempt implements HttpAttempt<JsonObject> {
   private final ContextInternal context;
   private final Buffer call;
   private final long limitMillis;
@@ -66,6 +66,15 @@ final class CarriedAttempt implements RepeatedCall.Attempted<JsonObject> {
       carrier.close();
     } else {
       fail(Fault.closed(carrier != null));
+    }
+  }
+
+  @Override
+  public void abandon(Fault fault) {
+    if (isAlone) {
+      carrier.abandon(fault);
+    } else {
+      fail(fault);
     }
   }
 

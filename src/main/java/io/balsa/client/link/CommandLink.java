@@ -6,7 +6,6 @@ import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.Deadline;
 import io.balsa.client.link.Connections.Traffic;
 import io.balsa.data.Endpoint;
 import io.balsa.net.ConnectFailure;
@@ -28,7 +27,8 @@ public final class CommandLink extends HttpLink {
   private static final int CONNECT_MILLIS_MAX = 5_000;
 
   /**
-   * Uses HTTP/1.1: a command has nothing to multiplex, and loads fewer classes that way.
+   * Uses HTTP/1.1: a command has nothing to multiplex, and loads fewer classes that way. It uses no
+   * batches and does not look for the leader: it chooses its member, and makes few calls.
    *
    * @param keys the client certificate; null for none
    * @param trust checks the certificates of members; null for the authorities of Java
@@ -42,7 +42,8 @@ public final class CommandLink extends HttpLink {
         Http2Client.options(keys, trust)
             .setProtocolVersion(HttpVersion.HTTP_1_1)
             .setUseAlpn(false)
-            .setConnectTimeout(CONNECT_MILLIS_MAX));
+            .setConnectTimeout(CONNECT_MILLIS_MAX),
+        /* usesBatches= */ false);
   }
 
   /** A command may read large values over a slow link, so only silence counts as a timeout. */
@@ -123,7 +124,6 @@ public final class CommandLink extends HttpLink {
     return send(
         EtcdGateway.range(key, end, page),
         Effect.READ,
-        Deadline.NEVER,
         true,
         reply -> EtcdGateway.page(EtcdGateway.result(reply), page));
   }

@@ -1,60 +1,72 @@
 package io.balsa.client.link;
 
 import io.balsa.client.core.Scheduler;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpConnection;
 
 /**
- * Replaces an HTTP/2 connection whose peer has gone silent. Resetting a stream is not enough:
+ * Finds out that the peer of a connection has gone silent. Ending an attempt is not enough then:
  * behind a load balancer, or with one name for several addresses, only a new connection reaches
- * another member. Confined to the connection's event loop.
+ * another member. Confined to its scheduler.
+ *
+ * <p>Every received byte is a sign of life, because the answer to a ping queues behind other data.
+ * During a long upload, the signs are the peer's flow control messages.
  */
-final class ConnectionCheck {
+public final class ConnectionCheck {
+  // Not one long interval: after a pause of this process, bytes may be waiting to be read.
+  private static final int QUIET_INTERVALS_MAX = 2;
+
   private final Scheduler scheduler;
-  private final HttpConnection connection;
-  private final long silenceMillis;
+  private final long intervalMillis;
+  private final Runnable ping;
   private final Runnable onSilence;
   private Scheduler.Pending timer = Scheduler.Pending.NONE;
-  private boolean isClosed;
+  private boolean hasReceived = true; // In this interval.
+  private int quietIntervals;
 
   private ConnectionCheck(
-      Scheduler scheduler, HttpConnection connection, long silenceMillis, Runnable onSilence) {
+      Scheduler scheduler, long intervalMillis, Runnable ping, Runnable onSilence) {
     this.scheduler = scheduler;
-    this.connection = connection;
-    this.silenceMillis = silenceMillis;
+    this.intervalMillis = intervalMillis;
+    this.ping = ping;
     this.onSilence = onSilence;
   }
 
   /**
-   * Pings the peer until the connection is closed.
+   * Checks a connection that has just been opened, until it is silent or {@link #stop}ped.
    *
-   * @param silenceMillis how long a ping may go unanswered
-   * @param onSilence must close the connection
+   * @param ping makes the peer send something
    */
-  static void start(
-      Scheduler scheduler, HttpConnection connection, long silenceMillis, Runnable onSilence) {
-    ConnectionCheck check = new ConnectionCheck(scheduler, connection, silenceMillis, onSilence);
-    connection.closeHandler(none -> check.stop());
-    check.pingLater();
+  public static ConnectionCheck start(
+      Scheduler scheduler, long requestTimeoutMillis, Runnable ping, Runnable onSilence) {
+    long intervalMillis = ClientLimits.quietMillis(requestTimeoutMillis) / QUIET_INTERVALS_MAX;
+    ConnectionCheck check = new ConnectionCheck(scheduler, intervalMillis, ping, onSilence);
+    check.checkLater();
+    return check;
   }
 
-  private void pingLater() {
+  /** Bytes have arrived. */
+  public void received() {
+    hasReceived = true;
+  }
+
+  /** The connection is closed. */
+  public void stop() {
     timer.cancel();
-    if (!isClosed) {
-      timer = scheduler.after(silenceMillis / 2, this::ping);
+  }
+
+  private void checkLater() {
+    timer = scheduler.after(intervalMillis, this::check);
+  }
+
+  private void check() {
+    quietIntervals = hasReceived ? 0 : quietIntervals + 1;
+    hasReceived = false;
+    if (quietIntervals == QUIET_INTERVALS_MAX) {
+      onSilence.run();
+      return;
     }
-  }
-
-  private void ping() {
-    // In two halves: after a pause of this process, the answer may be waiting to be read.
-    timer =
-        scheduler.after(
-            silenceMillis / 2, () -> timer = scheduler.after(silenceMillis / 2, onSilence));
-    connection.ping(Buffer.buffer(new byte[Long.BYTES])).onSuccess(echo -> pingLater());
-  }
-
-  private void stop() {
-    isClosed = true;
-    timer.cancel();
+    checkLater();
+    if (quietIntervals == 0) {
+      ping.run();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.balsa.client.link;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.core.Scheduler;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.data.Endpoint;
 import io.balsa.net.Certificates;
@@ -14,6 +15,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
@@ -32,7 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,9 +54,6 @@ final class Connections {
   // A member closes what was silent for 60 s: a write must not meet that.
   private static final int IDLE_SECONDS_MAX = 30;
   private static final int CLEANER_MILLIS = 5_000; // How often each pool looks for those.
-  // A GC pause of the member must not close connections, which makes their writes unknown.
-  private static final long SILENCE_MILLIS_MIN = 2_000;
-  private static final long REPLACEMENT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1); // Between two.
   private static final long CLOSE_MILLIS_MAX = 1_000;
   private static final int STREAM_WINDOW_BYTES = 64 << 10;
   // More than all streams of a connection together may hold: none that is paused stops another.
@@ -79,9 +78,8 @@ final class Connections {
   private final HostLookup hosts;
   private final EndpointAddresses addresses;
   private final int connectMillis;
-  private final long silenceMillis;
   private final long requestTimeoutMillis;
-  private final AtomicLong replacedNanos = new AtomicLong(System.nanoTime());
+  private final BiConsumer<Endpoint, HttpConnection> onSilence;
   private volatile ClientSSLOptions renewedTls; // Null until the certificates were read.
   private volatile boolean isClosed;
 
@@ -90,16 +88,19 @@ final class Connections {
    *
    * @param base the version of HTTP, the longest wait for a connection, and certificates that are
    *     no files
+   * @param onSilence takes a connection whose peer is silent, and must {@link #retire} it
    * @throws IllegalArgumentException naming the option that breaks a rule
    */
-  Connections(Vertx vertx, BalsaClientOptions options, HttpClientOptions base) {
+  Connections(
+      Vertx vertx,
+      BalsaClientOptions options,
+      HttpClientOptions base,
+      BiConsumer<Endpoint, HttpConnection> onSilence) {
+    this.onSilence = onSilence;
     this.vertx = vertx;
     owner = (ContextInternal) vertx.getOrCreateContext();
-    connectMillis =
-        (int)
-            Math.min(base.getConnectTimeout(), Math.max(1, options.getRequestTimeoutMillis() / 2));
     requestTimeoutMillis = options.getRequestTimeoutMillis();
-    silenceMillis = Math.max(SILENCE_MILLIS_MIN, requestTimeoutMillis / 7 * 2);
+    connectMillis = ClientLimits.connectMillis(requestTimeoutMillis, base.getConnectTimeout());
     http =
         new HttpClientOptions(base)
             .setMaxChunkSize(STREAM_WINDOW_BYTES)
@@ -122,21 +123,27 @@ final class Connections {
 
   /** Synchronized with {@link #close} and {@link #renew}, so that they miss no pool. */
   private synchronized EndpointPool newPool(PoolKey key) {
-    int size =
-        key.traffic == Traffic.WATCH ? WATCH_CONNECTIONS_PER_ENDPOINT : CONNECTIONS_PER_ENDPOINT;
+    long openingMillis = connectMillis + ClientLimits.quietMillis(requestTimeoutMillis);
     return pools.computeIfAbsent(
-        key,
-        absent ->
-            new EndpointPool(opened -> http2Client(size, opened), connectMillis + silenceMillis));
+        key, absent -> new EndpointPool(opened -> http2Client(key, opened), openingMillis));
   }
 
-  private HttpClientAgent http2Client(int perEndpoint, Handler<HttpConnection> opened) {
+  private HttpClientAgent http2Client(PoolKey key, Handler<HttpConnection> opened) {
     if (isClosed) {
       throw new IllegalStateException("Client is closed");
     }
+    int size =
+        key.traffic == Traffic.WATCH ? WATCH_CONNECTIONS_PER_ENDPOINT : CONNECTIONS_PER_ENDPOINT;
     ContextInternal caller = owner.beginDispatch();
     try {
-      HttpClientAgent client = client(http, perEndpoint, opened);
+      HttpClientAgent client =
+          client(
+              http,
+              size,
+              connection -> {
+                Http2Channel.of(connection).ifPresent(channel -> check(key, connection, channel));
+                opened.handle(connection);
+              });
       ClientSSLOptions tls = renewedTls;
       if (tls != null) {
         client.updateSSLOptions(tls);
@@ -161,21 +168,30 @@ final class Connections {
         .withConnectHandler(
             connection -> {
               connection.exceptionHandler(Connections::broke);
-              Http2Channel.of(connection).ifPresent(channel -> check(connection, channel));
               opened.handle(connection);
             })
         .build();
   }
 
-  private void check(HttpConnection connection, Http2Channel channel) {
-    ConnectionCheck.start(
-        VertxScheduler.current(vertx),
-        connection,
-        silenceMillis,
-        () -> {
-          addresses.avoid(connection.remoteAddress());
-          channel.abort();
-        });
+  private void check(PoolKey key, HttpConnection connection, Http2Channel channel) {
+    Scheduler scheduler = VertxScheduler.current(vertx);
+    ConnectionCheck check =
+        ConnectionCheck.start(
+            scheduler,
+            requestTimeoutMillis,
+            () -> connection.ping(Buffer.buffer(new byte[Long.BYTES])),
+            () -> closeSilent(key, connection, channel, scheduler));
+    channel.onBytes(check::received);
+    connection.closeHandler(none -> check.stop());
+  }
+
+  /** Writes in flight may take their time. Watches resume elsewhere at once. */
+  private void closeSilent(
+      PoolKey key, HttpConnection connection, Http2Channel channel, Scheduler scheduler) {
+    long millis = key.traffic == Traffic.WATCH ? 0 : requestTimeoutMillis;
+    Scheduler.Pending abort = scheduler.after(millis, channel::abort);
+    connection.closeHandler(none -> abort.cancel());
+    onSilence.accept(key.endpoint, connection);
   }
 
   /** Attempts learn of a failure from their response. Vert.x would log an error without a text. */
@@ -293,18 +309,11 @@ final class Connections {
   /**
    * Lets later requests take a new connection, which may lead to another member. Those in flight
    * end as they would have.
-   *
-   * @param connection null for none
    */
-  void replace(HttpConnection connection) {
-    long last = replacedNanos.get();
-    long now = System.nanoTime();
-    if (connection != null
-        && now - last >= REPLACEMENT_NANOS_MIN
-        && replacedNanos.compareAndSet(last, now)) {
-      addresses.avoid(connection.remoteAddress());
-      connection.shutdown(requestTimeoutMillis, TimeUnit.MILLISECONDS);
-    }
+  void retire(HttpConnection connection) {
+    addresses.avoid(connection.remoteAddress());
+    pools.values().forEach(pool -> pool.retire(connection));
+    connection.shutdown(requestTimeoutMillis, TimeUnit.MILLISECONDS);
   }
 
   Future<Void> close() {

@@ -26,6 +26,9 @@ final class EndpointPool {
   private final Function<Handler<HttpConnection>, HttpClientAgent> clients;
   private final long openingNanosMax;
   private final List<HttpConnection> connections = new ArrayList<>(); // Some may be closed.
+  private final List<HttpConnection> retired = new ArrayList<>(); // Likewise.
+  // Replaced, and closed as soon as that ends no request on a retired connection.
+  private final List<HttpClientAgent> stuck = new ArrayList<>();
   private HttpClientAgent client;
   private Long waitingSinceNanos; // Since then, requests have only timed out; else null.
 
@@ -42,22 +45,24 @@ final class EndpointPool {
 
   Future<HttpClientRequest> request(RequestOptions request) {
     HttpClientAgent used;
-    HttpClientAgent stuck = null;
+    List<HttpClientAgent> unused = List.of();
     synchronized (this) {
       long now = System.nanoTime();
       if (waitingSinceNanos == null) {
         waitingSinceNanos = now;
       } else if (now - waitingSinceNanos > openingNanosMax
           && connections.stream().noneMatch(Http2Channel::isOpen)) {
-        stuck = client;
+        stuck.add(client);
         client = clients.apply(this::opened);
         waitingSinceNanos = now;
       }
+      if (!stuck.isEmpty() && retired.stream().noneMatch(Http2Channel::isOpen)) {
+        unused = List.copyOf(stuck);
+        stuck.clear();
+      }
       used = client;
     }
-    if (stuck != null) {
-      stuck.close();
-    }
+    unused.forEach(HttpClientAgent::close);
     return used.request(request).andThen(outcome -> ended(used, outcome));
   }
 
@@ -65,6 +70,14 @@ final class EndpointPool {
     connections.removeIf(each -> !Http2Channel.isOpen(each));
     connections.add(connection);
     waitingSinceNanos = null;
+  }
+
+  /** The connection takes no more requests. Does nothing if it is of another pool. */
+  synchronized void retire(HttpConnection connection) {
+    retired.removeIf(each -> !Http2Channel.isOpen(each));
+    if (connections.remove(connection)) {
+      retired.add(connection);
+    }
   }
 
   private synchronized void ended(HttpClientAgent used, AsyncResult<HttpClientRequest> outcome) {
@@ -78,10 +91,11 @@ final class EndpointPool {
   }
 
   Future<Void> close() {
-    HttpClientAgent last;
+    List<HttpClientAgent> all;
     synchronized (this) {
-      last = client;
+      all = new ArrayList<>(stuck);
+      all.add(client);
     }
-    return last.close();
+    return Future.join(all.stream().map(HttpClientAgent::close).toList()).mapEmpty();
   }
 }

@@ -4,7 +4,7 @@ import io.balsa.data.Endpoint;
 import java.util.List;
 
 /** The members that can be asked, and which of them is: one, as long as it works. Any thread. */
-final class Endpoints {
+public final class Endpoints {
   private final List<Endpoint> all;
   private int current;
 
@@ -18,7 +18,7 @@ final class Endpoints {
    * @param tls whether one without a scheme is https
    * @throws IllegalArgumentException naming the text that is no endpoint
    */
-  static Endpoints of(List<String> texts, boolean tls) {
+  public static Endpoints of(List<String> texts, boolean tls) {
     if (texts.isEmpty()) {
       throw new IllegalArgumentException("endpoints: found none, expected one or more");
     }

@@ -4,6 +4,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
+import io.balsa.data.Endpoint;
 import io.balsa.protocol.Problem;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -64,6 +65,11 @@ public record Fault(
   /** The connection broke when the request was sent, in part at least. */
   public static Fault lost(String detail) {
     return new Fault(Certainty.LOST, UNAVAILABLE, ErrorKinds.CONNECTION_LOST, detail);
+  }
+
+  /** The request was sent on a connection that has gone silent. */
+  static Fault silent(Endpoint endpoint) {
+    return lost(endpoint + ": the connection is silent");
   }
 
   /** No answer came in time. */

@@ -6,7 +6,6 @@ import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.Backup;
 import io.balsa.client.core.ClientErrors;
-import io.balsa.client.core.Deadline;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Connections.Traffic;
 import io.balsa.data.Endpoint;
@@ -21,6 +20,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -28,20 +28,16 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A cluster over the network: its HTTP API at any of several endpoints. It asks one of them as long
- * as that works, then the next. Calls about keys and machines travel in {@link Batches}, and go
- * where the {@link LeaderPreference} says.
+ * A cluster over the network: its HTTP API at any of several endpoints. Calls about keys and
+ * machines travel in {@link Batches}.
  */
-public sealed class HttpLink extends RemoteLink permits CommandLink {
-  private static final int CONNECT_MILLIS_MAX = 2_000;
+public sealed class HttpLink extends FailoverLink<HttpConnection> permits CommandLink {
   private static final long BACKUP_IDLE_MILLIS = 30_000;
 
   final Vertx vertx;
-  final Endpoints endpoints;
   final Connections connections;
   final Login login; // Null for nobody in particular.
   private final Batches batches; // Null if each call goes alone, to the current endpoint.
-  private final LeaderPreference leader = new LeaderPreference(System.nanoTime());
 
   /**
    * Connects when it is used.
@@ -57,28 +53,39 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
         vertx,
         options,
         limits,
-        Http2Client.options(null, null).setConnectTimeout(CONNECT_MILLIS_MAX));
+        Http2Client.options(null, null).setConnectTimeout(ClientLimits.CONNECT_MILLIS_MAX),
+        /* usesBatches= */ true);
   }
 
-  HttpLink(Vertx vertx, BalsaClientOptions options, ClientLimits limits, HttpClientOptions base) {
-    super(() -> VertxScheduler.current(vertx), options.getRequestTimeoutMillis(), limits);
+  HttpLink(
+      Vertx vertx,
+      BalsaClientOptions options,
+      ClientLimits limits,
+      HttpClientOptions base,
+      boolean usesBatches) {
+    super(
+        () -> VertxScheduler.current(vertx),
+        options.getRequestTimeoutMillis(),
+        limits,
+        Endpoints.of(
+            options.getEndpoints(),
+            options.getTrustedCaFile() != null || options.getCertFile() != null),
+        options.getUser() != null);
     this.vertx = vertx;
-    boolean tls = options.getTrustedCaFile() != null || options.getCertFile() != null;
-    endpoints = Endpoints.of(options.getEndpoints(), tls);
     if (requestTimeoutMillis < 1) {
       throw new IllegalArgumentException(
           "requestTimeoutMillis: found " + requestTimeoutMillis + ", expected 1 or more");
     }
-    connections = new Connections(vertx, options, base);
+    connections = new Connections(vertx, options, base, this::onSilence);
     login = Login.of(vertx, connections, options);
     batches =
-        this instanceof CommandLink // A command chooses its member, and makes few calls.
-            ? null
-            : new Batches(
+        usesBatches
+            ? new Batches(
                 vertx,
                 (endpoint, ask, limitMillis) ->
                     request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
-                this::noteLeadership);
+                this::noteLeadership)
+            : null;
   }
 
   @Override
@@ -91,49 +98,36 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     AnswerAttempt.Reader<JsonObject> reader = HttpForm.reader(kind, document);
     Buffer line = batches == null ? null : batches.encode(kind, document, call.once());
     try {
-      Future<JsonObject> result;
-      if (line != null) {
-        result = sendInBatch(call, line, () -> HttpForm.ask(call, document), reader);
-      } else if (isAboutKeys(kind)) {
-        result = sendAlone(call, HttpForm.ask(call, document), reader);
-      } else {
-        result = send(HttpForm.ask(call, document), call.effect(), call.deadline(), false, reader);
-      }
+      Future<JsonObject> result =
+          line != null
+              ? sendInBatch(call, line, () -> HttpForm.ask(call, document), reader)
+              : sendAlone(call, HttpForm.ask(call, document), reader);
       return kind == RequestKind.GET ? result.recover(HttpForm::notFound) : result;
     } catch (IllegalArgumentException e) {
       return Future.failedFuture(ClientErrors.invalid(e.getMessage()));
     }
   }
 
-  private static boolean isAboutKeys(RequestKind kind) {
-    return kind.writesKeys()
-        || kind == RequestKind.GET
-        || kind == RequestKind.RANGE
-        || kind == RequestKind.QUERY;
-  }
-
   /** The request of its own is made only if the endpoint does not take the call in a batch. */
   private Future<JsonObject> sendInBatch(
       LinkCall<?> call, Buffer line, Supplier<Ask> ask, AnswerAttempt.Reader<JsonObject> reader) {
     return repeat(
-        call.effect(),
-        call.deadline(),
-        this::preferred,
+        call,
         (endpoint, limitMillis) ->
-            batches.start(
-                endpoint,
-                line,
-                limitMillis,
-                millis -> startAlone(call, endpoint, ask.get(), millis, reader)));
+            notingToken(
+                batches.start(
+                    endpoint,
+                    line,
+                    limitMillis,
+                    millis -> startAlone(call, endpoint, ask.get(), millis, reader))));
   }
 
   private Future<JsonObject> sendAlone(
       LinkCall<?> call, Ask ask, AnswerAttempt.Reader<JsonObject> reader) {
     return repeat(
-        call.effect(),
-        call.deadline(),
-        this::preferred,
-        (endpoint, limitMillis) -> startAlone(call, endpoint, ask, limitMillis, reader));
+        call,
+        (endpoint, limitMillis) ->
+            notingToken(startAlone(call, endpoint, ask, limitMillis, reader)));
   }
 
   private Attempt<JsonObject> startAlone(
@@ -143,26 +137,25 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
       long limitMillis,
       AnswerAttempt.Reader<JsonObject> reader) {
     return start(
-        Traffic.REQUEST,
+        call.effect() == Effect.WAIT ? Traffic.WATCH : Traffic.REQUEST,
         endpoint,
         ask,
         limitMillis,
         call.kind() == RequestKind.RANGE,
         reply -> {
-          noteLeadership(endpoint, reply.headers());
+          if (isAboutKeys(call.kind())) {
+            noteLeadership(endpoint, reply.headers());
+          }
           return reader.read(reply);
         });
   }
 
   /** Sends a request, with retries and failover. */
-  <T> Future<T> send(
-      Ask ask, Effect effect, Deadline deadline, boolean isPage, AnswerAttempt.Reader<T> reader) {
-    Traffic traffic = effect == Effect.WAIT ? Traffic.WATCH : Traffic.REQUEST;
+  <T> Future<T> send(Ask ask, Effect effect, boolean isPage, AnswerAttempt.Reader<T> reader) {
     return repeat(
         effect,
-        deadline,
-        endpoints::current,
-        (endpoint, limitMillis) -> start(traffic, endpoint, ask, limitMillis, isPage, reader));
+        (endpoint, limitMillis) ->
+            notingToken(start(Traffic.REQUEST, endpoint, ask, limitMillis, isPage, reader)));
   }
 
   private <T> Attempt<T> start(
@@ -198,7 +191,6 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     return send(
         EtcdGateway.updateMember(id, peerUrls),
         Effect.WRITE,
-        Deadline.NEVER,
         false,
         reply -> EtcdGateway.updated(EtcdGateway.result(reply), before, id));
   }
@@ -244,19 +236,12 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     if (options.isPrevious()) {
       ask.query("previous", "true");
     }
-    return repeat(
-        Effect.READ,
-        Deadline.NEVER,
-        this::preferred,
+    return repeatWatch(
         (endpoint, limitMillis) ->
-            new WatchAttempt(vertx, endpoint, limitMillis, limits, sink, () -> leave(endpoint))
-                .start(request(Traffic.WATCH, endpoint, ask, ask.target(), limitMillis), null));
-  }
-
-  @Override
-  public Runnable failover() {
-    Endpoint asked = endpoints.current();
-    return () -> leave(asked);
+            notingToken(
+                new WatchAttempt(vertx, endpoint, limitMillis, limits, sink, () -> leave(endpoint))
+                    .start(
+                        request(Traffic.WATCH, endpoint, ask, ask.target(), limitMillis), null)));
   }
 
   @Override
@@ -264,33 +249,34 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     return super.close().eventually(connections::close);
   }
 
-  // ---- Endpoints
+  // ---- Failover
 
-  /** Reads and watches go where the writes go: a follower may not have applied the last one yet. */
-  private Endpoint preferred() {
-    return leader.choose(endpoints.current(), System.nanoTime());
+  @Override
+  protected final void retire(HttpConnection connection) {
+    connections.retire(connection);
   }
 
-  private void leave(Endpoint endpoint) {
-    leader.left(endpoint, System.nanoTime());
-    endpoints.leave(endpoint);
+  private void onSilence(Endpoint endpoint, HttpConnection connection) {
+    silent(endpoint, connection);
+    if (login != null) {
+      login.abandon(endpoint, connection);
+    }
   }
 
   /** Takes the headers of an answer. Only members since 0.3.0 say there whether they lead. */
   private void noteLeadership(Endpoint endpoint, MultiMap headers) {
-    if (batches != null
-        && headers.contains(BatchJson.LEADER_HEADER)
-        && leader.answered(endpoint, isLeader(headers), System.nanoTime())) {
-      endpoints.all().stream().filter(other -> !other.equals(endpoint)).forEach(this::askIfLeader);
+    if (batches != null && headers.contains(BatchJson.LEADER_HEADER)) {
+      answeredWrite(endpoint, isLeader(headers));
     }
   }
 
-  private void askIfLeader(Endpoint endpoint) {
+  @Override
+  protected final void askIfLeader(Endpoint endpoint, Runnable ifLeader) {
     batches.probe(
         endpoint,
         headers -> {
           if (isLeader(headers)) {
-            leader.found(endpoint, System.nanoTime());
+            ifLeader.run();
           }
         });
   }
@@ -299,44 +285,16 @@ public sealed class HttpLink extends RemoteLink permits CommandLink {
     return Boolean.parseBoolean(headers.get(BatchJson.LEADER_HEADER));
   }
 
-  // ---- Attempts
+  // ---- Tokens
 
-  /** Starts an attempt at an endpoint. */
-  private interface Asking<T> {
-    RepeatedCall.Attempted<T> start(Endpoint endpoint, long limitMillis);
-  }
-
-  private <T> Future<T> repeat(
-      Effect effect, Deadline deadline, Supplier<Endpoint> choice, Asking<T> asking) {
-    return repeat(
-        effect,
-        deadline,
-        endpoints.count(),
-        login != null,
-        limitMillis -> {
-          Endpoint endpoint = choice.get();
-          RepeatedCall.Attempted<T> attempt = asking.start(endpoint, limitMillis);
-          attempt
-              .outcome()
-              .onFailure( // Before the call decides what follows.
-                  cause -> {
-                    Fault fault = ((FaultException) cause).fault();
-                    if (login != null) {
-                      login.noteFault(fault, attempt.token());
-                    }
-                    if (fault.leavesEndpoint()) {
-                      leave(endpoint);
-                    }
-                    if (fault.isOfMember() && endpoints.count() == 1) {
-                      connections.replace(attempt.connection());
-                    }
-                  });
-          if (effect == Effect.RENEWAL) {
-            // It was only slow, as during an election: a failover may have led to a silent one.
-            attempt.outcome().onSuccess(renewed -> endpoints.use(endpoint));
-          }
-          return attempt;
-        });
+  /** A token that the attempt finds refused is forgotten before the call makes the next one. */
+  private <T> HttpAttempt<T> notingToken(HttpAttempt<T> attempt) {
+    if (login != null) {
+      attempt
+          .outcome()
+          .onFailure(cause -> login.noteFault(((FaultException) cause).fault(), attempt.token()));
+    }
+    return attempt;
   }
 
   /** A request that can be sent, with the token of the user if there is one. */

@@ -8,6 +8,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
@@ -27,6 +28,7 @@ final class Login {
   private final Ask ask;
   private Future<String> token; // Null while there is none; has null where none is needed.
   private Endpoint asked; // For that token.
+  private Attempt<String> attempt; // The last one; null for none. Confined to home.
 
   private Login(Vertx vertx, Connections connections, String user, Ask ask) {
     this.vertx = vertx;
@@ -76,21 +78,35 @@ final class Login {
   private Future<String> get(Endpoint endpoint, long limitMillis) {
     Promise<String> promise = Promise.promise();
     home.runOnContext(
-        none ->
-            new AnswerAttempt<>(vertx, endpoint, limitMillis, false, reply -> read(endpoint, reply))
-                .start(
-                    connections.request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
-                    ask.body())
-                .outcome()
-                .onFailure(
-                    cause -> {
-                      forget(promise.future());
-                      Fault fault = ((FaultException) cause).fault();
-                      promise.fail(new FaultException(fault.beforeSending()));
-                    })
-                .onSuccess(this::keep)
-                .onSuccess(promise::complete));
+        none -> {
+          attempt =
+              new AnswerAttempt<>(
+                  vertx, endpoint, limitMillis, false, reply -> read(endpoint, reply));
+          attempt
+              .start(
+                  connections.request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
+                  ask.body())
+              .outcome()
+              .onFailure(
+                  cause -> {
+                    forget(promise.future());
+                    Fault fault = ((FaultException) cause).fault();
+                    promise.fail(new FaultException(fault.beforeSending()));
+                  })
+              .onSuccess(this::keep)
+              .onSuccess(promise::complete);
+        });
     return promise.future();
+  }
+
+  /** Gives up a login on a connection that is silent: all calls wait for it. */
+  void abandon(Endpoint endpoint, HttpConnection silent) {
+    home.runOnContext(
+        none -> {
+          if (attempt != null && silent.equals(attempt.connection())) {
+            attempt.abandon(Fault.silent(endpoint));
+          }
+        });
   }
 
   /** The first token counts, although a later login may still wait for a silent endpoint. */

@@ -3,9 +3,12 @@ package io.balsa.client.link;
 import io.balsa.client.core.Deadline;
 import io.balsa.client.core.Scheduler;
 import io.vertx.core.Future;
-import java.util.Set;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -17,19 +20,17 @@ public abstract class RemoteLink implements Link {
   final long requestTimeoutMillis;
   final ClientLimits limits;
   private final Flight flight;
-  private final Set<RepeatedCall<?>> calls = ConcurrentHashMap.newKeySet();
+  private final AtomicLong numbers = new AtomicLong();
+  private final Map<Long, RepeatedCall<?>> calls = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   /**
-   * With the default limits.
+   * Without calls.
    *
    * @param callers gives the scheduler of the present caller, on which its call then runs
    */
-  protected RemoteLink(Supplier<Scheduler> callers, long requestTimeoutMillis) {
-    this(callers, requestTimeoutMillis, ClientLimits.DEFAULT);
-  }
-
-  RemoteLink(Supplier<Scheduler> callers, long requestTimeoutMillis, ClientLimits limits) {
+  protected RemoteLink(
+      Supplier<Scheduler> callers, long requestTimeoutMillis, ClientLimits limits) {
     this.callers = callers;
     this.requestTimeoutMillis = requestTimeoutMillis;
     this.limits = limits;
@@ -60,14 +61,15 @@ public abstract class RemoteLink implements Link {
     RepeatedCall<T> call =
         new RepeatedCall<>(
             scheduler, new Repetition(effect, endpoints, renewsToken, deadlineNanos), starter);
-    calls.add(call);
+    Long number = numbers.incrementAndGet();
+    calls.put(number, call);
     // A silent member may hold every place in flight. The number of leases bounds renewals,
     // and the number of locks bounds waits.
     boolean isCounted = effect != Effect.RENEWAL && effect != Effect.WAIT;
     if (!isCounted) {
       begin(call);
     } else if (!flight.enter(() -> begin(call))) {
-      calls.remove(call);
+      calls.remove(number);
       call.refuse(
           Fault.tooMany(
               limits.flyingMax()
@@ -82,7 +84,7 @@ public abstract class RemoteLink implements Link {
     return call.outcome()
         .onComplete(
             done -> {
-              calls.remove(call);
+              calls.remove(number);
               if (isCounted) {
                 flight.leave();
               }
@@ -96,10 +98,24 @@ public abstract class RemoteLink implements Link {
     }
   }
 
+  /** Ends the attempts on a connection, except those of writes that cannot be repeated. */
+  final void abandon(Object connection, Fault fault) {
+    calls().forEach(call -> call.abandon(connection, fault));
+  }
+
+  /** In the order of their start, so that a simulation repeats exactly. */
+  private List<RepeatedCall<?>> calls() {
+    return List.copyOf(new TreeMap<>(calls).values());
+  }
+
+  final long nanos() {
+    return callers.get().nanos();
+  }
+
   @Override
   public Future<Void> close() {
     closed = true;
-    calls.forEach(RepeatedCall::close);
+    calls().forEach(RepeatedCall::close);
     return Future.succeededFuture();
   }
 

@@ -5,7 +5,6 @@ import io.balsa.client.core.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.http.HttpConnection;
 
 /**
  * One request with all its attempts, as its {@link Repetition} decides. It lives on the context of
@@ -32,16 +31,6 @@ public final class RepeatedCall<T> {
 
     /** Ends the attempt. */
     void close();
-
-    /** On which it was sent; null for none. */
-    default HttpConnection connection() {
-      return null;
-    }
-
-    /** The token that was sent; null for none. */
-    default String token() {
-      return null;
-    }
   }
 
   RepeatedCall(Scheduler scheduler, Repetition repetition, Starter<T> starter) {
@@ -69,6 +58,18 @@ public final class RepeatedCall<T> {
             attempt.close();
           } else {
             fail(repetition.giveUp(Fault.closed(false)));
+          }
+        });
+  }
+
+  /** Ends the present attempt if it is on this connection, unless the call is a plain write. */
+  void abandon(Object connection, Fault fault) {
+    scheduler.run(
+        () -> {
+          if (attempt instanceof ConnectedAttempt<?, ?> sent
+              && connection.equals(sent.connection())
+              && repetition.effect() != Effect.WRITE) {
+            sent.abandon(fault);
           }
         });
   }

@@ -52,6 +52,10 @@ final class Repetition {
    */
   record Step(BalsaException failure, long delayMillis) {}
 
+  Effect effect() {
+    return effect;
+  }
+
   /**
    * How long the next attempt may take; 0 or less if it is too late for one. What may be repeated
    * leaves time for another endpoint: the one that is asked may be silent for ever.

@@ -1,6 +1,7 @@
 package io.balsa.port.netty;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -27,6 +28,20 @@ public final class Http2Channel {
   public static boolean isOpen(HttpConnection connection) {
     return connection instanceof ConnectionBase base
         && base.channelHandlerContext().channel().isOpen();
+  }
+
+  /** Runs an action on the event loop whenever bytes arrive, be it part of a frame. */
+  public void onBytes(Runnable action) {
+    http2
+        .pipeline()
+        .addFirst(
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelRead(ChannelHandlerContext context, Object bytes) {
+                action.run();
+                context.fireChannelRead(bytes);
+              }
+            });
   }
 
   /** Closes it at once. Vert.x would first wait for the streams, which a silent peer never ends. */

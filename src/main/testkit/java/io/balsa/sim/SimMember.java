@@ -405,6 +405,11 @@ final class SimMember implements Outbox {
         && !view.diskFull();
   }
 
+  /** The end of its last pause, which may be in the future. */
+  long pausedUntil() {
+    return pausedUntil;
+  }
+
   boolean isDiskStalled() {
     return timeline.now() < diskStalledUntil;
   }

@@ -281,7 +281,7 @@ class BatchesTest {
   void aMemberAnswersEachOfManyCallsOverEitherVersionOfHttp() {
     new TestUsers(member.url()).enable();
     BalsaClientOptions user = options(List.of(member.url())).setUser("u").setPassword("upw");
-    HttpLink http1 = new HttpLink(vertx, user, ClientLimits.DEFAULT, new HttpClientOptions());
+    HttpLink http1 = new HttpLink(vertx, user, ClientLimits.DEFAULT, new HttpClientOptions(), true);
     links.add(http1);
 
     assertAnswersEachCall(link(user), "k\n");

@@ -29,7 +29,10 @@ class ConnectionsTest {
   void closesEvenIfVertxNeverConfirmsIt() {
     Connections connections =
         new Connections(
-            neverConfirming(Vertx.class, vertx), new BalsaClientOptions(), new HttpClientOptions());
+            neverConfirming(Vertx.class, vertx),
+            new BalsaClientOptions(),
+            new HttpClientOptions(),
+            (endpoint, silent) -> {});
     Endpoint nobody = Endpoint.parse(Ports.freeUrl()).orElseThrow();
     for (Traffic traffic : Traffic.values()) { // Each has a client of its own.
       failure(connections.request(traffic, nobody, new Ask(HttpMethod.GET, "/"), "/", 1_000));

@@ -1,0 +1,168 @@
+package io.balsa.client.link;
+
+import io.balsa.client.core.Deadline;
+import io.balsa.client.core.Scheduler;
+import io.balsa.data.Endpoint;
+import io.balsa.protocol.RequestKind;
+import io.vertx.core.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * A link with connections to several endpoints. It decides which endpoint is asked, when that is
+ * left, and when a connection is replaced. A subclass only transports: it starts attempts, runs a
+ * {@link ConnectionCheck} on each connection, and reports what members say about their leadership.
+ *
+ * @param <C> the transport's type of connection
+ */
+public abstract class FailoverLink<C> extends RemoteLink {
+  private static final long REPLACEMENT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1); // Between two.
+
+  protected final Endpoints endpoints;
+  private final boolean renewsToken;
+  private final LeaderPreference leader;
+  private final AtomicLong replacedNanos;
+
+  /** Starts an attempt at an endpoint. */
+  protected interface Asking<T, C> {
+    ConnectedAttempt<T, C> start(Endpoint endpoint, long limitMillis);
+  }
+
+  /**
+   * Begins with the first endpoint.
+   *
+   * @param callers gives the scheduler of the present caller, on which its call then runs
+   * @param renewsToken whether another token can be had for one that is refused
+   */
+  protected FailoverLink(
+      Supplier<Scheduler> callers,
+      long requestTimeoutMillis,
+      ClientLimits limits,
+      Endpoints endpoints,
+      boolean renewsToken) {
+    super(callers, requestTimeoutMillis, limits);
+    this.endpoints = endpoints;
+    this.renewsToken = renewsToken;
+    long now = callers.get().nanos();
+    this.leader = new LeaderPreference(now);
+    this.replacedNanos = new AtomicLong(now);
+  }
+
+  /**
+   * Gives later attempts a new connection, which may lead to another member. This one is closed
+   * when its attempts have ended.
+   */
+  protected abstract void retire(C connection);
+
+  /** Asks the member at an endpoint whether it is the leader, and runs the action if it is. */
+  protected abstract void askIfLeader(Endpoint endpoint, Runnable ifLeader);
+
+  // ---- Calls
+
+  /** Makes attempts at a call. */
+  protected final <T> Future<T> repeat(LinkCall<?> call, Asking<T, C> asking) {
+    Supplier<Endpoint> choice = isAboutKeys(call.kind()) ? this::preferred : endpoints::current;
+    return repeat(call.effect(), call.deadline(), choice, asking);
+  }
+
+  /** Makes attempts at a request that gains nothing from the leader. */
+  protected final <T> Future<T> repeat(Effect effect, Asking<T, C> asking) {
+    return repeat(effect, Deadline.NEVER, endpoints::current, asking);
+  }
+
+  private <T> Future<T> repeat(
+      Effect effect, Deadline deadline, Supplier<Endpoint> choice, Asking<T, C> asking) {
+    return repeat(
+        effect,
+        deadline,
+        endpoints.count(),
+        renewsToken,
+        limitMillis -> {
+          Endpoint endpoint = choice.get();
+          ConnectedAttempt<T, C> attempt = asking.start(endpoint, limitMillis);
+          attempt
+              .outcome()
+              .onFailure( // Before the call decides what follows.
+                  cause ->
+                      failed(endpoint, attempt.connection(), ((FaultException) cause).fault()));
+          if (effect == Effect.RENEWAL) {
+            // It was only slow, as during an election: a failover may have led to a silent one.
+            attempt.outcome().onSuccess(renewed -> endpoints.use(endpoint));
+          }
+          return attempt;
+        });
+  }
+
+  /** Makes attempts at opening a watch. */
+  protected final Future<OpenWatch> repeatWatch(Asking<OpenWatch, C> asking) {
+    return repeat(Effect.READ, Deadline.NEVER, this::preferred, asking);
+  }
+
+  /** Whether calls of this kind go to the leader while that is preferred. */
+  protected static boolean isAboutKeys(RequestKind kind) {
+    return kind.writesKeys()
+        || kind == RequestKind.GET
+        || kind == RequestKind.RANGE
+        || kind == RequestKind.QUERY;
+  }
+
+  // ---- The leader
+
+  /** Reads and watches go where the writes go: a follower may not have applied the last one yet. */
+  private Endpoint preferred() {
+    return leader.choose(endpoints.current(), nanos());
+  }
+
+  /** A member has answered a write, and has said whether it is the leader. */
+  protected final void answeredWrite(Endpoint endpoint, boolean isLeader) {
+    if (leader.answered(endpoint, isLeader, nanos())) {
+      for (Endpoint other : endpoints.all()) {
+        if (!other.equals(endpoint)) {
+          askIfLeader(other, () -> leader.found(other, nanos()));
+        }
+      }
+    }
+  }
+
+  // ---- Failover
+
+  @Override
+  public final Runnable failover() {
+    Endpoint asked = endpoints.current();
+    return () -> leave(asked);
+  }
+
+  /** Sends later attempts to another endpoint, unless they go there already. */
+  protected final void leave(Endpoint endpoint) {
+    leader.left(endpoint, nanos());
+    endpoints.leave(endpoint);
+  }
+
+  private void failed(Endpoint endpoint, C connection, Fault fault) {
+    if (fault.leavesEndpoint()) {
+      leave(endpoint);
+    }
+    // The only endpoint may be a load balancer.
+    if (fault.isOfMember() && endpoints.count() == 1 && connection != null && mayReplace()) {
+      retire(connection);
+    }
+  }
+
+  private boolean mayReplace() {
+    long last = replacedNanos.get();
+    long now = nanos();
+    return now - last >= REPLACEMENT_NANOS_MIN && replacedNanos.compareAndSet(last, now);
+  }
+
+  /**
+   * A {@link ConnectionCheck} has found a connection silent. Later attempts go elsewhere, and so do
+   * the calls on it that may be repeated. Other writes wait until their deadline: the member may
+   * only have paused, and giving up would make their outcome unknown.
+   */
+  protected final void silent(Endpoint endpoint, C connection) {
+    leave(endpoint);
+    retire(connection);
+    abandon(connection, Fault.silent(endpoint));
+  }
+}
