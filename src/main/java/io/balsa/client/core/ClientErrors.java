@@ -320,6 +320,8 @@ public final class ClientErrors {
     return failure instanceof OutcomeUnknownException unknown
         ? !isResultGone(unknown.kind())
         : failure instanceof BalsaException refused
-            && (refused.status() == TOO_MANY_REQUESTS || refused.status() >= SERVER_ERROR);
+            && (refused.status() == TOO_MANY_REQUESTS
+                || refused.status() >= SERVER_ERROR
+                || is(refused, ErrorKinds.TOKEN_STALE));
   }
 }

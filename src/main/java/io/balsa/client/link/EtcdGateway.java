@@ -50,8 +50,7 @@ final class EtcdGateway {
     String message = Objects.requireNonNull(error.getString("message"), "message");
     Refusal refusal =
         switch (error.getInteger("code", 0)) {
-          case 3 ->
-              message.endsWith("user name is empty") ? Refusal.NO_CREDENTIALS : Refusal.INVALID;
+          case 3 -> invalidArgument(message);
           case 5 -> Refusal.MEMBER_NOT_FOUND;
           case 7 -> Refusal.PERMISSION_DENIED;
           case 8 -> Refusal.TOO_MANY_REQUESTS;
@@ -62,6 +61,13 @@ final class EtcdGateway {
           default -> message.endsWith("no leader") ? Refusal.NO_LEADER : null;
         };
     return refusal == null ? Fault.lost(message) : Fault.of(Problem.of(refusal, message));
+  }
+
+  private static Refusal invalidArgument(String message) {
+    if (message.endsWith(Refusal.TOKEN_STALE.etcdText())) {
+      return Refusal.TOKEN_STALE;
+    }
+    return message.endsWith("user name is empty") ? Refusal.NO_CREDENTIALS : Refusal.INVALID;
   }
 
   static Ask updateMember(String id, List<String> peerUrls) {

@@ -26,7 +26,9 @@ final class Repetition {
   private final int endpoints;
   private final long deadlineNanos;
   private final Backoff backoff = Backoff.ofRounds();
-  private boolean renews;
+  private final boolean renews;
+  private boolean hasRenewed;
+  private boolean wasStale;
   private int failures;
   private Fault last;
   private Fault uncertain; // The last that left open whether the request is done.
@@ -35,7 +37,7 @@ final class Repetition {
    * Of a request of which nothing was sent.
    *
    * @param endpoints how many can be asked, 1 or more
-   * @param renews whether another token can be had, once, for one that is not taken
+   * @param renews whether another token can be had for one that is not taken
    */
   Repetition(Effect effect, int endpoints, boolean renews, long deadlineNanos) {
     this.effect = effect;
@@ -76,15 +78,32 @@ final class Repetition {
   Step after(Fault fault, long nowNanos, RandomGenerator random) {
     note(fault);
     if (renews && fault.isOfToken()) {
-      renews = false;
-      return new Step(null, 0);
+      return afterRefusedToken(fault, nowNanos, random);
     }
     if (!mayRepeat(fault)) {
       return new Step(failure(), 0);
     }
     failures++;
     boolean elsewhere = fault.leavesEndpoint() && failures % endpoints != 0;
-    long delayMillis = elsewhere ? 0 : backoff.nextMillis(random);
+    return again(elsewhere ? 0 : backoff.nextMillis(random), nowNanos);
+  }
+
+  /**
+   * Any change of users or roles makes a signed token stale, also one that was just issued. A new
+   * token that is refused for another reason will not get better.
+   */
+  private Step afterRefusedToken(Fault fault, long nowNanos, RandomGenerator random) {
+    if (fault.kind().equals(ErrorKinds.TOKEN_STALE)) {
+      long delayMillis = wasStale ? backoff.nextMillis(random) : 0;
+      wasStale = true;
+      return again(delayMillis, nowNanos);
+    }
+    Step step = new Step(hasRenewed ? failure() : null, 0);
+    hasRenewed = true;
+    return step;
+  }
+
+  private Step again(long delayMillis, long nowNanos) {
     return nowNanos + TimeUnit.MILLISECONDS.toNanos(delayMillis) - deadlineNanos >= 0
         ? new Step(failure(), 0)
         : new Step(null, delayMillis);

@@ -9,11 +9,13 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Identity;
+import io.balsa.client.PutOptions;
 import io.balsa.client.PutResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
 import io.balsa.kit.Await;
+import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
@@ -22,11 +24,13 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,6 +148,22 @@ class HttpLinkUserTest {
     assertRefused(user.watch(WatchOptions.ofPrefix("k").setFrom(1)), 403, "permission-denied");
   }
 
+  @Test
+  void aLoginLeavesASilentConnection() throws Exception {
+    TestMember member = member();
+    TestUsers users = new TestUsers(member.url()).enable();
+    FaultyProxy balancer = FaultyProxy.start(vertx, member.port());
+    BalsaClient user = client("u", "upw", balancer.url());
+    await(user.put("k", VALUE));
+    users.post(users.token("root"), "auth/user/changepw", "{'name':'u','password':'other'}");
+    assertRefused(user.get("k"), 401, "login-refused");
+    users.post(users.token("root"), "auth/user/changepw", "{'name':'u','password':'upw'}");
+
+    balancer.freezeOpenConnections();
+
+    assertThat(await(user.put("k", VALUE)).version()).isEqualTo(2);
+  }
+
   // ---- Against servers that misbehave
 
   private static Handler<HttpServerRequest> token(AtomicInteger logins) {
@@ -171,6 +191,41 @@ class HttpLinkUserTest {
 
     assertThat(tokens(server)).containsExactly("t1", "t2");
     assertThat(logins).hasValue(2);
+  }
+
+  @Test
+  void logsInAgainForAsLongAsRolesKeepChanging() {
+    List<Function<HttpLink, Future<?>>> ways =
+        List.of(
+            link -> link.send(LinkCalls.put(VALUE, VALUE, new PutOptions())),
+            link -> link.send(LinkCalls.waitForLock("balsa/lock/a/1", 1)),
+            link -> link.send(LinkCalls.keepAlive("7a")),
+            link -> link.watch(WatchOptions.ofKey("k"), new TestSink()));
+    for (Function<HttpLink, Future<?>> way : ways) {
+      Handler<HttpServerRequest> stale = TestServer.problem(401, "token-stale", "refused");
+      Handler<HttpServerRequest> denied = TestServer.problem(403, "permission-denied", "refused");
+      TestServer server =
+          server(
+              token(new AtomicInteger()),
+              request ->
+                  ("t4".equals(request.getHeader("authorization")) ? denied : stale)
+                      .handle(request));
+      HttpLink link = new HttpLink(vertx, options(server.url()).setUser("u"));
+
+      assertRefused(way.apply(link), 403, "permission-denied");
+
+      assertThat(tokens(server)).containsExactly("t1", "t2", "t3", "t4");
+      await(link.close());
+    }
+  }
+
+  @Test
+  void aStaleTokenIsRenewedOnEtcdsGatewayToo() {
+    Fault fault =
+        EtcdGateway.fault(
+            JsonObject.of("code", 3, "message", "etcdserver: revision of auth store is old"));
+
+    assertThat(fault.status() + " " + fault.kind()).isEqualTo("401 token-stale");
   }
 
   @Test

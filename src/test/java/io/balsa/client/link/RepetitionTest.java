@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.BalsaException;
 import io.balsa.client.OutcomeUnknownException;
 import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
 import io.balsa.client.link.Fault.Certainty;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -192,6 +193,33 @@ class RepetitionTest {
 
     assertThat(failure).isInstanceOf(RefusedException.class);
     assertThat(failure.status()).isEqualTo(504);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aStaleTokenIsRenewedUntilTheDeadline(Effect effect) {
+    Repetition repetition = new Repetition(effect, 2, true, START + 7_000 * MILLIS);
+    Fault stale = refused(401, "token-stale");
+
+    assertThat(repetition.after(stale, START, random)).isEqualTo(new Repetition.Step(null, 0));
+    assertThat(delays(repetition, stale, 20)).allMatch(millis -> millis >= 12 && millis <= 400);
+    BalsaException last = repetition.after(stale, START + 6_999 * MILLIS, random).failure();
+
+    assertThat(last.kind()).isEqualTo("token-stale");
+    assertThat(ClientErrors.isTemporary(last)).as("locks and watches go on").isTrue();
+  }
+
+  @Test
+  void anInvalidTokenIsRenewedOnceAlsoAfterAStaleOne() {
+    Repetition repetition = new Repetition(Effect.WRITE, 2, true, START + 7_000 * MILLIS);
+    Fault invalid = refused(401, "token-invalid");
+    repetition.after(refused(401, "token-stale"), START, random);
+
+    assertThat(repetition.after(invalid, START, random)).isEqualTo(new Repetition.Step(null, 0));
+    BalsaException last = repetition.after(invalid, START, random).failure();
+
+    assertThat(last.kind()).isEqualTo("token-invalid");
+    assertThat(ClientErrors.isTemporary(last)).isFalse();
   }
 
   @Test
