@@ -94,6 +94,11 @@ class ClientFailoverTest {
     assertLeavesFrozenMember(world, 1);
   }
 
+  @Test
+  void writesThatWaitForAFrozenMemberDoNotHoldUpLaterCalls() {
+    assertLeavesFrozenMember(atAFollower(1), 1_024);
+  }
+
   private static void assertLeavesFrozenMember(LinkWorld world, int writes) {
     SimMember frozen = world.link.members().get(0);
     pause(world, FROZEN_NANOS);

@@ -1,51 +1,135 @@
 package io.balsa.client.link;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
-/** How many requests are in flight at a time; others wait their turn. Any thread. */
+/**
+ * The calls in flight, as many as the {@link Window} allows, and those that wait their turn. A call
+ * whose turn comes too late for an answer is refused: sending it would waste the place, and leave
+ * its outcome unknown. Has no clock: times are those of a scheduler. Any thread.
+ */
 final class Flight {
-  private final int flyingMax;
-  private final int waitingMax;
-  private final Deque<Runnable> waiting = new ArrayDeque<>();
-  private int flying;
+  private static final long QUEUE_MILLIS_MAX = 1_000; // A renewal may wait behind so much.
+  private static final int QUEUES_PER_TIMEOUT = 7;
 
-  Flight(int flyingMax, int waitingMax) {
-    this.flyingMax = flyingMax;
+  private final int waitingMax;
+  private final long neededNanosMax;
+  private final Window window;
+  private final Set<Place> waiting = new LinkedHashSet<>();
+  private int flying;
+  private volatile long latencyNanos; // Of the last answer; 0 if it has been idle since.
+  private boolean isOverloaded; // A call was refused since the queue was last empty.
+
+  /** One call. */
+  static final class Place {
+    private final long deadlineNanos;
+    private final Runnable start;
+    private final Runnable refuse;
+    private int flying; // When it started, with itself; 0 while it is not in flight.
+    private long startNanos;
+
+    Place(long deadlineNanos, Runnable start, Runnable refuse) {
+      this.deadlineNanos = deadlineNanos;
+      this.start = start;
+      this.refuse = refuse;
+    }
+  }
+
+  /** What has become of a call that enters. */
+  enum Admission {
+    STARTED,
+    WAITING,
+    FULL
+  }
+
+  Flight(int flyingMax, int waitingMax, long timeoutMillis) {
     this.waitingMax = waitingMax;
+    // One stall of the cluster must not refuse all calls that have waited through it.
+    this.neededNanosMax = TimeUnit.MILLISECONDS.toNanos(timeoutMillis / 3);
+    long queueMillis = Math.min(timeoutMillis / QUEUES_PER_TIMEOUT, QUEUE_MILLIS_MAX);
+    this.window = new Window(flyingMax, TimeUnit.MILLISECONDS.toNanos(queueMillis));
+  }
+
+  /** How long an answer takes now; 0 if that is not known. */
+  long latencyMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(latencyNanos);
+  }
+
+  /** Starts a call as soon as there is room. It must {@link #leave} when it ends. */
+  Admission enter(Place place, long nowNanos) {
+    synchronized (this) {
+      if (flying >= window.size()) {
+        if (waiting.size() >= waitingMax) {
+          return Admission.FULL;
+        }
+        waiting.add(place);
+        return Admission.WAITING;
+      }
+      board(place, nowNanos);
+    }
+    place.start.run();
+    return Admission.STARTED;
   }
 
   /**
-   * Runs {@code start} as soon as there is room; who started must {@link #leave} once.
+   * Makes room for the next calls, which start or are refused before this returns. Does nothing if
+   * the call has left already, or has never entered.
    *
-   * @return false if so many wait already that it will not run
+   * @param isAnswered whether a member has answered its first attempt
    */
-  boolean enter(Runnable start) {
+  void leave(Place place, boolean isAnswered, long nowNanos) {
+    List<Runnable> turns;
     synchronized (this) {
-      if (flying >= flyingMax) {
-        if (waiting.size() >= waitingMax) {
-          return false;
-        }
-        waiting.addLast(start);
-        return true;
+      if (place.flying == 0) {
+        waiting.remove(place);
+        return;
       }
-      flying++;
+      if (isAnswered) {
+        latencyNanos = nowNanos - place.startNanos;
+        window.answered(place.flying, latencyNanos);
+      }
+      place.flying = 0;
+      flying--;
+      turns = waiting.isEmpty() ? List.of() : takeTurns(nowNanos);
+      isOverloaded &= !waiting.isEmpty();
+      if (flying == 0) {
+        window.open();
+        latencyNanos = 0;
+      }
     }
-    start.run();
-    return true;
+    turns.forEach(Runnable::run);
   }
 
-  /** Makes room for the next, which starts before this returns. */
-  void leave() {
-    Runnable next;
-    synchronized (this) {
-      next = waiting.pollFirst();
-      if (next == null) {
-        flying--;
+  private List<Runnable> takeTurns(long nowNanos) {
+    List<Runnable> turns = new ArrayList<>();
+    while (flying < window.size() && !waiting.isEmpty()) {
+      Place next = waiting.iterator().next();
+      waiting.remove(next);
+      if (next.deadlineNanos - nowNanos > neededNanos()) {
+        board(next, nowNanos);
+        turns.add(next.start);
+      } else {
+        isOverloaded = true;
+        turns.add(next.refuse);
       }
     }
-    if (next != null) {
-      next.run();
-    }
+    return turns;
+  }
+
+  /**
+   * The time that a call must have left. The margin is small for a burst that may just fit. Under
+   * overload it is wide, because every call is then sent at its last moment.
+   */
+  private long neededNanos() {
+    long marginNanos = isOverloaded ? latencyNanos : latencyNanos / 8;
+    return Math.min(latencyNanos + marginNanos, neededNanosMax);
+  }
+
+  private void board(Place place, long nowNanos) {
+    place.flying = ++flying;
+    place.startNanos = nowNanos;
   }
 }

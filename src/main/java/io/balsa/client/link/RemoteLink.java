@@ -21,8 +21,10 @@ public abstract class RemoteLink implements Link {
   final ClientLimits limits;
   private final Flight flight;
   private final AtomicLong numbers = new AtomicLong();
-  private final Map<Long, RepeatedCall<?>> calls = new ConcurrentHashMap<>();
+  private final Map<Long, Call> calls = new ConcurrentHashMap<>();
   private volatile boolean closed;
+
+  private record Call(RepeatedCall<?> repeated, Flight.Place place) {}
 
   /**
    * Without calls.
@@ -34,7 +36,7 @@ public abstract class RemoteLink implements Link {
     this.callers = callers;
     this.requestTimeoutMillis = requestTimeoutMillis;
     this.limits = limits;
-    this.flight = new Flight(limits.flyingMax(), limits.waitingMax());
+    this.flight = new Flight(limits.flyingMax(), limits.waitingMax(), requestTimeoutMillis);
   }
 
   @Override
@@ -60,23 +62,20 @@ public abstract class RemoteLink implements Link {
     long deadlineNanos = scheduler.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     RepeatedCall<T> call =
         new RepeatedCall<>(
-            scheduler, new Repetition(effect, endpoints, renewsToken, deadlineNanos), starter);
+            scheduler,
+            new Repetition(effect, endpoints, renewsToken, deadlineNanos),
+            flight::latencyMillis,
+            starter);
+    Flight.Place place = new Flight.Place(deadlineNanos, () -> begin(call), call::expire);
     Long number = numbers.incrementAndGet();
-    calls.put(number, call);
+    calls.put(number, new Call(call, place));
     // A silent member may hold every place in flight. The number of leases bounds renewals,
     // and the number of locks bounds waits.
     boolean isCounted = effect != Effect.RENEWAL && effect != Effect.WAIT;
-    if (!isCounted) {
+    if (isCounted) {
+      enter(call, place, scheduler.nanos());
+    } else {
       begin(call);
-    } else if (!flight.enter(() -> begin(call))) {
-      calls.remove(number);
-      call.refuse(
-          Fault.tooMany(
-              limits.flyingMax()
-                  + " requests are in flight and "
-                  + limits.waitingMax()
-                  + " wait, which are the limits of a client"));
-      return call.outcome();
     }
     if (closed) { // Whether close() saw it or not.
       call.close();
@@ -85,10 +84,23 @@ public abstract class RemoteLink implements Link {
         .onComplete(
             done -> {
               calls.remove(number);
-              if (isCounted) {
-                flight.leave();
-              }
+              flight.leave(place, call.isAnsweredAtOnce(), scheduler.nanos());
             });
+  }
+
+  private void enter(RepeatedCall<?> call, Flight.Place place, long nowNanos) {
+    Flight.Admission admission = flight.enter(place, nowNanos);
+    if (admission == Flight.Admission.WAITING) {
+      call.awaitTurn();
+    } else if (admission == Flight.Admission.FULL) {
+      call.refuse(
+          Fault.tooMany(
+              "up to "
+                  + limits.flyingMax()
+                  + " requests are in flight and "
+                  + limits.waitingMax()
+                  + " wait, which are the limits of a client"));
+    }
   }
 
   /** A call whose turn comes because others were ended by closing is ended next, and not sent. */
@@ -98,13 +110,20 @@ public abstract class RemoteLink implements Link {
     }
   }
 
-  /** Ends the attempts on a connection, except those of writes that cannot be repeated. */
+  /**
+   * Ends the attempts on a connection, except those of writes that cannot be repeated. These give
+   * up their places in flight, which later calls need to reach another member.
+   */
   final void abandon(Object connection, Fault fault) {
-    calls().forEach(call -> call.abandon(connection, fault));
+    calls()
+        .forEach(
+            call ->
+                call.repeated.abandon(
+                    connection, fault, () -> flight.leave(call.place, false, nanos())));
   }
 
   /** In the order of their start, so that a simulation repeats exactly. */
-  private List<RepeatedCall<?>> calls() {
+  private List<Call> calls() {
     return List.copyOf(new TreeMap<>(calls).values());
   }
 
@@ -115,7 +134,7 @@ public abstract class RemoteLink implements Link {
   @Override
   public Future<Void> close() {
     closed = true;
-    calls().forEach(RepeatedCall::close);
+    calls().forEach(call -> call.repeated.close());
     return Future.succeededFuture();
   }
 

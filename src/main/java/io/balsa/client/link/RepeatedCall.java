@@ -5,6 +5,7 @@ import io.balsa.client.core.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.function.LongSupplier;
 
 /**
  * One request with all its attempts, as its {@link Repetition} decides. It lives on the context of
@@ -13,9 +14,13 @@ import io.vertx.core.Promise;
 public final class RepeatedCall<T> {
   private final Scheduler scheduler;
   private final Repetition repetition;
+  private final LongSupplier latencyMillis;
   private final Starter<T> starter;
   private final Promise<T> outcome = Promise.promise();
   private Attempted<T> attempt; // Null between two of them.
+  private Scheduler.Pending expiry = Scheduler.Pending.NONE; // While it waits for its turn.
+  private int attempts;
+  private boolean isAnswered;
   private boolean closed;
   private boolean done;
 
@@ -33,7 +38,14 @@ public final class RepeatedCall<T> {
     void close();
   }
 
-  RepeatedCall(Scheduler scheduler, Repetition repetition, Starter<T> starter) {
+  /**
+   * Not begun yet.
+   *
+   * @param latencyMillis how long the link's answers take now; 0 if that is not known
+   */
+  RepeatedCall(
+      Scheduler scheduler, Repetition repetition, LongSupplier latencyMillis, Starter<T> starter) {
+    this.latencyMillis = latencyMillis;
     this.scheduler = scheduler;
     this.repetition = repetition;
     this.starter = starter;
@@ -44,9 +56,33 @@ public final class RepeatedCall<T> {
     return outcome.future();
   }
 
+  /** Whether a member has answered the first attempt for good. On the context. */
+  boolean isAnsweredAtOnce() {
+    return isAnswered && attempts == 1;
+  }
+
+  /** Fails the call at its deadline, unless it has begun by then. */
+  void awaitTurn() {
+    scheduler.run(
+        () -> {
+          if (!done && attempts == 0) {
+            expiry = scheduler.after(repetition.restMillis(scheduler.nanos()), this::expire);
+          }
+        });
+  }
+
+  /** Fails a call that has waited too long for its turn. */
+  void expire() {
+    scheduler.run(() -> fail(repetition.expired()));
+  }
+
   /** Makes the first attempt, a little later: so many that fail at once stand behind each other. */
   void begin() {
-    scheduler.later(this::attempt);
+    scheduler.later(
+        () -> {
+          expiry.cancel();
+          attempt();
+        });
   }
 
   /** Fails the call if it is not done. */
@@ -62,14 +98,21 @@ public final class RepeatedCall<T> {
         });
   }
 
-  /** Ends the present attempt if it is on this connection, unless the call is a plain write. */
-  void abandon(Object connection, Fault fault) {
+  /**
+   * Ends the present attempt if it is on this connection. That of a plain write goes on.
+   *
+   * @param ifLeftBehind runs in that case
+   */
+  void abandon(Object connection, Fault fault, Runnable ifLeftBehind) {
     scheduler.run(
         () -> {
           if (attempt instanceof ConnectedAttempt<?, ?> sent
-              && connection.equals(sent.connection())
-              && repetition.effect() != Effect.WRITE) {
-            sent.abandon(fault);
+              && connection.equals(sent.connection())) {
+            if (repetition.effect() == Effect.WRITE) {
+              ifLeftBehind.run();
+            } else {
+              sent.abandon(fault);
+            }
           }
         });
   }
@@ -83,11 +126,13 @@ public final class RepeatedCall<T> {
     if (done) {
       return;
     }
+    repetition.expect(latencyMillis.getAsLong());
     long limitMillis = repetition.limitMillis(scheduler.nanos());
     if (limitMillis <= 0) {
       fail(repetition.expired());
       return;
     }
+    attempts++;
     attempt = starter.start(limitMillis);
     attempt.outcome().onComplete(this::attempted);
   }
@@ -95,6 +140,7 @@ public final class RepeatedCall<T> {
   private void attempted(AsyncResult<T> result) {
     attempt = null;
     if (result.succeeded()) {
+      isAnswered = true;
       if (!done) {
         done = true;
         outcome.complete(result.result());
@@ -102,6 +148,7 @@ public final class RepeatedCall<T> {
       return;
     }
     Fault fault = ((FaultException) result.cause()).fault();
+    isAnswered = !fault.isTransient();
     if (closed) {
       fail(repetition.giveUp(fault));
       return;
@@ -119,6 +166,7 @@ public final class RepeatedCall<T> {
   private void fail(BalsaException failure) {
     if (!done) {
       done = true;
+      expiry.cancel();
       outcome.fail(failure);
     }
   }

@@ -29,6 +29,7 @@ final class Repetition {
   private final boolean renews;
   private boolean hasRenewed;
   private boolean wasStale;
+  private long attemptMillisMin = ATTEMPT_MILLIS_MIN;
   private int failures;
   private Fault last;
   private Fault uncertain; // The last that left open whether the request is done.
@@ -54,6 +55,15 @@ final class Repetition {
    */
   record Step(BalsaException failure, long delayMillis) {}
 
+  /** Answers take about so long now: giving an attempt up earlier would only add to the load. */
+  void expect(long latencyMillis) {
+    attemptMillisMin = Math.max(ATTEMPT_MILLIS_MIN, 2 * latencyMillis);
+  }
+
+  long restMillis(long nowNanos) {
+    return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
+  }
+
   Effect effect() {
     return effect;
   }
@@ -63,15 +73,17 @@ final class Repetition {
    * leaves time for another endpoint: the one that is asked may be silent for ever.
    */
   long limitMillis(long nowNanos) {
-    long rest = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
-    return effect.isRepeatable() ? limitMillis(rest, endpoints) : rest;
+    long rest = restMillis(nowNanos);
+    return effect.isRepeatable() ? limitMillis(rest, endpoints, attemptMillisMin) : rest;
   }
 
   /** How long an attempt at what may be repeated may take of the time that is left. */
   static long limitMillis(long restMillis, int endpoints) {
-    return endpoints > 1
-        ? Math.min(restMillis, Math.max(restMillis / 2, ATTEMPT_MILLIS_MIN))
-        : restMillis;
+    return limitMillis(restMillis, endpoints, ATTEMPT_MILLIS_MIN);
+  }
+
+  private static long limitMillis(long restMillis, int endpoints, long millisMin) {
+    return endpoints > 1 ? Math.min(restMillis, Math.max(restMillis / 2, millisMin)) : restMillis;
   }
 
   /** Takes the outcome of an attempt. */

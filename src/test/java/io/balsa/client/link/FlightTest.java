@@ -2,46 +2,75 @@ package io.balsa.client.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.link.Flight.Admission;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FlightTest {
-  private final List<String> started = new ArrayList<>();
+  private static final long MILLIS = 1_000_000;
+
+  private final List<String> turns = new ArrayList<>();
+  private final Map<String, Flight.Place> places = new HashMap<>();
 
   @Test
   void startsSoManyAndTheOthersInTurn() {
-    Flight flight = new Flight(2, 2);
+    Flight flight = new Flight(2, 2, 7_000);
 
-    assertThat(enter(flight, "a")).isTrue();
-    assertThat(enter(flight, "b")).isTrue();
-    assertThat(enter(flight, "c")).isTrue();
-    assertThat(enter(flight, "d")).isTrue();
-    assertThat(started).containsExactly("a", "b");
-    flight.leave();
-    assertThat(started).containsExactly("a", "b", "c");
-    flight.leave();
-    flight.leave();
-    flight.leave();
-    assertThat(started).containsExactly("a", "b", "c", "d");
-    assertThat(enter(flight, "e")).isTrue();
-    assertThat(started).endsWith("e");
+    assertThat(enter(flight, "a", 0)).isEqualTo(Admission.STARTED);
+    assertThat(enter(flight, "b", 0)).isEqualTo(Admission.STARTED);
+    assertThat(enter(flight, "c", 0)).isEqualTo(Admission.WAITING);
+    assertThat(enter(flight, "d", 0)).isEqualTo(Admission.WAITING);
+    assertThat(turns).containsExactly("a", "b");
+    answer(flight, "a", 1);
+    answer(flight, "a", 1);
+    assertThat(turns).containsExactly("a", "b", "c");
+    answer(flight, "b", 1);
+    answer(flight, "c", 1);
+    assertThat(turns).containsExactly("a", "b", "c", "d");
+    assertThat(enter(flight, "e", 1)).isEqualTo(Admission.STARTED);
   }
 
   @Test
   void refusesMoreThanMayWait() {
-    Flight flight = new Flight(1, 1);
-    enter(flight, "a");
-    enter(flight, "b");
+    Flight flight = new Flight(1, 1, 7_000);
+    enter(flight, "a", 0);
+    enter(flight, "b", 0);
 
-    assertThat(enter(flight, "c")).isFalse();
-    flight.leave();
-    assertThat(enter(flight, "d")).isTrue();
-    flight.leave();
-    assertThat(started).containsExactly("a", "b", "d");
+    assertThat(enter(flight, "c", 0)).isEqualTo(Admission.FULL);
+    flight.leave(places.get("b"), false, 0); // It has ended while it waited.
+    assertThat(enter(flight, "d", 0)).isEqualTo(Admission.WAITING);
+    answer(flight, "a", 1);
+    assertThat(turns).containsExactly("a", "d");
   }
 
-  private boolean enter(Flight flight, String name) {
-    return flight.enter(() -> started.add(name));
+  @Test
+  void refusesACallWhoseTurnComesTooLateForAnAnswer() {
+    Flight flight = new Flight(1, 3, 7_000);
+    enter(flight, "a", 0);
+    enter(flight, "b", 0);
+    enter(flight, "late", 0);
+    enter(flight, "c", 3_000);
+
+    answer(flight, "a", 4_400);
+    answer(flight, "b", 6_000);
+
+    assertThat(turns).containsExactly("a", "b", "late is refused", "c");
+  }
+
+  private Admission enter(Flight flight, String name, long millis) {
+    places.put(
+        name,
+        new Flight.Place(
+            (millis + 7_000) * MILLIS,
+            () -> turns.add(name),
+            () -> turns.add(name + " is refused")));
+    return flight.enter(places.get(name), millis * MILLIS);
+  }
+
+  private void answer(Flight flight, String name, long millis) {
+    flight.leave(places.get(name), true, millis * MILLIS);
   }
 }
