@@ -81,7 +81,7 @@ class ClientSimulationTest {
   private static long firstSeed(ClientFlaw flaw) {
     return switch (flaw) {
       case IGNORES_ITS_KEY -> 4;
-      case DOES_NOT_USE_UP_CREATION -> 22;
+      case DOES_NOT_USE_UP_CREATION -> 37;
       case OVERLOOKS_A_KEY -> 2;
       default -> 1;
     };
