@@ -16,6 +16,7 @@ import io.balsa.api.etcd.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthStatusRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthStatusResponse;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthUserAddRequest;
+import io.balsa.api.etcd.proto.etcdserverpb.AuthUserDeleteRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthUserListRequest;
 import io.balsa.api.etcd.proto.etcdserverpb.AuthenticateRequest;
@@ -47,6 +48,7 @@ import io.balsa.port.SignedTokens;
 import io.etcd.jetcd.KV;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.ReplyException;
@@ -58,6 +60,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -301,6 +304,40 @@ class AuthCallsTest {
     assertRefused(KV + "Put", put("k"), user, 3, "revision of auth store is old");
     assertRefused(KV + "Range", range("k"), user, 3, "revision of auth store is old");
     assertThat(call(KV + "Put", put("k"), login("u")).code()).isZero();
+  }
+
+  @Test
+  void aSignedTokenIsOfTheStateAfterThePasswordCheck() throws Exception {
+    SignedTokens tokens = new SignedTokens("HS256", null, new byte[32], 60, () -> 1_000_000);
+    port = await(startWith(tokens)).clientPorts().get(0);
+    enable();
+    AuthenticateRequest login =
+        AuthenticateRequest.newBuilder().setName("u").setPassword("upw").build();
+
+    Response unrelated =
+        loginDuring(login, "RoleAdd", AuthRoleAddRequest.newBuilder().setName("other").build());
+    String token = AuthenticateResponse.parseFrom(unrelated.only()).getToken();
+    assertThat(call(KV + "Put", put("k"), token).code()).isZero();
+
+    Response deleted =
+        loginDuring(login, "UserDelete", AuthUserDeleteRequest.newBuilder().setName("u").build());
+    assertThat(deleted.text()).contains("authentication failed");
+  }
+
+  /** Root makes a change while the login waits for the threads that check passwords. */
+  private Response loginDuring(Message login, String method, Message change) throws Exception {
+    String root = login("root");
+    WorkerExecutor threads = vertx.createSharedWorkerExecutor("balsa-passwords");
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    threads.executeBlocking(changed::join, false);
+    threads.executeBlocking(changed::join, false);
+    Future<Response> answer = send(AUTH + "Authenticate", login, null);
+    try {
+      assertThat(call(AUTH + method, change, root).code()).isZero();
+    } finally {
+      changed.complete(null);
+    }
+    return await(answer);
   }
 
   /** Whoever keeps a lease does so for longer than a token is good. */

@@ -283,25 +283,38 @@ public final class AuthService {
                   if (!isRight) {
                     throw Errors.invalid("authentication failed, invalid user ID or password");
                   }
-                  token(call, request, known.revision());
+                  token(call, request, known);
                 }));
   }
 
-  private void token(UnaryCall call, AuthenticateRequest request, long revision) {
+  private void token(UnaryCall call, AuthenticateRequest request, AuthAnswer.Password checked) {
     String user = request.getName();
     SignedTokens signed = loop.options().signedTokens();
     if (signed != null) {
       if (!signed.canSign()) {
         throw Errors.noSigningKey();
       }
-      answer(call, signed.sign(user, revision));
+      // The check takes long, and any change of users or roles meanwhile would make the token
+      // stale.
+      look(
+          call,
+          new AuthQuery.Password(user),
+          AuthAnswer.Password.class,
+          now -> {
+            if (now.hash().equals(checked.hash())) {
+              answer(call, signed.sign(user, now.revision()));
+            } else {
+              authenticate(call, request);
+            }
+          });
       return;
     }
     // On behalf of nobody: a client that sends its old token needs a new one.
     call.loop()
         .replica()
         .call(
-            new Request.Auth(new AuthCommand.AddToken(user, passwords.secret(), revision)),
+            new Request.Auth(
+                new AuthCommand.AddToken(user, passwords.secret(), checked.revision())),
             call.timeoutMillis(),
             Credentials.NOBODY)
         .onSuccess(reply -> call.run(() -> added(call, request, reply)));
