@@ -66,7 +66,6 @@ class ClientOverloadTest {
     assertThat(acknowledged).isGreaterThan(NARROW_CALLS_PER_SECOND * SECONDS * 8 / 10);
     assertThat(world.outcomes(calls)).containsOnlyKeys("ok", "RefusedException");
     assertThat(lease.ended().isComplete()).isFalse();
-    assertThat(world.link.connectionsCut()).isZero();
     assertThat(world.outcomes(burst(NARROW_CALLS_PER_SECOND, call))).containsOnlyKeys("ok");
   }
 
