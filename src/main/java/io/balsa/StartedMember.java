@@ -2,7 +2,7 @@ package io.balsa;
 
 import io.balsa.bus.MachineThreads;
 import io.balsa.client.BalsaClient;
-import io.balsa.client.link.LocalLink;
+import io.balsa.client.link.local.LocalLink;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.config.MemberConfig;
 import io.balsa.discovery.HazelcastDiscovery;

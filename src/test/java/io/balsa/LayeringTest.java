@@ -170,17 +170,21 @@ class LayeringTest {
           entry("api.etcd.service", callsAnd("api", "api.etcd.proto..", "api.etcd.transport")),
           entry("api.etcd", callsAnd("api.etcd..", "port.netty.ShortAnswers")),
           entry("client.spi.DiscoveryBackend", List.of("port.netty.DefaultDiscovery")),
-          entry("client", client("link", "spi")),
+          entry("client", client("link..", "spi")),
           entry("client.core", client()),
-          entry("client.link.Connections", linkWithChannels()),
-          entry("client.link.EndpointPool", linkWithChannels()),
+          entry("client.link.http.Connections", linkWithChannels()),
+          entry("client.link.http.EndpointPool", linkWithChannels()),
           entry("client.link", client("core")),
+          entry("client.link.http", client("core", "link")),
+          entry("client.link.bus", client("core", "link")),
+          entry("client.link.local", client("core", "link")),
           entry("client.lease", client("core", "link")),
           entry("client.watch", client("core", "link")),
           entry("client.lock", client("core", "link", "lease", "watch")),
           entry("client.recipe", client("core", "link", "lease", "watch")),
           entry("client.scope", client("core", "link", "lock")),
-          entry("client.spi", client("core", "link", "lease", "watch", "lock", "scope", "recipe")),
+          entry(
+              "client.spi", client("core", "link..", "lease", "watch", "lock", "scope", "recipe")),
           entry(
               "verticle..",
               List.of(
@@ -271,7 +275,9 @@ class LayeringTest {
           "member.Member",
           "bus",
           "client.core.VertxScheduler",
-          "client.link",
+          "client.link.bus",
+          "client.link.http",
+          "client.link.local",
           "client.spi",
           "clustering.BalsaClusterManager",
           "load",
@@ -374,7 +380,12 @@ class LayeringTest {
             "timeout",
             "schedule");
     List<String> exempt =
-        List.of("client.core.VertxScheduler", "client.link", "client.spi.Ownership");
+        List.of(
+            "client.core.VertxScheduler",
+            "client.link.bus",
+            "client.link.http",
+            "client.link.local",
+            "client.spi.Ownership");
     assertThat(
             BALSA.stream()
                 .filter(type -> matches(type, "client.."))

@@ -1,7 +1,7 @@
 package io.balsa.client;
 
-import io.balsa.client.link.EventBusLink;
-import io.balsa.client.link.HttpLink;
+import io.balsa.client.link.bus.EventBusLink;
+import io.balsa.client.link.http.HttpLink;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Libraries;
 import io.balsa.machine.MachineType;

@@ -13,7 +13,7 @@ import io.balsa.client.GetOptions;
 import io.balsa.client.PutOptions;
 import io.balsa.client.link.Link;
 import io.balsa.client.link.LinkCalls;
-import io.balsa.client.link.LocalLink;
+import io.balsa.client.link.local.LocalLink;
 import io.balsa.data.Bookings;
 import io.balsa.kit.Http;
 import io.balsa.kit.TempVertx;

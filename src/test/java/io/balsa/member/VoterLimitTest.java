@@ -13,7 +13,7 @@ import io.balsa.client.Membership;
 import io.balsa.client.PutOptions;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.WatchStream;
-import io.balsa.client.link.LocalLink;
+import io.balsa.client.link.local.LocalLink;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;

@@ -20,13 +20,13 @@ public record ClientLimits(
   public static final int CONNECT_MILLIS_MAX = 2_000;
 
   /** A member that misses so many signs of life in a row is left. */
-  static final int MISSED_SIGNS_MAX = 3;
+  public static final int MISSED_SIGNS_MAX = 3;
 
   /**
    * How often a watch wants a sign of life: a frozen member is left after three and a half of
    * these.
    */
-  static long aliveMillis(long requestTimeoutMillis) {
+  public static long aliveMillis(long requestTimeoutMillis) {
     return Math.max(500, Math.min(requestTimeoutMillis / 7 * 2, 2_000));
   }
 
@@ -41,7 +41,7 @@ public record ClientLimits(
   }
 
   /** The same with other limits on requests. */
-  ClientLimits withRequests(int inFlight, int waiting) {
+  public ClientLimits withRequests(int inFlight, int waiting) {
     return new ClientLimits(inFlight, waiting, windowBytes, eventBytesMax, silenceMillis);
   }
 }

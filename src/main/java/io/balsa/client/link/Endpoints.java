@@ -33,7 +33,7 @@ public final class Endpoints {
                     "endpoints: found '" + text + "', expected " + Endpoint.RULE));
   }
 
-  int count() {
+  public int count() {
     return all.size();
   }
 
@@ -42,7 +42,7 @@ public final class Endpoints {
   }
 
   /** Who is asked now. */
-  synchronized Endpoint current() {
+  public synchronized Endpoint current() {
     return all.get(current);
   }
 
@@ -57,7 +57,7 @@ public final class Endpoints {
   }
 
   /** Makes this one the current one. */
-  synchronized void use(Endpoint endpoint) {
+  public synchronized void use(Endpoint endpoint) {
     current = all.indexOf(endpoint);
   }
 

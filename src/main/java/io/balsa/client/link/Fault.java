@@ -5,6 +5,7 @@ import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.data.Endpoint;
+import io.balsa.net.TlsFailure;
 import io.balsa.protocol.Problem;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -48,7 +49,7 @@ public record Fault(
   }
 
   /** The same with a cause. */
-  Fault because(Throwable failure) {
+  public Fault because(Throwable failure) {
     return new Fault(certainty, status, kind, detail, code, failure);
   }
 
@@ -58,7 +59,7 @@ public record Fault(
   }
 
   /** Nobody listens: nothing was sent. */
-  static Fault noMember(String detail) {
+  public static Fault noMember(String detail) {
     return new Fault(Certainty.NOT_SENT, UNAVAILABLE, ErrorKinds.NO_MEMBER, detail);
   }
 
@@ -68,7 +69,7 @@ public record Fault(
   }
 
   /** The request was sent on a connection that has gone silent. */
-  static Fault silent(Endpoint endpoint) {
+  public static Fault silent(Endpoint endpoint) {
     return lost(endpoint + ": the connection is silent");
   }
 
@@ -78,28 +79,28 @@ public record Fault(
   }
 
   /** The answer is none that Balsa gives. */
-  static Fault badAnswer(String detail) {
+  public static Fault badAnswer(String detail) {
     return new Fault(Certainty.LOST, BAD_GATEWAY, ErrorKinds.BAD_ANSWER, shortened(detail));
   }
 
   /** A member says that nothing has happened. */
-  static Fault refused(int status, String kind, String detail) {
+  public static Fault refused(int status, String kind, String detail) {
     return new Fault(Certainty.REFUSED, status, kind, detail);
   }
 
   /** The call breaks a rule, and was not sent. */
-  static Fault invalid(String detail) {
+  public static Fault invalid(String detail) {
     return refused(INVALID, ErrorKinds.INVALID, detail);
   }
 
   /** The cluster gives the user no token, with this status; now, if it is one that may pass. */
-  static Fault loginRefused(int status, String detail) {
+  public static Fault loginRefused(int status, String detail) {
     Fault told = refused(status, ErrorKinds.LOGIN_REFUSED, detail);
     return told.isTransient() ? told : refused(UNAUTHENTICATED, ErrorKinds.LOGIN_REFUSED, detail);
   }
 
   /** An administrative request of a client over the event bus. */
-  static Fault notOnEventBus() {
+  public static Fault notOnEventBus() {
     return refused(
         FORBIDDEN,
         ErrorKinds.NOT_ON_EVENT_BUS,
@@ -107,12 +108,12 @@ public record Fault(
   }
 
   /** This member cannot serve a watch now; another may. */
-  static Fault unavailable(String detail) {
+  public static Fault unavailable(String detail) {
     return of(Problem.unavailable(detail));
   }
 
   /** This client has failed with an event, as for lack of memory. */
-  static Fault undelivered(Throwable cause) {
+  public static Fault undelivered(Throwable cause) {
     return refused(
         INTERNAL_ERROR,
         ErrorKinds.INTERNAL,
@@ -139,7 +140,7 @@ public record Fault(
   }
 
   /** What an answer says that is not the result. */
-  static Fault of(int status, String contentType, Buffer body) {
+  public static Fault of(int status, String contentType, Buffer body) {
     String what = "a response with status " + status + " and type " + contentType;
     if (contentType == null || !contentType.startsWith(Problem.CONTENT_TYPE)) {
       return badAnswer(what);
@@ -169,7 +170,7 @@ public record Fault(
   }
 
   /** The same of a request that waited for the one which failed so. */
-  Fault beforeSending() {
+  public Fault beforeSending() {
     return isUncertain() ? new Fault(Certainty.NOT_SENT, status, kind, detail, code, cause) : this;
   }
 
@@ -197,28 +198,36 @@ public record Fault(
   }
 
   /** Whether something answered, but not as Balsa does. */
-  boolean isBadAnswer() {
+  public boolean isBadAnswer() {
     return kind.equals(ErrorKinds.BAD_ANSWER);
   }
 
   /** Whether the request was refused for its token, or for want of one. */
-  boolean isOfToken() {
+  public boolean isOfToken() {
     return certainty == Certainty.REFUSED
         && status == UNAUTHENTICATED
         && !kind.equals(ErrorKinds.LOGIN_REFUSED);
   }
 
   /** What the caller of a request is told. */
-  BalsaException asException() {
+  public BalsaException asException() {
     return isUncertain() ? asUnknown() : asRefused();
   }
 
-  RefusedException asRefused() {
+  public RefusedException asRefused() {
     return ClientErrors.refused(status, kind, detail, code);
   }
 
   BalsaException asUnknown() {
     return ClientErrors.unknown(status, kind, detail);
+  }
+
+  /** What is known of a failure of the transport, for people. */
+  public static String reason(Throwable cause) {
+    return TlsFailure.reason(cause)
+        .orElseGet(
+            () ->
+                cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage());
   }
 
   private static String shortened(String text) {

@@ -11,7 +11,7 @@ public final class FaultException extends Exception {
     this.fault = fault;
   }
 
-  Fault fault() {
+  public Fault fault() {
     return fault;
   }
 }

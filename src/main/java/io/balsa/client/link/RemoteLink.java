@@ -17,8 +17,8 @@ import java.util.function.Supplier;
  */
 public abstract class RemoteLink implements Link {
   private final Supplier<Scheduler> callers;
-  final long requestTimeoutMillis;
-  final ClientLimits limits;
+  protected final long requestTimeoutMillis;
+  protected final ClientLimits limits;
   private final Flight flight;
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
@@ -138,7 +138,7 @@ public abstract class RemoteLink implements Link {
     return Future.succeededFuture();
   }
 
-  final boolean isClosed() {
+  protected final boolean isClosed() {
     return closed;
   }
 
@@ -146,7 +146,7 @@ public abstract class RemoteLink implements Link {
    * How long a member may wait within an attempt: its last word must arrive before the attempt
    * ends.
    */
-  protected static long memberMillis(long limitMillis) {
+  public static long memberMillis(long limitMillis) {
     return Math.max(1, limitMillis - Math.max(1, Math.min(limitMillis / 10, 250)));
   }
 }

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  * Decides of one request how long an attempt may take, whether another one follows, and what the
  * failure is if none does. Has no clock: times are those of a {@link Scheduler}.
  */
-final class Repetition {
+public final class Repetition {
   private static final long ATTEMPT_MILLIS_MIN = 500;
   private static final int INVALID = 400;
   private static final int PRECONDITION_FAILED = 412;
@@ -78,7 +78,7 @@ final class Repetition {
   }
 
   /** How long an attempt at what may be repeated may take of the time that is left. */
-  static long limitMillis(long restMillis, int endpoints) {
+  public static long limitMillis(long restMillis, int endpoints) {
     return limitMillis(restMillis, endpoints, ATTEMPT_MILLIS_MIN);
   }
 

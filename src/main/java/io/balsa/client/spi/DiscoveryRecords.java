@@ -4,7 +4,7 @@ import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LockOptions;
 import io.balsa.client.PutOptions;
-import io.balsa.client.link.HttpLink;
+import io.balsa.client.link.http.HttpLink;
 import io.balsa.client.recipe.KeptKey;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;

@@ -5,7 +5,7 @@ import static io.balsa.kit.Await.await;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.core.VertxScheduler;
 import io.balsa.client.link.Link;
-import io.balsa.client.link.LocalLink;
+import io.balsa.client.link.local.LocalLink;
 import io.balsa.client.spi.InternalClient;
 import io.balsa.data.Bookings;
 import io.balsa.kit.TestMember;

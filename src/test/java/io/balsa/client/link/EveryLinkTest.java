@@ -1,6 +1,6 @@
 package io.balsa.client.link;
 
-import static io.balsa.client.link.TestServer.failure;
+import static io.balsa.client.link.http.TestServer.failure;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +23,10 @@ import io.balsa.client.RangeResult;
 import io.balsa.client.RefusedException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
+import io.balsa.client.link.bus.EventBusLink;
+import io.balsa.client.link.http.HttpLink;
+import io.balsa.client.link.http.TestServer;
+import io.balsa.client.link.local.LocalLink;
 import io.balsa.data.Bookings;
 import io.balsa.data.Refusal;
 import io.balsa.engine.request.Reply;

@@ -1,0 +1,211 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.link.Fault;
+import io.balsa.client.link.FaultException;
+import io.balsa.data.Endpoint;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.StreamResetException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** One attempt at a request, on the context on which it is started. Its failure is a fault. */
+abstract class Attempt<T> implements HttpAttempt<T> {
+  static final long ANSWER_BYTES_MAX = 256 << 20;
+  static final long CANCEL = 8; // RFC 9113 §7.
+  private static final long REFUSED_STREAM = 7; // It was not looked at (RFC 9113 §8.7).
+
+  private final Vertx vertx;
+  private final Endpoint endpoint;
+  private final long limitMillis;
+  private final Promise<T> outcome = Promise.promise();
+  private HttpClientRequest request; // Null as long as nothing was sent.
+  private boolean whole; // The answer is there, up to its end.
+  private Scheduler.Pending timer;
+  private boolean settled;
+  private boolean isPatient;
+  private boolean hasReceived; // Some of the body, since the timer was set.
+
+  Attempt(Vertx vertx, Endpoint endpoint, long limitMillis) {
+    this.vertx = vertx;
+    this.endpoint = endpoint;
+    this.limitMillis = limitMillis;
+  }
+
+  /** Takes the head of an answer, and may {@link #collect} the rest. */
+  abstract void answered(HttpClientRequest sent, HttpClientResponse response);
+
+  /** Extends the time limit for as long as the body keeps arriving. */
+  final Attempt<T> patient() {
+    isPatient = true;
+    return this;
+  }
+
+  /** Sends the request when there is a connection for it. */
+  final Attempt<T> start(Future<HttpClientRequest> connected, Buffer body) {
+    return startLazily(connected, () -> body);
+  }
+
+  /** The same with a body that is made only when it is sent. */
+  final Attempt<T> startLazily(Future<HttpClientRequest> connected, Supplier<Buffer> body) {
+    timer = VertxScheduler.current(vertx).after(limitMillis, this::late);
+    connected.onComplete(result -> connected(result, body));
+    return this;
+  }
+
+  @Override
+  public final Future<T> outcome() {
+    return outcome.future();
+  }
+
+  /** Ends the attempt, if it has not ended. */
+  @Override
+  public final void close() {
+    fail(Fault.closed(request != null));
+  }
+
+  @Override
+  public final void abandon(Fault fault) {
+    fail(fault);
+  }
+
+  @Override
+  public final String token() {
+    return request == null ? null : request.headers().get(HttpHeaders.AUTHORIZATION);
+  }
+
+  @Override
+  public final HttpConnection connection() {
+    return request == null ? null : request.connection();
+  }
+
+  private void connected(AsyncResult<HttpClientRequest> connected, Supplier<Buffer> content) {
+    if (settled) {
+      if (connected.succeeded()) {
+        connected.result().reset(CANCEL);
+      }
+      return;
+    }
+    if (connected.failed()) {
+      fail(unreachable(endpoint, connected.cause()));
+      return;
+    }
+    request = connected.result();
+    Buffer body = content.get();
+    (body == null ? request.send() : request.send(body))
+        .onComplete(
+            answer -> {
+              if (answer.failed()) {
+                fail(broken(answer.cause()));
+              } else if (!settled) {
+                answered(request, answer.result());
+              }
+            });
+  }
+
+  private void late() {
+    if (isPatient && hasReceived) {
+      hasReceived = false;
+      timer = VertxScheduler.current(vertx).after(limitMillis, this::late);
+      return;
+    }
+    fail(late(endpoint, limitMillis, request != null));
+  }
+
+  /** The fault of an attempt whose time is over. */
+  static Fault late(Endpoint endpoint, long limitMillis, boolean isSent) {
+    String limit = " within " + limitMillis + " ms";
+    Fault fault =
+        isSent
+            ? Fault.timeout(endpoint + ": no response" + limit)
+            : Fault.notSent(endpoint + ": no connection" + limit);
+    return fault.because(new TimeoutException());
+  }
+
+  /** The fault of a request that got no connection, or no token. */
+  static Fault unreachable(Endpoint endpoint, Throwable cause) {
+    return cause instanceof FaultException told
+        ? told.fault()
+        : Fault.notSent(endpoint + ": " + Fault.reason(cause)).because(cause);
+  }
+
+  private Fault broken(Throwable cause) {
+    String detail = endpoint + ": " + Fault.reason(cause);
+    return cause instanceof StreamResetException reset && reset.getCode() == REFUSED_STREAM
+        ? Fault.notSent(detail)
+        : Fault.lost(detail).because(cause);
+  }
+
+  /** Reads the whole answer, or fails. */
+  final void collect(HttpClientResponse response) {
+    Buffer body = Buffer.buffer();
+    response.handler(
+        chunk -> {
+          hasReceived = true;
+          Fault tooLong = checkLength(body.appendBuffer(chunk).length());
+          if (tooLong != null) {
+            fail(tooLong);
+          } else if (!settled) {
+            received(body);
+          }
+        });
+    response.exceptionHandler(cause -> fail(broken(cause)));
+    response.endHandler(
+        none -> {
+          whole = true;
+          if (!settled) {
+            read(new HttpAnswer(response.statusCode(), response.headers(), body));
+          }
+        });
+  }
+
+  /** Sees the body so far, each time that it has grown. */
+  void received(Buffer body) {
+    // Most answers mean something only as a whole.
+  }
+
+  /** The fault of an answer that has reached this length; null if it may go on. */
+  Fault checkLength(long bytes) {
+    return bytes > ANSWER_BYTES_MAX
+        ? Fault.badAnswer(endpoint + ": response larger than " + ANSWER_BYTES_MAX + " B")
+        : null;
+  }
+
+  /** Takes a whole answer. What is no result is a fault. */
+  void read(HttpAnswer reply) {
+    fail(reply.fault());
+  }
+
+  final void succeed(T result) {
+    if (settle()) {
+      outcome.complete(result);
+    }
+  }
+
+  final void fail(Fault fault) {
+    if (settle()) {
+      if (request != null && !whole) {
+        request.reset(CANCEL);
+      }
+      outcome.fail(new FaultException(fault));
+    }
+  }
+
+  private boolean settle() {
+    if (settled) {
+      return false;
+    }
+    settled = true;
+    timer.cancel();
+    return true;
+  }
+}

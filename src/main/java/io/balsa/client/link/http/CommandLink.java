@@ -1,0 +1,134 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.RangeOptions;
+import io.balsa.client.RangeResult;
+import io.balsa.client.RefusedException;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.link.ClientLimits;
+import io.balsa.client.link.Effect;
+import io.balsa.client.link.Fault;
+import io.balsa.client.link.FaultException;
+import io.balsa.client.link.http.Connections.Traffic;
+import io.balsa.data.Endpoint;
+import io.balsa.net.ConnectFailure;
+import io.balsa.net.Http2Client;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * An {@link HttpLink} for the command line, with what applications do not need: requests to one
+ * chosen member, and ranges between two keys. Must be called on a context.
+ */
+public final class CommandLink extends HttpLink {
+  private static final int CONNECT_MILLIS_MAX = 5_000;
+
+  /**
+   * Uses HTTP/1.1: a command has nothing to multiplex, and loads fewer classes that way. It uses no
+   * batches and does not look for the leader: it chooses its member, and makes few calls.
+   *
+   * @param keys the client certificate; null for none
+   * @param trust checks the certificates of members; null for the authorities of Java
+   */
+  public CommandLink(
+      Vertx vertx, BalsaClientOptions options, KeyManagerFactory keys, TrustManagerFactory trust) {
+    super(
+        vertx,
+        options,
+        ClientLimits.DEFAULT,
+        Http2Client.options(keys, trust)
+            .setProtocolVersion(HttpVersion.HTTP_1_1)
+            .setUseAlpn(false)
+            .setConnectTimeout(CONNECT_MILLIS_MAX),
+        /* usesBatches= */ false);
+  }
+
+  /** A command may read large values over a slow link, so only silence counts as a timeout. */
+  @Override
+  <T> Attempt<T> attempt(
+      Endpoint member, long limitMillis, boolean isPage, AnswerAttempt.Reader<T> reader) {
+    return super.attempt(member, limitMillis, isPage, checked(member, reader)).patient();
+  }
+
+  /** A client error that is no JSON is not retried: most likely the user has mistyped the port. */
+  private static <T> AnswerAttempt.Reader<T> checked(
+      Endpoint member, AnswerAttempt.Reader<T> reader) {
+    return reply -> {
+      int status = reply.status();
+      if (status / 100 == 4
+          && !String.valueOf(reply.headers().get(HttpHeaders.CONTENT_TYPE)).contains("json")) {
+        throw new FaultException(
+            Fault.refused(status, ErrorKinds.FOREIGN_SERVER, member + " answers " + status));
+      }
+      return reader.read(reply);
+    };
+  }
+
+  /** Sends further requests to this endpoint of the options, until it fails. */
+  public void prefer(Endpoint member) {
+    endpoints.use(member);
+  }
+
+  /**
+   * The user's token, after a login at this member if there is none yet; null if none is needed.
+   */
+  public Future<String> token(Endpoint member) {
+    return login == null
+        ? Future.succeededFuture()
+        : explained(member, login.token(member, requestTimeoutMillis));
+  }
+
+  /**
+   * Sends a GET request once, to any member. Any status is a success.
+   *
+   * @param token null for none
+   */
+  public Future<HttpAnswer> get(Endpoint member, String path, String token, long limitMillis) {
+    Ask ask = new Ask(HttpMethod.GET, path);
+    if (token != null) {
+      ask.header(HttpHeaders.AUTHORIZATION, token);
+    }
+    return explained(
+        member,
+        new AnswerAttempt<>(vertx, member, limitMillis, false, reply -> reply)
+            .start(connections.request(Traffic.REQUEST, member, ask, path, limitMillis), null)
+            .outcome());
+  }
+
+  /**
+   * Fails with a {@link RefusedException} that tells an operator why the member does not answer.
+   */
+  private static <T> Future<T> explained(Endpoint member, Future<T> attempt) {
+    return attempt.recover(
+        failure -> {
+          Fault fault = ((FaultException) failure).fault();
+          String detail =
+              fault.cause() == null
+                  ? fault.detail()
+                  : member + " " + ConnectFailure.phrase(fault.cause(), member.tls());
+          return Future.failedFuture(ClientErrors.refused(fault.status(), fault.kind(), detail));
+        });
+  }
+
+  /**
+   * Reads a page of the keys from {@code key} up to, but without, {@code end}.
+   *
+   * @param end empty for one key
+   * @param page its prefix is ignored
+   * @return with the store's current revision, and a count without the keys of earlier pages
+   */
+  public Future<RangeResult> range(Buffer key, Buffer end, RangeOptions page) {
+    return send(
+        EtcdGateway.range(key, end, page),
+        Effect.READ,
+        true,
+        reply -> EtcdGateway.page(EtcdGateway.result(reply), page));
+  }
+}

@@ -1,0 +1,338 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.core.Scheduler;
+import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.link.ClientLimits;
+import io.balsa.client.link.ConnectionCheck;
+import io.balsa.client.link.Fault;
+import io.balsa.data.Endpoint;
+import io.balsa.net.Certificates;
+import io.balsa.net.HostLookup;
+import io.balsa.net.PemFiles;
+import io.balsa.net.RefusedHandshakes;
+import io.balsa.net.TlsFailure;
+import io.balsa.net.TlsMaterial;
+import io.balsa.port.netty.Http2Channel;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections to all endpoints, HTTP/2. Watches have their own: what they deliver must not
+ * stand in the way of answers. An endpoint that answers in HTTP/1.1, as many proxies do, gets a
+ * connection for each request instead. So does a backup, which the small window of a stream would
+ * slow down. Any thread.
+ */
+final class Connections {
+  private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+  private static final RefusedHandshakes REFUSED = new RefusedHandshakes("cannot connect");
+
+  private static final int CONNECTIONS_PER_ENDPOINT = 1;
+  private static final int WATCH_CONNECTIONS_PER_ENDPOINT = 16;
+  private static final int HTTP1_CONNECTIONS_PER_ENDPOINT = 2_048; // Each watch takes one.
+  // A member closes what was silent for 60 s: a write must not meet that.
+  private static final int IDLE_SECONDS_MAX = 30;
+  private static final int CLEANER_MILLIS = 5_000; // How often each pool looks for those.
+  private static final long CLOSE_MILLIS_MAX = 1_000;
+  private static final int STREAM_WINDOW_BYTES = 64 << 10;
+  // More than all streams of a connection together may hold: none that is paused stops another.
+  private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
+
+  /** Each kind has its own connections. */
+  enum Traffic {
+    REQUEST,
+    WATCH,
+    BACKUP
+  }
+
+  private record PoolKey(Traffic traffic, Endpoint endpoint) {}
+
+  private final Vertx vertx;
+  private final ContextInternal owner; // Vert.x closes a client with the verticle that built it.
+  private final HttpClientOptions http;
+  private final Map<PoolKey, EndpointPool> pools = new ConcurrentHashMap<>();
+  private final HttpClientAgent http1;
+  private final Set<Endpoint> withoutHttp2 = ConcurrentHashMap.newKeySet();
+  private final Future<Certificates> certificates; // Null where there are no files.
+  private final HostLookup hosts;
+  private final EndpointAddresses addresses;
+  private final int connectMillis;
+  private final long requestTimeoutMillis;
+  private final BiConsumer<Endpoint, HttpConnection> onSilence;
+  private volatile ClientSSLOptions renewedTls; // Null until the certificates were read.
+  private volatile boolean isClosed;
+
+  /**
+   * Connects when it is used.
+   *
+   * @param base the version of HTTP, the longest wait for a connection, and certificates that are
+   *     no files
+   * @param onSilence takes a connection whose peer is silent, and must {@link #retire} it
+   * @throws IllegalArgumentException naming the option that breaks a rule
+   */
+  Connections(
+      Vertx vertx,
+      BalsaClientOptions options,
+      HttpClientOptions base,
+      BiConsumer<Endpoint, HttpConnection> onSilence) {
+    this.onSilence = onSilence;
+    this.vertx = vertx;
+    owner = (ContextInternal) vertx.getOrCreateContext();
+    requestTimeoutMillis = options.getRequestTimeoutMillis();
+    connectMillis = ClientLimits.connectMillis(requestTimeoutMillis, base.getConnectTimeout());
+    http =
+        new HttpClientOptions(base)
+            .setMaxChunkSize(STREAM_WINDOW_BYTES)
+            .setTcpNoDelay(true)
+            .setConnectTimeout(connectMillis)
+            .setKeepAliveTimeout(IDLE_SECONDS_MAX)
+            .setHttp2KeepAliveTimeout(IDLE_SECONDS_MAX)
+            .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
+            .setInitialSettings(new Http2Settings().setInitialWindowSize(STREAM_WINDOW_BYTES));
+    trust(http, options);
+    http1 =
+        client(
+            new HttpClientOptions(http).setProtocolVersion(HttpVersion.HTTP_1_1).setUseAlpn(false),
+            1,
+            connection -> {});
+    certificates = certificates(options);
+    hosts = new HostLookup(vertx);
+    addresses = new EndpointAddresses(hosts::find, System::nanoTime);
+  }
+
+  /** Synchronized with {@link #close} and {@link #renew}, so that they miss no pool. */
+  private synchronized EndpointPool newPool(PoolKey key) {
+    long openingMillis = connectMillis + ClientLimits.quietMillis(requestTimeoutMillis);
+    return pools.computeIfAbsent(
+        key, absent -> new EndpointPool(opened -> http2Client(key, opened), openingMillis));
+  }
+
+  private HttpClientAgent http2Client(PoolKey key, Handler<HttpConnection> opened) {
+    if (isClosed) {
+      throw new IllegalStateException("Client is closed");
+    }
+    int size =
+        key.traffic == Traffic.WATCH ? WATCH_CONNECTIONS_PER_ENDPOINT : CONNECTIONS_PER_ENDPOINT;
+    ContextInternal caller = owner.beginDispatch();
+    try {
+      HttpClientAgent client =
+          client(
+              http,
+              size,
+              connection -> {
+                Http2Channel.of(connection).ifPresent(channel -> check(key, connection, channel));
+                opened.handle(connection);
+              });
+      ClientSSLOptions tls = renewedTls;
+      if (tls != null) {
+        client.updateSSLOptions(tls);
+      }
+      return client;
+    } finally {
+      owner.endDispatch(caller);
+    }
+  }
+
+  private HttpClientAgent client(
+      HttpClientOptions options, int perEndpoint, Handler<HttpConnection> opened) {
+    PoolOptions pool =
+        new PoolOptions()
+            .setCleanerPeriod(CLEANER_MILLIS)
+            .setHttp2MaxSize(perEndpoint)
+            .setHttp1MaxSize(HTTP1_CONNECTIONS_PER_ENDPOINT);
+    return vertx
+        .httpClientBuilder()
+        .with(options)
+        .with(pool)
+        .withConnectHandler(
+            connection -> {
+              connection.exceptionHandler(Connections::broke);
+              opened.handle(connection);
+            })
+        .build();
+  }
+
+  private void check(PoolKey key, HttpConnection connection, Http2Channel channel) {
+    Scheduler scheduler = VertxScheduler.current(vertx);
+    ConnectionCheck check =
+        ConnectionCheck.start(
+            scheduler,
+            requestTimeoutMillis,
+            () -> connection.ping(Buffer.buffer(new byte[Long.BYTES])),
+            () -> closeSilent(key, connection, channel, scheduler));
+    channel.onBytes(check::received);
+    connection.closeHandler(none -> check.stop());
+  }
+
+  /** Writes in flight may take their time. Watches resume elsewhere at once. */
+  private void closeSilent(
+      PoolKey key, HttpConnection connection, Http2Channel channel, Scheduler scheduler) {
+    long millis = key.traffic == Traffic.WATCH ? 0 : requestTimeoutMillis;
+    Scheduler.Pending abort = scheduler.after(millis, channel::abort);
+    connection.closeHandler(none -> abort.cancel());
+    onSilence.accept(key.endpoint, connection);
+  }
+
+  /** Attempts learn of a failure from their response. Vert.x would log an error without a text. */
+  private static void broke(Throwable failure) {
+    LOG.debug("connection or stream failed reason=\"{}\"", Fault.reason(failure));
+  }
+
+  private static void trust(HttpClientOptions http, BalsaClientOptions options) {
+    if (options.getTrustedCaFile() != null) {
+      String file = readable("trustedCaFile", options.getTrustedCaFile());
+      http.setTrustOptions(new PemTrustOptions().addCertPath(file));
+    }
+    if ((options.getCertFile() == null) != (options.getKeyFile() == null)) {
+      throw new IllegalArgumentException(
+          "certFile and keyFile: found "
+              + options.getCertFile()
+              + " and "
+              + options.getKeyFile()
+              + ", expected both or none");
+    }
+    if (options.getCertFile() != null) {
+      http.setKeyCertOptions(
+          new PemKeyCertOptions()
+              .setCertPath(readable("certFile", options.getCertFile()))
+              .setKeyPath(readable("keyFile", options.getKeyFile())));
+    }
+  }
+
+  /** A client may outlive its certificate, and that of whom it trusts. */
+  private Future<Certificates> certificates(BalsaClientOptions options) {
+    if (options.getCertFile() == null && options.getTrustedCaFile() == null) {
+      return null;
+    }
+    PemFiles files =
+        new PemFiles(
+            path(options.getCertFile()),
+            path(options.getKeyFile()),
+            path(options.getTrustedCaFile()));
+    return Certificates.open(vertx, "client library", files)
+        .onSuccess(opened -> opened.use(this::renew))
+        .onFailure(failure -> LOG.warn("TLS cannot be used reason=\"{}\"", failure.getMessage()));
+  }
+
+  private static Path path(String file) {
+    return file == null ? null : Path.of(file);
+  }
+
+  private synchronized Future<?> renew(TlsMaterial pem) {
+    ClientSSLOptions tls = TlsMaterial.client(pem.keyCert(), pem.trust());
+    renewedTls = tls;
+    return Future.join(
+        Future.join(pools.values().stream().map(pool -> pool.renew(tls)).toList()),
+        http1.updateSSLOptions(tls.copy().setUseAlpn(false)));
+  }
+
+  private static String readable(String name, String file) {
+    if (!Files.isReadable(Path.of(file))) {
+      throw new IllegalArgumentException(name + ": found '" + file + "', expected a readable file");
+    }
+    return file;
+  }
+
+  /**
+   * A request that can be sent; fails if there is no connection, and then nothing was sent.
+   *
+   * @param target path and query
+   * @param limitMillis how long to wait for a connection at most
+   */
+  Future<HttpClientRequest> request(
+      Traffic traffic, Endpoint endpoint, Ask ask, String target, long limitMillis) {
+    long timeoutMillis = Math.min(limitMillis, connectMillis);
+    RequestOptions request =
+        new RequestOptions()
+            .setMethod(ask.method())
+            .setHost(endpoint.urlHost())
+            .setPort(endpoint.port())
+            .setSsl(endpoint.tls())
+            .setURI(target)
+            .setHeaders(ask.headers())
+            .setConnectTimeout(timeoutMillis);
+    try {
+      return addresses
+          .find(endpoint, timeoutMillis)
+          .compose(address -> connect(traffic, endpoint, request.setServer(address)))
+          .map(connected -> connected.exceptionHandler(Connections::broke))
+          .recover(failure -> Future.failedFuture(TlsFailure.ofConnecting(endpoint.tls(), failure)))
+          .onFailure(failure -> REFUSED.handle(endpoint, failure))
+          .onFailure(unreachable -> addresses.forget(endpoint));
+    } catch (IllegalStateException e) { // Closed.
+      return Future.failedFuture(e);
+    }
+  }
+
+  private Future<HttpClientRequest> connect(
+      Traffic traffic, Endpoint endpoint, RequestOptions request) {
+    if (traffic == Traffic.BACKUP || withoutHttp2.contains(endpoint)) {
+      return http1.request(request);
+    }
+    PoolKey key = new PoolKey(traffic, endpoint);
+    EndpointPool pool = pools.get(key);
+    return (pool != null ? pool : newPool(key))
+        .request(request)
+        .recover(
+            failure -> {
+              if (endpoint.tls() || !(failure instanceof Http2Exception)) {
+                return Future.failedFuture(failure);
+              }
+              if (withoutHttp2.add(endpoint)) {
+                LOG.info("endpoint does not speak HTTP/2, using HTTP/1.1 endpoint={}", endpoint);
+              }
+              return http1.request(request);
+            });
+  }
+
+  /**
+   * Lets later requests take a new connection, which may lead to another member. Those in flight
+   * end as they would have.
+   */
+  void retire(HttpConnection connection) {
+    addresses.avoid(connection.remoteAddress());
+    pools.values().forEach(pool -> pool.retire(connection));
+    connection.shutdown(requestTimeoutMillis, TimeUnit.MILLISECONDS);
+  }
+
+  Future<Void> close() {
+    synchronized (this) {
+      isClosed = true;
+    }
+    if (certificates != null) {
+      certificates.onSuccess(Certificates::close);
+    }
+    // Vert.x 5.2.3 closes the sockets, but never says so if a pool is just opening a connection.
+    return Future.join(
+            Future.join(pools.values().stream().map(EndpointPool::close).toList()),
+            http1.close(),
+            hosts.close())
+        .timeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .<Void>mapEmpty()
+        .otherwiseEmpty();
+  }
+}

@@ -1,0 +1,327 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.Membership;
+import io.balsa.client.RefusedException;
+import io.balsa.client.WatchOptions;
+import io.balsa.client.core.Backup;
+import io.balsa.client.core.ClientErrors;
+import io.balsa.client.core.VertxScheduler;
+import io.balsa.client.link.ClientLimits;
+import io.balsa.client.link.Effect;
+import io.balsa.client.link.Endpoints;
+import io.balsa.client.link.FailoverLink;
+import io.balsa.client.link.Fault;
+import io.balsa.client.link.FaultException;
+import io.balsa.client.link.LinkCall;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.client.link.Repetition;
+import io.balsa.client.link.http.Connections.Traffic;
+import io.balsa.data.Endpoint;
+import io.balsa.data.Refusal;
+import io.balsa.net.Http2Client;
+import io.balsa.protocol.BatchJson;
+import io.balsa.protocol.Problem;
+import io.balsa.protocol.RequestKind;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * A cluster over the network: its HTTP API at any of several endpoints. Calls about keys and
+ * machines travel in {@link Batches}.
+ */
+public sealed class HttpLink extends FailoverLink<HttpConnection> permits CommandLink {
+  private static final long BACKUP_IDLE_MILLIS = 30_000;
+
+  final Vertx vertx;
+  final Connections connections;
+  final Login login; // Null for nobody in particular.
+  private final Batches batches; // Null if each call goes alone, to the current endpoint.
+
+  /**
+   * Connects when it is used.
+   *
+   * @throws IllegalArgumentException naming the option that breaks a rule
+   */
+  public HttpLink(Vertx vertx, BalsaClientOptions options) {
+    this(vertx, options, ClientLimits.DEFAULT);
+  }
+
+  HttpLink(Vertx vertx, BalsaClientOptions options, ClientLimits limits) {
+    this(
+        vertx,
+        options,
+        limits,
+        Http2Client.options(null, null).setConnectTimeout(ClientLimits.CONNECT_MILLIS_MAX),
+        /* usesBatches= */ true);
+  }
+
+  HttpLink(
+      Vertx vertx,
+      BalsaClientOptions options,
+      ClientLimits limits,
+      HttpClientOptions base,
+      boolean usesBatches) {
+    super(
+        () -> VertxScheduler.current(vertx),
+        options.getRequestTimeoutMillis(),
+        limits,
+        Endpoints.of(
+            options.getEndpoints(),
+            options.getTrustedCaFile() != null || options.getCertFile() != null),
+        options.getUser() != null);
+    this.vertx = vertx;
+    if (requestTimeoutMillis < 1) {
+      throw new IllegalArgumentException(
+          "requestTimeoutMillis: found " + requestTimeoutMillis + ", expected 1 or more");
+    }
+    connections = new Connections(vertx, options, base, this::onSilence);
+    login = Login.of(vertx, connections, options);
+    batches =
+        usesBatches
+            ? new Batches(
+                vertx,
+                (endpoint, ask, limitMillis) ->
+                    request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
+                this::noteLeadership)
+            : null;
+  }
+
+  @Override
+  public <T> Future<T> send(LinkCall<T> call) {
+    return exchange(call, call.remote().document().get()).map(call.remote().result());
+  }
+
+  private Future<JsonObject> exchange(LinkCall<?> call, JsonObject document) {
+    RequestKind kind = call.kind();
+    AnswerAttempt.Reader<JsonObject> reader = HttpForm.reader(kind, document);
+    Buffer line = batches == null ? null : batches.encode(kind, document, call.once());
+    try {
+      Future<JsonObject> result =
+          line != null
+              ? sendInBatch(call, line, () -> HttpForm.ask(call, document), reader)
+              : sendAlone(call, HttpForm.ask(call, document), reader);
+      return kind == RequestKind.GET ? result.recover(HttpForm::notFound) : result;
+    } catch (IllegalArgumentException e) {
+      return Future.failedFuture(ClientErrors.invalid(e.getMessage()));
+    }
+  }
+
+  /** The request of its own is made only if the endpoint does not take the call in a batch. */
+  private Future<JsonObject> sendInBatch(
+      LinkCall<?> call, Buffer line, Supplier<Ask> ask, AnswerAttempt.Reader<JsonObject> reader) {
+    return repeat(
+        call,
+        (endpoint, limitMillis) ->
+            notingToken(
+                batches.start(
+                    endpoint,
+                    line,
+                    limitMillis,
+                    millis -> startAlone(call, endpoint, ask.get(), millis, reader))));
+  }
+
+  private Future<JsonObject> sendAlone(
+      LinkCall<?> call, Ask ask, AnswerAttempt.Reader<JsonObject> reader) {
+    return repeat(
+        call,
+        (endpoint, limitMillis) ->
+            notingToken(startAlone(call, endpoint, ask, limitMillis, reader)));
+  }
+
+  private Attempt<JsonObject> startAlone(
+      LinkCall<?> call,
+      Endpoint endpoint,
+      Ask ask,
+      long limitMillis,
+      AnswerAttempt.Reader<JsonObject> reader) {
+    return start(
+        call.effect() == Effect.WAIT ? Traffic.WATCH : Traffic.REQUEST,
+        endpoint,
+        ask,
+        limitMillis,
+        call.kind() == RequestKind.RANGE,
+        reply -> {
+          if (isAboutKeys(call.kind())) {
+            noteLeadership(endpoint, reply.headers());
+          }
+          return reader.read(reply);
+        });
+  }
+
+  /** Sends a request, with retries and failover. */
+  <T> Future<T> send(Ask ask, Effect effect, boolean isPage, AnswerAttempt.Reader<T> reader) {
+    return repeat(
+        effect,
+        (endpoint, limitMillis) ->
+            notingToken(start(Traffic.REQUEST, endpoint, ask, limitMillis, isPage, reader)));
+  }
+
+  private <T> Attempt<T> start(
+      Traffic traffic,
+      Endpoint endpoint,
+      Ask ask,
+      long limitMillis,
+      boolean isPage,
+      AnswerAttempt.Reader<T> reader) {
+    String target = ask.target(memberMillis(limitMillis));
+    return attempt(endpoint, limitMillis, isPage, reader)
+        .start(request(traffic, endpoint, ask, target, limitMillis), ask.body());
+  }
+
+  /** An attempt that is not started yet. */
+  <T> Attempt<T> attempt(
+      Endpoint endpoint, long limitMillis, boolean isPage, AnswerAttempt.Reader<T> reader) {
+    return new AnswerAttempt<>(vertx, endpoint, limitMillis, isPage, reader);
+  }
+
+  @Override
+  public Future<Membership> updateMember(String member, List<String> peerUrls) {
+    return send(LinkCalls.members())
+        .compose(
+            before ->
+                before
+                    .find(member)
+                    .map(found -> update(before, found.id(), peerUrls))
+                    .orElseGet(() -> Future.failedFuture(noSuchMember(member))));
+  }
+
+  private Future<Membership> update(Membership before, String id, List<String> peerUrls) {
+    return send(
+        EtcdGateway.updateMember(id, peerUrls),
+        Effect.WRITE,
+        false,
+        reply -> EtcdGateway.updated(EtcdGateway.result(reply), before, id));
+  }
+
+  private static RefusedException noSuchMember(String member) {
+    return Fault.of(Problem.of(Refusal.MEMBER_NOT_FOUND, "no member has the name or id " + member))
+        .asRefused();
+  }
+
+  @Override
+  public Future<Backup> backup() {
+    return backup(endpoints.current(), true, BACKUP_IDLE_MILLIS);
+  }
+
+  /**
+   * Begins a backup of any member.
+   *
+   * @param needsLeader whether a member without a leader refuses it as {@code no-leader}
+   * @param idleMillis the longest silence of the member
+   */
+  public Future<Backup> backup(Endpoint member, boolean needsLeader, long idleMillis) {
+    Ask ask =
+        EtcdGateway.ask("maintenance/snapshot", new JsonObject())
+            .header("Grpc-Metadata-hasleader", Boolean.toString(needsLeader));
+    return request(Traffic.BACKUP, member, ask, ask.target(), requestTimeoutMillis)
+        .recover(cause -> Future.failedFuture(Attempt.unreachable(member, cause).asRefused()))
+        .map(request -> new HttpBackup(vertx, member, request, ask, idleMillis));
+  }
+
+  @Override
+  public Future<OpenWatch> watch(WatchOptions options, WatchSink sink) {
+    Ask ask = new Ask(HttpMethod.GET, "/v1/watch");
+    ask.header("Balsa-Alive-Ms", Long.toString(ClientLimits.aliveMillis(requestTimeoutMillis)));
+    if (options.getKey() != null) {
+      ask.query("key", PercentEncoding.encode(options.getKey()));
+    }
+    if (options.getPrefix() != null) {
+      ask.query("prefix", PercentEncoding.encode(options.getPrefix()));
+    }
+    if (options.getFrom() != 0) {
+      ask.query("from", Long.toString(options.getFrom()));
+    }
+    if (options.isPrevious()) {
+      ask.query("previous", "true");
+    }
+    return repeatWatch(
+        (endpoint, limitMillis) ->
+            notingToken(
+                new WatchAttempt(vertx, endpoint, limitMillis, limits, sink, () -> leave(endpoint))
+                    .start(
+                        request(Traffic.WATCH, endpoint, ask, ask.target(), limitMillis), null)));
+  }
+
+  @Override
+  public Future<Void> close() {
+    return super.close().eventually(connections::close);
+  }
+
+  // ---- Failover
+
+  @Override
+  protected final void retire(HttpConnection connection) {
+    connections.retire(connection);
+  }
+
+  private void onSilence(Endpoint endpoint, HttpConnection connection) {
+    silent(endpoint, connection);
+    if (login != null) {
+      login.abandon(endpoint, connection);
+    }
+  }
+
+  /** Takes the headers of an answer. Only members since 0.3.0 say there whether they lead. */
+  private void noteLeadership(Endpoint endpoint, MultiMap headers) {
+    if (batches != null && headers.contains(BatchJson.LEADER_HEADER)) {
+      answeredWrite(endpoint, isLeader(headers));
+    }
+  }
+
+  @Override
+  protected final void askIfLeader(Endpoint endpoint, Runnable ifLeader) {
+    batches.probe(
+        endpoint,
+        headers -> {
+          if (isLeader(headers)) {
+            ifLeader.run();
+          }
+        });
+  }
+
+  private static boolean isLeader(MultiMap headers) {
+    return Boolean.parseBoolean(headers.get(BatchJson.LEADER_HEADER));
+  }
+
+  // ---- Tokens
+
+  /** A token that the attempt finds refused is forgotten before the call makes the next one. */
+  private <T> HttpAttempt<T> notingToken(HttpAttempt<T> attempt) {
+    if (login != null) {
+      attempt
+          .outcome()
+          .onFailure(cause -> login.noteFault(((FaultException) cause).fault(), attempt.token()));
+    }
+    return attempt;
+  }
+
+  /** A request that can be sent, with the token of the user if there is one. */
+  private Future<HttpClientRequest> request(
+      Traffic traffic, Endpoint endpoint, Ask ask, String target, long limitMillis) {
+    if (login == null) {
+      return connections.request(traffic, endpoint, ask, target, limitMillis);
+    }
+    return login
+        .token(endpoint, Repetition.limitMillis(limitMillis, endpoints.count()))
+        .compose(
+            token ->
+                connections
+                    .request(traffic, endpoint, ask, target, limitMillis)
+                    .map(
+                        request ->
+                            token == null
+                                ? request
+                                : request.putHeader(HttpHeaders.AUTHORIZATION, token)));
+  }
+}

@@ -1,0 +1,146 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.link.Fault;
+import io.balsa.client.link.FaultException;
+import io.balsa.client.link.http.Connections.Traffic;
+import io.balsa.data.Endpoint;
+import io.balsa.data.Text;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.json.JsonObject;
+import java.util.Objects;
+
+/**
+ * The token of a user. It is got when it is first needed, and anew when a member does not take it
+ * any more: once, however many requests wait for it. Any thread.
+ */
+final class Login {
+  private static final int NOT_ENABLED = 9; // The only reason with this code.
+
+  private final Vertx vertx;
+  private final Context home; // Of its own: that of a caller may end.
+  private final Connections connections;
+  private final String user;
+  private final Ask ask;
+  private Future<String> token; // Null while there is none; has null where none is needed.
+  private Endpoint asked; // For that token.
+  private Attempt<String> attempt; // The last one; null for none. Confined to home.
+
+  private Login(Vertx vertx, Connections connections, String user, Ask ask) {
+    this.vertx = vertx;
+    this.home = ((VertxInternal) vertx).createEventLoopContext();
+    this.connections = connections;
+    this.user = user;
+    this.ask = ask;
+  }
+
+  /** Of the user in the options; null if there is none. */
+  static Login of(Vertx vertx, Connections connections, BalsaClientOptions options) {
+    if (options.getUser() == null) {
+      return null;
+    }
+    JsonObject body =
+        new JsonObject()
+            .put("name", options.getUser())
+            .put("password", Objects.requireNonNullElse(options.getPassword(), ""));
+    return new Login(
+        vertx, connections, options.getUser(), EtcdGateway.ask("auth/authenticate", body));
+  }
+
+  /**
+   * The token, null where the cluster enforces no users. Completes on the context of the caller;
+   * fails with a {@link FaultException} that leaves nothing uncertain.
+   *
+   * @param endpoint who is asked if there is none
+   */
+  Future<String> token(Endpoint endpoint, long limitMillis) {
+    Future<String> present;
+    synchronized (this) {
+      // A request that has failed over must not wait for the endpoint that it left.
+      if (token == null || !token.isComplete() && !endpoint.equals(asked)) {
+        asked = endpoint;
+        token = get(endpoint, limitMillis);
+      }
+      present = token;
+    }
+    if (present.succeeded()) {
+      return present;
+    }
+    Promise<String> here = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    present.onComplete(here);
+    return here.future();
+  }
+
+  private Future<String> get(Endpoint endpoint, long limitMillis) {
+    Promise<String> promise = Promise.promise();
+    home.runOnContext(
+        none -> {
+          attempt =
+              new AnswerAttempt<>(
+                  vertx, endpoint, limitMillis, false, reply -> read(endpoint, reply));
+          attempt
+              .start(
+                  connections.request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
+                  ask.body())
+              .outcome()
+              .onFailure(
+                  cause -> {
+                    forget(promise.future());
+                    Fault fault = ((FaultException) cause).fault();
+                    promise.fail(new FaultException(fault.beforeSending()));
+                  })
+              .onSuccess(this::keep)
+              .onSuccess(promise::complete);
+        });
+    return promise.future();
+  }
+
+  /** Gives up a login on a connection that is silent: all calls wait for it. */
+  void abandon(Endpoint endpoint, HttpConnection silent) {
+    home.runOnContext(
+        none -> {
+          if (attempt != null && silent.equals(attempt.connection())) {
+            attempt.abandon(Fault.silent(endpoint));
+          }
+        });
+  }
+
+  /** The first token counts, although a later login may still wait for a silent endpoint. */
+  private synchronized void keep(String issued) {
+    token = Future.succeededFuture(issued);
+  }
+
+  private synchronized void forget(Future<String> failed) {
+    if (token == failed) {
+      token = null;
+    }
+  }
+
+  /** Forgets the token if that is what a request was refused for. */
+  synchronized void noteFault(Fault fault, String used) {
+    if (fault.isOfToken()
+        && token != null
+        && token.succeeded()
+        && Objects.equals(token.result(), used)) {
+      token = null;
+    }
+  }
+
+  private String read(Endpoint endpoint, HttpAnswer reply) throws FaultException {
+    JsonObject answer = new JsonObject(reply.body());
+    if (reply.isOk()) {
+      return Objects.requireNonNull(answer.getString("token"));
+    }
+    if (answer.getInteger("code") == NOT_ENABLED) {
+      return null;
+    }
+    String detail = Text.format("%s: user %s: %s", endpoint, user, answer.getString("error"));
+    throw new FaultException(Fault.loginRefused(reply.status(), detail));
+  }
+}

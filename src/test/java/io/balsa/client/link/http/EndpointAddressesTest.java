@@ -1,0 +1,82 @@
+package io.balsa.client.link.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.data.Endpoint;
+import io.vertx.core.Future;
+import io.vertx.core.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** A member that comes back at another address is found there by its name. */
+class EndpointAddressesTest {
+  private static final Endpoint MEMBER = new Endpoint(false, "n1.test", 2379);
+
+  private final List<String> asked = new ArrayList<>();
+  private List<String> found = List.of("10.0.0.1");
+  private long nanos;
+  private final EndpointAddresses addresses =
+      new EndpointAddresses(
+          (host, timeoutMillis) -> {
+            asked.add(host);
+            return Future.succeededFuture(found);
+          },
+          () -> nanos);
+
+  private String find() {
+    return addresses.find(MEMBER, 1_000).result().hostAddress();
+  }
+
+  @Test
+  void looksANameUpOnceWhileTheMemberIsReached() {
+    assertThat(find()).isEqualTo("10.0.0.1");
+    assertThat(find()).isEqualTo("10.0.0.1");
+    assertThat(asked).containsExactly("n1.test");
+  }
+
+  @Test
+  void looksItUpAgainWhenTheMemberWasNotReached() {
+    find();
+    found = List.of("10.0.0.2");
+    addresses.forget(MEMBER);
+    assertThat(find()).isEqualTo("10.0.0.2");
+  }
+
+  @Test
+  void leavesAnAddressThatIsSilentIfTheHostHasAnother() {
+    found = List.of("10.0.0.1", "10.0.0.2", "10.0.0.3");
+    for (int i = 0; i < 6; i++) {
+      String silent = find();
+      addresses.avoid(SocketAddress.inetSocketAddress(MEMBER.port(), silent));
+      assertThat(find()).isNotEqualTo(silent);
+    }
+  }
+
+  @Test
+  void noticesAMoveWithinSecondsOfUse() {
+    find();
+    found = List.of("10.0.0.2");
+    nanos += TimeUnit.SECONDS.toNanos(6);
+    find(); // Does not wait for the lookup.
+    assertThat(find()).isEqualTo("10.0.0.2");
+  }
+
+  @Test
+  void staysWithTheAddressInUseWhereTheHostHasSeveral() {
+    find();
+    found = List.of("10.0.0.2", "10.0.0.1");
+    nanos += TimeUnit.SECONDS.toNanos(6);
+    find();
+    assertThat(find()).isEqualTo("10.0.0.1");
+  }
+
+  @Test
+  void triesTheOtherAddressesOfAHostInTurn() {
+    found = List.of("10.0.0.1", "10.0.0.2");
+    String first = find();
+    addresses.forget(MEMBER);
+    assertThat(find()).isNotEqualTo(first);
+  }
+}
