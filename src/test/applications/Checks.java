@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What every application checks; ApplicationsTest copies this file into each. It needs only
+ * What every application checks; SampleApplications copies this file into each. It needs only
  * java.base, so it adds no module that Balsa might be missing.
  */
 public final class Checks {

@@ -35,10 +35,6 @@ enum Release {
   Path jar() {
     Path jar = Path.of("target", "releases", commit, "balsa.jar").toAbsolutePath();
     if (!Files.exists(jar)) {
-      assumeTrue(
-          Subprocess.isInstalled("git")
-              && Subprocess.run("git", "cat-file", "-e", commit).exitCode() == 0,
-          "needs a Git clone with the commit " + commit);
       try {
         build(jar);
       } catch (IOException e) {
@@ -48,12 +44,21 @@ enum Release {
     return jar;
   }
 
-  private void build(Path jar) throws IOException {
-    Path sources = jar.resolveSibling("sources");
-    Servers.deleteAll(sources);
+  /** Writes the release's sources. Skips the test if the checkout lacks the commit. */
+  void extract(Path sources) throws IOException {
+    assumeTrue(
+        Subprocess.isInstalled("git")
+            && Subprocess.run("git", "cat-file", "-e", commit).exitCode() == 0,
+        "needs a Git clone with the commit " + commit);
     Files.createDirectories(sources);
     Subprocess.run("sh", "-c", "git archive $0 | tar -x -C \"$1\"", commit, sources.toString())
         .ok();
+  }
+
+  private void build(Path jar) throws IOException {
+    Path sources = jar.resolveSibling("sources");
+    Servers.deleteAll(sources);
+    extract(sources);
     new MavenProject(sources, MavenRepository.ofTheMachine()).maven("-Dmaven.test.skip", "package");
     Files.move(sources.resolve("target/balsa.jar"), jar);
     Servers.deleteAll(sources);
