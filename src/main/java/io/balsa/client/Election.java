@@ -47,7 +47,8 @@ public interface Election {
    * @throws RefusedException of the kind {@code invalid} if the TTL is invalid
    * @throws UnsupportedOperationException if a third-party implementation does not override it
    */
-  default <T> Routine whileLeading(Buffer value, LockOptions options, Function<Scope, Future<T>> work) {
+  default <T> Routine whileLeading(
+      Buffer value, LockOptions options, Function<Scope, Future<T>> work) {
     throw new UnsupportedOperationException(
         getClass().getName() + " does not implement whileLeading()");
   }

@@ -118,7 +118,7 @@ public final class ErrorKinds {
   /** A value is corrupt on the member's disk. */
   public static final String VALUE_CORRUPT = "value-corrupt";
 
-  /** The machine is not active yet. */
+  /** The machine is not active yet, or the leader or queried member lacks its active version. */
   public static final String MACHINE_INACTIVE = "machine-inactive";
 
   /** No member serves the stream or the lock. */

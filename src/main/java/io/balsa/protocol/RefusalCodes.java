@@ -78,7 +78,7 @@ public record RefusalCodes(int http, String kind, String title, GrpcCode grpc) {
       case MACHINE_NOT_FOUND ->
           codes(404, "machine-not-found", "machine not found", GrpcCode.NOT_FOUND);
       case MACHINE_INACTIVE ->
-          codes(503, "machine-inactive", "machine not active yet", GrpcCode.UNAVAILABLE);
+          codes(503, "machine-inactive", "machine not active", GrpcCode.UNAVAILABLE);
       case TOO_MANY_REQUESTS ->
           codes(429, "too-many-requests", "too many requests", GrpcCode.RESOURCE_EXHAUSTED);
       case VALUE_CORRUPT -> codes(503, "value-corrupt", "value corrupt", GrpcCode.DATA_LOSS);

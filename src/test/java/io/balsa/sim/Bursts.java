@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /** Judges that a burst of calls costs messages and bytes in proportion to its size. */
 final class Bursts {
-  private static final int SMALL = 100;
+  private static final int SMALL = 200;
   private static final int FACTOR = 4;
   // Of the cost of one call. A queue's square would make it four times as high.
   private static final double GROWTH_MAX = 2;

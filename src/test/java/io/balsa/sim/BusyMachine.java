@@ -36,7 +36,11 @@ final class BusyMachine implements Machine<BusyMachine.Work, Integer> {
 
   /** How many timers have taken effect. */
   static int fired(ClientCluster cluster) {
-    KeyRange keys = KeyRange.prefix(Bytes.utf8(TYPE.keyPrefix() + "fired/"));
+    return count(cluster, "fired/");
+  }
+
+  static int count(ClientCluster cluster, String prefix) {
+    KeyRange keys = KeyRange.prefix(Bytes.utf8(TYPE.keyPrefix() + prefix));
     return cluster.cluster.oracle.current(keys).size();
   }
 

@@ -119,7 +119,7 @@ enum ClientFlaw {
 
     private static <T> LinkCall<T> with(LinkCall<T> call, OnceKey once, Deadline deadline) {
       return new LinkCall<>(
-          call.kind(), call.effect(), call.remote(), call.local(), once, deadline);
+          call.kind(), call.effect(), call.remote(), call.local(), call.machine(), once, deadline);
     }
 
     @Override

@@ -116,9 +116,18 @@ class ClientOverloadTest {
   }
 
   @Test
+  void aSlowDiskBesideQuickReadsIsNotTakenForAQueue() {
+    world.cluster.members().forEach(member -> member.syncNanos = 500 * Timeline.MILLIS);
+
+    List<Future<?>> writes = arrive(40, SECONDS, () -> Future.all(get(), put()));
+
+    assertThat(world.outcomes(writes)).containsOnlyKeys("ok");
+  }
+
+  @Test
   void aWaitingCallEndsByItsOwnDeadline() {
     world.link.shape(5_000, 0);
-    burst(1_024, this::get);
+    burst(1_024, () -> world.client.delete(KEY));
 
     Future<?> call =
         world.link.send(LinkCalls.grantLease(10).until(Deadline.in(500, world.scheduler)));

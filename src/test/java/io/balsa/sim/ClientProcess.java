@@ -123,9 +123,7 @@ final class ClientProcess {
     repeat(
         () ->
             client.withLock(
-                LOCK,
-                options,
-                held -> work(LOCK, held.key(), held.fencingToken(), held.ended())));
+                LOCK, options, held -> work(LOCK, held.key(), held.fencingToken(), held.ended())));
   }
 
   private Future<Void> bill(JobRun run) {

@@ -22,7 +22,7 @@ final class LinkWorld {
 
   /** Returns when the cluster has a leader. */
   LinkWorld(long seed, int endpoints) {
-    cluster = Simulation.ofNoFaults(seed, ClientCluster.ampleOptions());
+    cluster = Simulation.ofNoFaults(seed, ClientCluster.ampleOptions(), null);
     timeline = cluster.timeline;
     scheduler = ClientScheduler.exact(timeline, seed);
     link = new ClientLink(timeline, scheduler, "client", seed, false, TIMEOUT_MILLIS, endpoints);

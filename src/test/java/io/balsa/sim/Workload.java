@@ -44,7 +44,8 @@ enum Workload {
 
   /**
    * The calls per second that an ideal service would acknowledge. A hold passes on in one round
-   * trip. For an elastic workload, it is what one call at a time would give, up to 20.
+   * trip. Each member runs queries of its own, so theirs may be higher. For an elastic workload, it
+   * is what one call at a time would give, up to 20.
    *
    * @param links how many carry the load
    */

@@ -5,7 +5,7 @@
  * {@link io.balsa.client.core.Scheduler}, which is a Vert.x context in an application and a seeded
  * timeline in the simulator. A call gets one {@link io.balsa.client.core.Deadline} and passes it
  * down. The packages, each of which imports only those before it: {@code core}, {@code link},
- * {@code lease}, {@code watch}, {@code lock}, {@code recipe}, {@code spi}.
+ * {@code lease}, {@code watch}, {@code lock}, {@code scope}, {@code recipe}, {@code spi}.
  *
  * <p>Start with {@link io.balsa.client.core.ClientContext}.
  */

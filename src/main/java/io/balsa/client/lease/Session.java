@@ -164,6 +164,7 @@ public final class Session implements Sender {
     private final Promise<T> promise = Promise.promise();
     private Scheduler.Pending timer = Scheduler.Pending.NONE; // While it waits.
     private OnceKey key;
+    private long attemptNanos; // When the last attempt began.
     private BalsaException doubt; // The last unknown outcome; null if there was none.
 
     Write(LinkCall<T> call, boolean isCommand) {
@@ -192,14 +193,13 @@ public final class Session implements Sender {
       timer.cancel();
       key = new OnceKey(lease.id(), ++sequence);
       underWay.add(sequence);
-      long startNanos = scheduler.nanos();
       Deadline last =
           isCommand ? call.deadline() : call.deadline().min(Deadline.in(ttlMillis, scheduler));
       Retry.until(scheduler, last, this::isWorthRepeating, this::attempt)
           .onComplete(
               answer -> {
                 if (answer.succeeded()) {
-                  writes.add(scheduler.nanos() - startNanos);
+                  writes.add(scheduler.nanos() - attemptNanos);
                 }
                 underWay.remove(key.sequence());
                 sendWaiting();
@@ -220,6 +220,7 @@ public final class Session implements Sender {
       if (doubt != null && lease.isOver()) {
         return Future.failedFuture(doubt);
       }
+      attemptNanos = scheduler.nanos();
       return Future.succeededFuture()
           .compose(none -> link.send(call.once(key)))
           .recover(this::examine);

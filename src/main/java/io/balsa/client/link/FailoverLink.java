@@ -63,18 +63,23 @@ public abstract class FailoverLink<C> extends RemoteLink {
   /** Makes attempts at a call. */
   protected final <T> Future<T> repeat(LinkCall<?> call, Asking<T, C> asking) {
     Supplier<Endpoint> choice = isAboutKeys(call.kind()) ? this::preferred : endpoints::current;
-    return repeat(call.effect(), call.deadline(), choice, asking);
+    return repeat(call.effect(), call.machine(), call.deadline(), choice, asking);
   }
 
   /** Makes attempts at a request that gains nothing from the leader. */
   protected final <T> Future<T> repeat(Effect effect, Asking<T, C> asking) {
-    return repeat(effect, Deadline.NEVER, endpoints::current, asking);
+    return repeat(effect, null, Deadline.NEVER, endpoints::current, asking);
   }
 
   private <T> Future<T> repeat(
-      Effect effect, Deadline deadline, Supplier<Endpoint> choice, Asking<T, C> asking) {
+      Effect effect,
+      String machine,
+      Deadline deadline,
+      Supplier<Endpoint> choice,
+      Asking<T, C> asking) {
     return repeat(
         effect,
+        machine,
         deadline,
         endpoints.count(),
         renewsToken,
@@ -96,7 +101,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
 
   /** Makes attempts at opening a watch. */
   protected final Future<OpenWatch> repeatWatch(Asking<OpenWatch, C> asking) {
-    return repeat(Effect.READ, Deadline.NEVER, this::preferred, asking);
+    return repeat(Effect.READ, null, Deadline.NEVER, this::preferred, asking);
   }
 
   /** Whether calls of this kind go to the leader while that is preferred. */

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
  * LinkCalls} makes them.
  *
  * @param local null for administration, which a member in this process gets as a document too
+ * @param machine null unless it is a machine's command or query
  * @param once null for a write that must not be repeated
  */
 public record LinkCall<T>(
@@ -20,6 +21,7 @@ public record LinkCall<T>(
     Effect effect,
     Remote<T> remote,
     Local<T> local,
+    String machine,
     OnceKey once,
     Deadline deadline) {
   /** The form for another process: documents as {@link io.balsa.protocol.Requests} reads them. */
@@ -32,16 +34,16 @@ public record LinkCall<T>(
   public LinkCall<T> once(OnceKey key) {
     return key == null || effect == Effect.READ
         ? this
-        : new LinkCall<>(kind, Effect.WRITE_ONCE, remote, local, key, deadline);
+        : new LinkCall<>(kind, Effect.WRITE_ONCE, remote, local, machine, key, deadline);
   }
 
   /** The same call, which a link repeats by another rule. */
   public LinkCall<T> as(Effect other) {
-    return new LinkCall<>(kind, other, remote, local, once, deadline);
+    return new LinkCall<>(kind, other, remote, local, machine, once, deadline);
   }
 
   /** The same call, which ends by this deadline too. */
   public LinkCall<T> until(Deadline other) {
-    return new LinkCall<>(kind, effect, remote, local, once, deadline.min(other));
+    return new LinkCall<>(kind, effect, remote, local, machine, once, deadline.min(other));
   }
 }

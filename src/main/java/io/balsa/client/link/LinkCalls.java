@@ -200,7 +200,7 @@ public final class LinkCalls {
   private static LinkCall<Buffer> machineCall(
       RequestKind kind, Effect effect, String machine, byte[] input) {
     String field = kind.busName();
-    return of(
+    return new LinkCall<>(
         kind,
         effect,
         new Remote<>(
@@ -213,7 +213,10 @@ public final class LinkCalls {
             json -> JsonField.get(json, "result")),
         new Local<>(
             () -> LocalFields.of("machine", machine).with(field, Bytes.wrap(input.clone())),
-            LocalResults::answer));
+            LocalResults::answer),
+        machine,
+        null,
+        Deadline.NEVER);
   }
 
   // ---- Administration
@@ -244,6 +247,6 @@ public final class LinkCalls {
 
   private static <T> LinkCall<T> of(
       RequestKind kind, Effect effect, Remote<T> remote, Local<T> local) {
-    return new LinkCall<>(kind, effect, remote, local, null, Deadline.NEVER);
+    return new LinkCall<>(kind, effect, remote, local, null, null, Deadline.NEVER);
   }
 }

@@ -13,18 +13,21 @@ import java.util.function.Supplier;
 
 /**
  * A link whose requests can get lost: it repeats them by one rule, see {@link Repetition}, and
- * bounds how many are in flight.
+ * bounds how many are in flight. Reads, writes and the calls of each machine have their own {@link
+ * Flight}s: a slow disk or a slow machine must not look like a queue in front of the others.
  */
 public abstract class RemoteLink implements Link {
   private final Supplier<Scheduler> callers;
   protected final long requestTimeoutMillis;
   protected final ClientLimits limits;
-  private final Flight flight;
+  private final Map<Lane, Flight> flights = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, Call> calls = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  private record Call(RepeatedCall<?> repeated, Flight.Place place) {}
+  private record Call(RepeatedCall<?> repeated, Flight flight, Flight.Place place) {}
+
+  private record Lane(boolean isRead, String machine) {}
 
   /**
    * Without calls.
@@ -36,7 +39,6 @@ public abstract class RemoteLink implements Link {
     this.callers = callers;
     this.requestTimeoutMillis = requestTimeoutMillis;
     this.limits = limits;
-    this.flight = new Flight(limits.flyingMax(), limits.waitingMax(), requestTimeoutMillis);
   }
 
   @Override
@@ -47,17 +49,20 @@ public abstract class RemoteLink implements Link {
   /**
    * Makes attempts at a request until one succeeds or {@link Repetition} ends it.
    *
+   * @param machine null unless it is a machine's command or query
    * @param deadline of the caller; the request timeout applies too
    * @param endpoints how many members can be asked
    * @param renewsToken whether another token can be had for one that is refused
    */
   protected final <T> Future<T> repeat(
       Effect effect,
+      String machine,
       Deadline deadline,
       int endpoints,
       boolean renewsToken,
       RepeatedCall.Starter<T> starter) {
     Scheduler scheduler = callers.get();
+    Flight flight = flight(new Lane(effect == Effect.READ, machine));
     long millis = Math.min(requestTimeoutMillis, deadline.remainingMillis());
     long deadlineNanos = scheduler.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     RepeatedCall<T> call =
@@ -68,12 +73,12 @@ public abstract class RemoteLink implements Link {
             starter);
     Flight.Place place = new Flight.Place(deadlineNanos, () -> begin(call), call::expire);
     Long number = numbers.incrementAndGet();
-    calls.put(number, new Call(call, place));
+    calls.put(number, new Call(call, flight, place));
     // A silent member may hold every place in flight. The number of leases bounds renewals,
     // and the number of locks bounds waits.
     boolean isCounted = effect != Effect.RENEWAL && effect != Effect.WAIT;
     if (isCounted) {
-      enter(call, place, scheduler.nanos());
+      enter(call, flight, place, scheduler.nanos());
     } else {
       begin(call);
     }
@@ -88,7 +93,16 @@ public abstract class RemoteLink implements Link {
             });
   }
 
-  private void enter(RepeatedCall<?> call, Flight.Place place, long nowNanos) {
+  private Flight flight(Lane lane) {
+    Flight known = flights.get(lane);
+    return known != null
+        ? known
+        : flights.computeIfAbsent(
+            lane,
+            first -> new Flight(limits.flyingMax(), limits.waitingMax(), requestTimeoutMillis));
+  }
+
+  private void enter(RepeatedCall<?> call, Flight flight, Flight.Place place, long nowNanos) {
     Flight.Admission admission = flight.enter(place, nowNanos);
     if (admission == Flight.Admission.WAITING) {
       call.awaitTurn();
@@ -97,7 +111,7 @@ public abstract class RemoteLink implements Link {
           Fault.tooMany(
               "up to "
                   + limits.flyingMax()
-                  + " requests are in flight and "
+                  + " such requests are in flight and "
                   + limits.waitingMax()
                   + " wait, which are the limits of a client"));
     }
@@ -119,7 +133,7 @@ public abstract class RemoteLink implements Link {
         .forEach(
             call ->
                 call.repeated.abandon(
-                    connection, fault, () -> flight.leave(call.place, false, nanos())));
+                    connection, fault, () -> call.flight.leave(call.place, false, nanos())));
   }
 
   /** In the order of their start, so that a simulation repeats exactly. */

@@ -18,6 +18,7 @@ public final class Repetition {
   private static final int INVALID = 400;
   private static final int PRECONDITION_FAILED = 412;
   private static final int TOO_LARGE = 413;
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final int SPACE_EXCEEDED = 507;
   private static final Set<String> OF_MACHINE =
       Set.of(ErrorKinds.COMMAND_REFUSED, ErrorKinds.COMMAND_LIMIT);
@@ -30,6 +31,7 @@ public final class Repetition {
   private boolean hasRenewed;
   private boolean wasStale;
   private long attemptMillisMin = ATTEMPT_MILLIS_MIN;
+  private long halfwayNanos; // Of the present attempt's time limit.
   private int failures;
   private Fault last;
   private Fault uncertain; // The last that left open whether the request is done.
@@ -45,6 +47,7 @@ public final class Repetition {
     this.endpoints = endpoints;
     this.renews = renews;
     this.deadlineNanos = deadlineNanos;
+    this.halfwayNanos = deadlineNanos;
   }
 
   /**
@@ -74,7 +77,9 @@ public final class Repetition {
    */
   long limitMillis(long nowNanos) {
     long rest = restMillis(nowNanos);
-    return effect.isRepeatable() ? limitMillis(rest, endpoints, attemptMillisMin) : rest;
+    long limit = effect.isRepeatable() ? limitMillis(rest, endpoints, attemptMillisMin) : rest;
+    halfwayNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(limit / 2);
+    return limit;
   }
 
   /** How long an attempt at what may be repeated may take of the time that is left. */
@@ -92,7 +97,7 @@ public final class Repetition {
     if (renews && fault.isOfToken()) {
       return afterRefusedToken(fault, nowNanos, random);
     }
-    if (!mayRepeat(fault)) {
+    if (!mayRepeat(fault) || wasShed(fault, nowNanos)) {
       return new Step(failure(), 0);
     }
     failures++;
@@ -113,6 +118,14 @@ public final class Repetition {
     Step step = new Step(hasRenewed ? failure() : null, 0);
     hasRenewed = true;
     return step;
+  }
+
+  /**
+   * Whether the request has queued at the member in vain. A shorter attempt would too, and its
+   * refusal might come too late, which would make the outcome unknown.
+   */
+  private boolean wasShed(Fault fault, long nowNanos) {
+    return fault.status() == TOO_MANY_REQUESTS && nowNanos - halfwayNanos > 0;
   }
 
   private Step again(long delayMillis, long nowNanos) {

@@ -28,7 +28,8 @@ record QueueElection(
   }
 
   @Override
-  public <T> Routine whileLeading(Buffer value, LockOptions options, Function<Scope, Future<T>> work) {
+  public <T> Routine whileLeading(
+      Buffer value, LockOptions options, Function<Scope, Future<T>> work) {
     Objects.requireNonNull(work, "work");
     Buffer candidate = value.copy();
     LockOptions ttl = Scopes.ttl(options.getTtlSeconds());

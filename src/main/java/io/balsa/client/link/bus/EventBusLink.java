@@ -49,6 +49,7 @@ public final class EventBusLink extends RemoteLink {
     JsonObject body = JsonField.encoded(call.remote().document().get());
     return repeat(
             call.effect(),
+            call.machine(),
             call.deadline(),
             MEMBERS,
             false,
@@ -63,6 +64,7 @@ public final class EventBusLink extends RemoteLink {
     // Each attempt has an address of its own. One that a member opens too late finds nobody there.
     return repeat(
         Effect.READ,
+        null,
         Deadline.NEVER,
         MEMBERS,
         false,

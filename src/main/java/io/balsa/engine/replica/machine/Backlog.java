@@ -24,7 +24,8 @@ final class Backlog<T> {
   private final ServiceTime runs = new ServiceTime();
   private int size;
 
-  Backlog(Function<T, Object> caller, ToLongFunction<T> sinceNanos, ToLongFunction<T> deadlineNanos) {
+  Backlog(
+      Function<T, Object> caller, ToLongFunction<T> sinceNanos, ToLongFunction<T> deadlineNanos) {
     this.caller = caller;
     this.sinceNanos = sinceNanos;
     this.deadlineNanos = deadlineNanos;

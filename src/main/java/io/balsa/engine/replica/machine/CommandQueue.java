@@ -1,11 +1,10 @@
 package io.balsa.engine.replica.machine;
 
-import io.balsa.engine.machine.MachineRun;
-import java.util.function.Predicate;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.RaftInput;
+import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * The requests for one machine that the leader of one term has taken and not run. Each sequence of

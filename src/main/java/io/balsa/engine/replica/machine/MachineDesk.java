@@ -6,7 +6,6 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.Envelope;
-import io.balsa.engine.LogMemory;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MachineEntry.Submission.Kind;
 import io.balsa.engine.RaftInput;

@@ -26,7 +26,9 @@ final class MachineQueries {
   private final Usage usage;
   private final Backlog<ClientRequest> waiting =
       new Backlog<>(
-          query -> query.caller().client(), ClientRequest::sinceNanos, ClientRequest::deadlineNanos);
+          query -> query.caller().client(),
+          ClientRequest::sinceNanos,
+          ClientRequest::deadlineNanos);
   private ClientRequest asked; // Null while none has its turn.
   private MachineRun run; // Of that one.
   private long runNanos; // When it began.

@@ -228,7 +228,13 @@ class LocalLinkTest {
     public <T> Future<T> send(LinkCall<T> call) {
       return link.send(
           new LinkCall<>(
-              call.kind(), call.effect(), call.remote(), null, call.once(), call.deadline()));
+              call.kind(),
+              call.effect(),
+              call.remote(),
+              null,
+              call.machine(),
+              call.once(),
+              call.deadline()));
     }
 
     @Override

@@ -1,0 +1,69 @@
+package io.balsa.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.BalsaClient;
+import io.balsa.client.RefusedException;
+import io.balsa.client.link.Link;
+import io.balsa.client.link.LinkCalls;
+import io.balsa.kit.Seed;
+import io.balsa.sim.BusyMachine.Work;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Shipped clients of a machine whose commands take 50 ms. */
+class MachineOverloadTest {
+  private final ClientCluster cluster = BusyMachine.cluster(Seed.of(MachineOverloadTest.class), 50);
+  private int ids;
+
+  private Future<Integer> submit(BalsaClient client) {
+    return client.machine(BusyMachine.TYPE).submit(new Work(++ids));
+  }
+
+  private List<Future<Integer>> burst(BalsaClient client, int size) {
+    return IntStream.range(0, size).mapToObj(i -> submit(client)).toList();
+  }
+
+  /** As an HTTP client sends it. */
+  private Future<?> submitWithoutSession(Link link) {
+    byte[] command = BusyMachine.TYPE.codec().encode(new Work(++ids));
+    return link.send(LinkCalls.submit(BusyMachine.TYPE.name(), command));
+  }
+
+  @Test
+  void aBacklogThatFitsIntoTheDeadlineSucceedsAndHoldsUpNothingElse() {
+    BalsaClient busy = cluster.distantClient(1);
+    List<Future<Integer>> commands = new ArrayList<>(burst(busy, 200));
+    for (int i = 0; i < 3; i++) {
+      commands.addAll(burst(cluster.distantClient(1), 200));
+    }
+    cluster.advance(10_000);
+
+    for (int i = 0; i < 6; i++) { // At whichever member each arrives.
+      assertThat(cluster.millisUntil(submit(cluster.distantClient(1)))).isLessThan(1_000);
+    }
+    assertThat(cluster.millisUntil(busy.put("balsa/k", "v"))).isLessThan(100);
+    cluster.await(Future.all(commands));
+  }
+
+  @Test
+  void whatCannotRunInTimeIsRefusedAndAllThatRunsIsAcknowledged() {
+    Link link = cluster.link(1, 0);
+
+    List<Future<?>> commands =
+        IntStream.range(0, 400).<Future<?>>mapToObj(i -> submitWithoutSession(link)).toList();
+    cluster.millisUntil(Future.join(commands));
+    cluster.advance(10_000);
+
+    assertThat(commands)
+        .filteredOn(Future::succeeded)
+        .hasSizeGreaterThan(120)
+        .hasSize(BusyMachine.count(cluster, "done/"));
+    assertThat(commands.stream().filter(Future::failed).map(Future::cause))
+        .allSatisfy(
+            cause -> assertThat(((RefusedException) cause).kind()).isEqualTo("too-many-requests"));
+  }
+}
