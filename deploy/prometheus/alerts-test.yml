@@ -380,6 +380,12 @@ tests:
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n2",warning="machine-missing"}
         values: 0x3 1x1 0x5 1x60
+      - series: balsa_warning{job="balsa",instance="n2",warning="machine-overloaded"}
+        values: 0x3 1x1 0x5 1x160
+      - series: balsa_warning{job="balsa",instance="n2",warning="machine-newer"}
+        values: 0x3 1x1 0x5 1x160
+      - series: balsa_warning{job="balsa",instance="n2",warning="machine-clock-ahead"}
+        values: 0x3 1x1 0x5 1x160
       - series: balsa_warning{job="balsa",instance="n2",warning="timers-parked"}
         values: 0x3 1x1 0x5 1x60
       - series: balsa_warning{job="balsa",instance="n3",warning="timers-parked"}
@@ -507,6 +513,36 @@ tests:
             exp_annotations:
               summary: n2 lacks the code of an active state machine
               description: It cannot run the machine's commands or queries. Install the machine, or remove it.
+      - eval_time: 2m
+        alertname: BalsaMachineOverloaded
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: BalsaMachineOverloaded
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: n2, warning: machine-overloaded}
+            exp_annotations:
+              summary: a state machine on n2 refuses calls
+              description: It cannot run them in time. Shorten them, send fewer, or split the machine.
+      - eval_time: 2m
+        alertname: BalsaMachineNewer
+        exp_alerts: []
+      - eval_time: 35m
+        alertname: BalsaMachineNewer
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: n2, warning: machine-newer}
+            exp_annotations:
+              summary: n2 runs a newer version of a state machine than the active one
+              description: The versions take turns until every member has the new one. Finish the deployment.
+      - eval_time: 2m
+        alertname: BalsaMachineClockAhead
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: BalsaMachineClockAhead
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: n2, warning: machine-clock-ahead}
+            exp_annotations:
+              summary: a state machine's time is ahead of the clock of n2
+              description: That clock is behind, or an earlier leader's was ahead. Check the clocks.
       - eval_time: 2m
         alertname: BalsaTimersParked
         exp_alerts: []

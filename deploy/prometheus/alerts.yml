@@ -232,6 +232,30 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} lacks the code of an active state machine"
           description: It cannot run the machine's commands or queries. Install the machine, or remove it.
+      - alert: BalsaMachineOverloaded
+        expr: balsa_warning{warning="machine-overloaded"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a state machine on {{ $labels.instance }} refuses calls"
+          description: It cannot run them in time. Shorten them, send fewer, or split the machine.
+      - alert: BalsaMachineNewer
+        expr: balsa_warning{warning="machine-newer"} == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} runs a newer version of a state machine than the active one"
+          description: The versions take turns until every member has the new one. Finish the deployment.
+      - alert: BalsaMachineClockAhead
+        expr: balsa_warning{warning="machine-clock-ahead"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a state machine's time is ahead of the clock of {{ $labels.instance }}"
+          description: That clock is behind, or an earlier leader's was ahead. Check the clocks.
       - alert: BalsaTimersParked
         # Every member reports the same timers.
         expr: max by (job) (balsa_warning{warning="timers-parked"}) == 1

@@ -5,6 +5,8 @@ import io.vertx.core.Future;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Work that the client starts again and again, through any outage: that of {@link
@@ -14,6 +16,8 @@ import java.util.function.Function;
  * Scope#isCancelled cancelled}. The runs of a routine never overlap.
  */
 public class Routine implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Routine.class);
+
   private final Loop loop;
   private final WorkThread thread;
   private final CompletableFuture<io.balsa.client.Routine> started;
@@ -27,7 +31,14 @@ public class Routine implements AutoCloseable {
     WorkThread own = new WorkThread(loop);
     this.loop = loop;
     this.thread = own;
-    this.started = loop.read(() -> Future.succeededFuture(start.apply(own))).send();
+    this.started =
+        loop.read(
+                () ->
+                    Future.succeededFuture(own)
+                        .map(start)
+                        .onFailure(
+                            why -> LOG.warn("routine not started reason=\"{}\"", why.getMessage())))
+            .send();
   }
 
   /**
@@ -53,11 +64,11 @@ public class Routine implements AutoCloseable {
 
   private CompletableFuture<Void> stop() {
     return started
-        .handle(
-            (routine, clientClosed) ->
+        .exceptionally(clientClosed -> null)
+        .thenCompose(
+            routine ->
                 routine == null
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    : loop.release(routine::close))
-        .thenCompose(Function.identity());
+                    ? CompletableFuture.completedFuture(null)
+                    : loop.release(routine::close));
   }
 }

@@ -208,6 +208,19 @@ class TrustedLockTest {
   }
 
   @Test
+  void tryLockFailsIfItsLeaseIsLostWhileTheNetworkStalls() {
+    FaultyProxy proxy = FaultyProxy.start(vertx, member.clientPorts().get(0));
+    try (BalsaStore stalled = BalsaStore.connect(proxy.url())) {
+      FencedLock free = stalled.lock(name, Duration.ofSeconds(2));
+      done(free.lockAsync()).close(); // Its lease stays.
+      proxy.freeze();
+
+      assertThatThrownBy(free::tryLock).isInstanceOf(RefusedException.class);
+      proxy.thaw();
+    }
+  }
+
+  @Test
   void tryLockFailsOnAFullStore(@TempDir Path directory) {
     try (BalsaMember full =
         BalsaMember.start(Stores.settings(directory).set("quota-backend-bytes", "1MiB"))) {

@@ -43,7 +43,7 @@ class MachineOverloadTest {
     cluster.advance(10_000);
 
     for (int i = 0; i < 6; i++) { // At whichever member each arrives.
-      assertThat(cluster.millisUntil(submit(cluster.distantClient(1)))).isLessThan(1_000);
+      assertThat(cluster.millisUntil(submit(cluster.distantClient(1)))).isLessThan(1_500);
     }
     assertThat(cluster.millisUntil(busy.put("balsa/k", "v"))).isLessThan(100);
     cluster.await(Future.all(commands));

@@ -12,6 +12,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /** A hold that is released when the work under it has ended. Create it on the scheduler. */
@@ -81,11 +82,15 @@ final class HeldScope implements Scope {
       return Future.failedFuture(loss());
     }
     Promise<T> outcome = Promise.promise();
-    caller.later(
-        () ->
-            Future.succeededFuture()
-                .compose(none -> Objects.requireNonNull(work.get(), "the work's future"))
-                .onComplete(done -> clientContext.scheduler().run(() -> outcome.handle(done))));
+    try {
+      caller.later(
+          () ->
+              Future.succeededFuture()
+                  .compose(none -> Objects.requireNonNull(work.get(), "the work's future"))
+                  .onComplete(done -> clientContext.scheduler().run(() -> outcome.handle(done))));
+    } catch (RejectedExecutionException workerPoolIsClosed) {
+      outcome.fail(workerPoolIsClosed);
+    }
     return outcome.future();
   }
 

@@ -94,10 +94,12 @@ final class Submissions implements ReplicaPart {
    */
   Sequence sequenceFor(Client client, Once once) {
     Proposals backlog = usual.proposals();
-    if (backlog.oldestWaitNanos(state.nowNanos()) < BACKLOG_NANOS) {
+    int own = backlog.sizeOf(client);
+    // Until the backlog is known to be slow, a client does not overtake its own requests.
+    if (backlog.oldestWaitNanos(state.nowNanos()) < BACKLOG_NANOS
+        && (own > 0 || !backlog.isCrowded())) {
       return usual;
     }
-    int own = backlog.sizeOf(client);
     boolean isLight = own + express.proposals().sizeOf(client) < FEW && backlog.size() > 2 * own;
     return isLight || (once != null && state.store().remembers(once)) ? express : usual;
   }

@@ -220,6 +220,11 @@ public final class Proposals {
     return keptBytes;
   }
 
+  /** Whether its clients have many each. */
+  public boolean isCrowded() {
+    return waiting.isCrowded();
+  }
+
   /** How many there are of a client. */
   public int sizeOf(Client client) {
     return waiting.openOf(client);

@@ -240,7 +240,7 @@ class HttpLinkFaultsTest {
   @Test
   void closingFailsWhatIsUnderWayAsIsTrue() {
     TestServer server = server(TestServer.SILENT);
-    ClientLimits few = new ClientLimits(3, 10, 1, 1, 1_000);
+    ClientLimits few = new ClientLimits(2, 10, 1, 1, 1_000);
     HttpLink link = new HttpLink(vertx, options(30_000, server.url()), few);
     Future<?> write = put(link, null);
     Future<?> once = put(link, ONCE);
