@@ -24,7 +24,7 @@ final class ScopedExamples {
   // ---- JDK
 
   void locked(BalsaStore balsa) throws Exception {
-    balsa.lock("report").run(hold -> report(hold.fencingToken()));
+    balsa.lock("nightly").run(hold -> report(hold.fencingToken()));
   }
 
   Routine scheduled(BalsaStore balsa) {
