@@ -172,8 +172,17 @@ public final class Session implements Sender {
       this.isCommand = isCommand;
     }
 
+    /** A command may have to queue at the leader, however quick the last ones were. */
     boolean hasTime() {
-      return writes.allows(call.deadline().remainingNanos(), scheduler.nanos() - sinceNanos);
+      long leftNanos = call.deadline().remainingNanos();
+      long waitedNanos = scheduler.nanos() - sinceNanos;
+      return writes.allows(leftNanos, waitedNanos)
+          && (!isCommand || waitedNanos <= leftNanos || hasTimeForWholeAttempt());
+    }
+
+    /** An attempt with little time could turn a refusal into an unknown outcome. */
+    private boolean hasTimeForWholeAttempt() {
+      return call.deadline().remainingMillis() > link.timeoutMillis();
     }
 
     void await() {
@@ -207,12 +216,11 @@ public final class Session implements Sender {
               });
     }
 
-    /** An attempt with little time could turn a refusal into an unknown outcome. */
     private boolean isWorthRepeating(Throwable failure) {
       boolean awaitsRoom =
           isCommand
               && (ClientErrors.isOverload(failure) || ClientErrors.is(failure, ErrorKinds.TIMEOUT))
-              && call.deadline().remainingMillis() > link.timeoutMillis();
+              && hasTimeForWholeAttempt();
       return !lease.isOver() && (doubt != null || awaitsRoom);
     }
 

@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 final class Flight {
   private static final long QUEUE_MILLIS_MAX = 1_000; // A renewal may wait behind so much.
   private static final int QUEUES_PER_TIMEOUT = 7;
+  // A member with a queue of its own must have time to refuse the call.
+  private static final long OVERLOADED_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
   private final int waitingMax;
   private final long neededNanosMax;
@@ -124,8 +126,11 @@ final class Flight {
    * overload it is wide, because every call is then sent at its last moment.
    */
   private long neededNanos() {
-    long marginNanos = isOverloaded ? latencyNanos : latencyNanos / 8;
-    return Math.min(latencyNanos + marginNanos, neededNanosMax);
+    long nanos =
+        isOverloaded
+            ? Math.max(2 * latencyNanos, OVERLOADED_NANOS_MIN)
+            : latencyNanos + latencyNanos / 8;
+    return Math.min(nanos, neededNanosMax);
   }
 
   private void board(Place place, long nowNanos) {

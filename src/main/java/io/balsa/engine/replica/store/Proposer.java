@@ -12,6 +12,7 @@ import io.balsa.engine.request.Reply;
 import io.balsa.raft.message.Entry;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Sends one sequence of {@link Proposals} to the leader, and refuses those that fail. */
 public final class Proposer implements ReplicaPart {
@@ -106,6 +107,13 @@ public final class Proposer implements ReplicaPart {
                   Refusal.TIMEOUT, true, "timed out; the write may still be committed")
               : new Reply.Refused(Refusal.NO_LEADER, noLeader(state)));
     }
+  }
+
+  /** Refuses those that wait here and meet the condition. */
+  public void refuseUnsent(Predicate<Proposals.Pending> condition, Reply.Refused refused) {
+    proposals
+        .takeIf(pending -> !pending.isSent() && condition.test(pending))
+        .forEach(pending -> fail(pending, refused));
   }
 
   @Override
