@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -197,7 +198,10 @@ final class OpenLoop {
               : outcome.isAcknowledged() ? "acknowledged" : outcome.failure().toString();
       kinds.merge(kind, 1, Integer::sum);
     }
-    return "%s: %d%% of capacity, %s"
-        .formatted(scenario, Math.round(100 * goodput() / capacity), kinds);
+    Map<Integer, Long> byClient =
+        outcomes(this::isGoodput)
+            .collect(Collectors.groupingBy(Outcome::client, TreeMap::new, Collectors.counting()));
+    return "%s: %d%% of capacity, %s, by client %s"
+        .formatted(scenario, Math.round(100 * goodput() / capacity), kinds, byClient.values());
   }
 }

@@ -25,8 +25,8 @@ import java.util.random.RandomGenerator;
 /**
  * The requests of this member's clients for one machine, from their admission to their outcomes.
  *
- * <p>The leader keeps the order of a sequence, so a client with one command would wait for the
- * whole backlog of the others. While there is such a backlog, it uses a second sequence, and the
+ * <p>The leader keeps the order of a sequence, so a client would wait for the whole backlog of the
+ * others. While there is such a backlog, each may have a few requests in a second sequence, and the
  * leader lets the sequences take turns.
  */
 final class Submissions implements ReplicaPart {
@@ -101,11 +101,12 @@ final class Submissions implements ReplicaPart {
     int own = backlog.sizeOf(client);
     // Until the backlog is known to be slow, a client does not overtake its own requests.
     if (backlog.oldestWaitNanos(state.nowNanos()) < BACKLOG_NANOS
-        && (own > 0 || !backlog.isCrowded())) {
+        && (own > 0 || backlog.size() <= 2 * FEW)) {
       return usual;
     }
-    boolean isLight = own + express.proposals().sizeOf(client) < FEW && backlog.size() > 2 * own;
-    return isLight || (once != null && state.store().remembers(once)) ? express : usual;
+    boolean hasTurn =
+        backlog.size() > 2 * own && express.proposals().sizeOf(client) < Math.max(1, FEW - own);
+    return hasTurn || (once != null && state.store().remembers(once)) ? express : usual;
   }
 
   int size() {

@@ -46,11 +46,6 @@ final class FairQueue<T> {
     return open;
   }
 
-  /** Whether the clients have more than a few items open, on average. */
-  boolean isCrowded() {
-    return open > FEW * lines.size();
-  }
-
   /** How many items of the client are open. */
   int openOf(Client client) {
     Line<T> line = lines.get(client);

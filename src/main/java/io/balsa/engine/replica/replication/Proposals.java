@@ -220,11 +220,6 @@ public final class Proposals {
     return keptBytes;
   }
 
-  /** Whether its clients have many each. */
-  public boolean isCrowded() {
-    return waiting.isCrowded();
-  }
-
   /** How many there are of a client. */
   public int sizeOf(Client client) {
     return waiting.openOf(client);
