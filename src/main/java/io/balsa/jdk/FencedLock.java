@@ -200,7 +200,8 @@ public class FencedLock implements Lock {
 
   /**
    * Decrements the hold count, and releases the lock at 0. The thread no longer holds the lock
-   * then, even if this method throws.
+   * then, even if this method throws. A writer that has also acquired the read lock {@linkplain
+   * FencedReadWriteLock downgrades}.
    *
    * @throws LockLostException if the lock was lost
    * @throws IllegalMonitorStateException if the current thread has not locked it
