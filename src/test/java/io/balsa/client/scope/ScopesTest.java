@@ -29,8 +29,8 @@ class ScopesTest {
   private static final long MINUTE = 60_000;
   private static final long YEAR = 365 * 24 * 60 * MINUTE;
   private static final Buffer ME = Buffer.buffer("me");
-  private static final RuntimeException BUG = new IllegalStateException("a bug");
 
+  private final RuntimeException bug = new IllegalStateException("a bug");
   private final ClientCluster cluster = new ClientCluster(Seed.of(ScopesTest.class));
   private final FaultyLink link = cluster.faultyLink();
   private final BalsaClient client = cluster.client(link);
@@ -38,8 +38,8 @@ class ScopesTest {
   private final List<Scope> scopes = new ArrayList<>();
   private final List<Long> periods = new ArrayList<>();
 
-  private static <T> Future<T> bug() {
-    throw BUG;
+  private <T> Future<T> bug() {
+    throw bug;
   }
 
   private Future<Void> untilCancelled(Scope scope) {
@@ -75,9 +75,9 @@ class ScopesTest {
     work.complete("done");
 
     assertThat(cluster.await(result)).isEqualTo("done");
-    assertThat(cluster.failure(client.withLock("a", lock -> bug()))).isSameAs(BUG);
-    assertThat(cluster.failure(client.withLock("a", lock -> Future.failedFuture(BUG))))
-        .isSameAs(BUG);
+    assertThat(cluster.failure(client.withLock("a", lock -> bug()))).isSameAs(bug);
+    assertThat(cluster.failure(client.withLock("a", lock -> Future.failedFuture(bug))))
+        .isSameAs(bug);
     assertThat(cluster.failure(client.withLock("a", lock -> null)))
         .isInstanceOf(NullPointerException.class);
     assertThat(isFree("a")).isTrue();
@@ -235,7 +235,7 @@ class ScopesTest {
     Function<JobRun, Future<Object>> triggersAgain =
         run -> other.job("j", YEAR).runIfDue(this::note).map(ran -> assertThat(ran).isFalse());
 
-    assertThat(cluster.failure(job.runIfDue(run -> bug()))).isSameAs(BUG);
+    assertThat(cluster.failure(job.runIfDue(run -> bug()))).isSameAs(bug);
     assertThat(cluster.failure(job.runIfDue(this::deleteKeyOf)))
         .isInstanceOf(OutcomeUnknownException.class)
         .hasMessageContaining("may run again");
