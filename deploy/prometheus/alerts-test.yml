@@ -73,6 +73,12 @@ tests:
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="machine-missing"}
         values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="machine-overloaded"}
+        values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="machine-newer"}
+        values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="machine-clock-ahead"}
+        values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="timers-parked"}
         values: 0x80
       - series: balsa_proposals_pending{job="balsa",instance="n1"}
@@ -182,6 +188,15 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaMachineMissing
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaMachineOverloaded
+        exp_alerts: []
+      - eval_time: 35m
+        alertname: BalsaMachineNewer
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaMachineClockAhead
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaTimersParked
