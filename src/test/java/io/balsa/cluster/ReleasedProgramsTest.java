@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +30,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 @Tag("packaged")
 @Tag("upgrade")
 class ReleasedProgramsTest extends SampleApplications {
-  private static final Release LAST = Release.values()[Release.values().length - 1];
+  private static final Release LAST = Collections.max(List.of(Release.values()));
   private static final String VERSION = System.getProperty("balsa.version");
 
   private static Path checkout() throws IOException {
