@@ -104,7 +104,9 @@ class ScopedExamplesTest {
             end(afterLoss);
             proxy.heal();
           }
-          until(example + " goes on", () -> last().instance() == first && last() != afterLoss);
+          until(
+              example + " goes on",
+              () -> last().instance().equals(first) && !last().equals(afterLoss));
           assertThat(last().token()).isGreaterThan(takeover.token());
         }
       }
