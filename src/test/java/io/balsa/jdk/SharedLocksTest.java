@@ -154,12 +154,12 @@ class SharedLocksTest {
   @Test
   void aWriterDowngradesWithoutLettingAnotherWriterIn() {
     FencedReadWriteLock lock = remote.readWriteLock(name);
-    lock.writeLock().lock();
+    assertThat(lock.writeLock().tryLock()).isTrue();
     long token = lock.writeLock().fencingToken();
     CompletableFuture<Hold> reader = queued(member.readWriteLock(name).readLock().lockAsync(), 2);
     CompletableFuture<Hold> writer = queued(member.lock(name).lockAsync(), 2);
 
-    lock.readLock().lock();
+    assertThat(lock.readLock().tryLock()).isTrue();
     assertThat(reader).isNotDone();
     lock.writeLock().unlock();
 
@@ -176,7 +176,7 @@ class SharedLocksTest {
   @Test
   void aWriterThatOnlyReadsMeanwhileStaysAWriter() {
     FencedReadWriteLock lock = remote.readWriteLock(name);
-    lock.writeLock().lock();
+    assertThat(lock.writeLock().tryLock()).isTrue();
 
     lock.readLock().run(hold -> assertThat(hold.isHeld()).isTrue());
 

@@ -27,7 +27,8 @@ class GoodputTest {
   private final long seed = Seed.of(GoodputTest.class);
 
   private static Scenario scenario(long seed, Workload workload, double load) {
-    Random random = new Random((seed * 31 + workload.ordinal()) * 0x9e3779b97f4a7c15L);
+    int kind = List.of(Workload.values()).indexOf(workload);
+    Random random = new Random((seed * 31 + kind) * 0x9e3779b97f4a7c15L);
     random.setSeed(random.nextLong() + Math.round(load * 2));
     return Scenario.draw(workload, load, new Random(random.nextLong()));
   }
@@ -119,7 +120,7 @@ class GoodputTest {
 
   private static void check(long seed, Supplier<String> run) {
     try {
-      run.get();
+      System.out.println(run.get());
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError("repeat: src/test/run GoodputTest -Dseed=" + seed + ": " + e, e);
     }

@@ -55,7 +55,7 @@ final class TimerBacklog {
   private long drain(int count, long dueMillis) {
     long start = cluster.millis();
     double workMillis = (count - BusyMachine.fired(cluster)) * RUN_MILLIS / OpenLoop.GOODPUT_MIN;
-    double limit = Math.max(start + workMillis, dueMillis) + SLACK_MILLIS;
+    double limit = Math.max(start + workMillis, (double) dueMillis) + SLACK_MILLIS;
     while (BusyMachine.fired(cluster) < count) {
       Violation.unless(
           cluster.millis() < limit,
