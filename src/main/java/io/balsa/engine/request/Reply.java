@@ -529,6 +529,16 @@ public sealed interface Reply {
   record Certificate(String port, long endsMillis) {}
 
   /**
+   * A running process of another cluster, which has lately called this member or answered at the
+   * address of one of its peers.
+   *
+   * @param clusterId by which its members know each other. It equals this member's if the same
+   *     founders have founded twice
+   * @param name of its member, as it says
+   */
+  record Foreign(long clusterId, String name) {}
+
+  /**
    * The connection that this member opened to another one, or tries to open.
    *
    * @param url where; empty before the first attempt
