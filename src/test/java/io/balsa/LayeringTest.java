@@ -120,7 +120,7 @@ class LayeringTest {
           entry(
               "engine.legacy",
               List.of("data", "machine", "mvcc..", "engine.MachineEntry", "engine.machine")),
-          entry("engine.joining", List.of("data", "storage..", "engine")),
+          entry("engine.membership", List.of("data", "storage..", "engine")),
           entry(
               "engine.consensus",
               List.of("data", "raft..", "mvcc.command", "storage", "engine", "engine.request")),

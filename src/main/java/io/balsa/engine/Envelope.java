@@ -34,6 +34,7 @@ public record Envelope(long origin, long number, Payload payload) {
   private static final int HASH_REPORT = 10;
   private static final int DIVERGED = 11;
   private static final int MACHINE = 12;
+  private static final int CHANGE_ON_BASIS = 13;
   private static final long NO_MEMBER = 0;
   private static final int CREDENTIALS_BYTES = 24; // Of most.
 
@@ -66,13 +67,24 @@ public record Envelope(long origin, long number, Payload payload) {
    * @param force whether its proposer accepts a cluster without quorum
    * @param votersMax the leader refuses a promotion beyond this many voters; 0 for no limit. Like
    *     {@code force}, it has no effect once the change is in the log.
+   * @param basis the fingerprint of the configuration on which it was decided: on any other it is
+   *     refused when it is applied. {@link #ANY_BASIS} below {@link ClusterVersion#DEMOTION}.
    */
-  public record Change(MemberInfo member, boolean force, int votersMax) implements Payload {
+  public record Change(MemberInfo member, boolean force, int votersMax, long basis)
+      implements Payload {
+    /** For a change that does not depend on the configuration. */
+    public static final long ANY_BASIS = 0;
+
     public Change {
       Checks.argument(
           votersMax >= 0 && votersMax <= 254 && !(force && votersMax > 0),
           "votersMax must be from 0 to 254, and 0 with force: %d",
           votersMax);
+    }
+
+    /** On any configuration. */
+    public Change(MemberInfo member, boolean force, int votersMax) {
+      this(member, force, votersMax, ANY_BASIS);
     }
 
     /** Without a limit on voters. */
@@ -85,8 +97,8 @@ public record Envelope(long origin, long number, Payload payload) {
       return votersMax > 0 ? votersMax + 1 : force ? 1 : 0;
     }
 
-    private static Change of(MemberInfo member, int conditions) {
-      return new Change(member, conditions == 1, Math.max(0, conditions - 1));
+    private static Change of(MemberInfo member, int conditions, long basis) {
+      return new Change(member, conditions == 1, Math.max(0, conditions - 1), basis);
     }
   }
 
@@ -143,9 +155,13 @@ public record Envelope(long origin, long number, Payload payload) {
       writer.u8(PUBLISH);
       publish.member().encode(writer);
     } else if (payload instanceof Change change) {
-      writer.u8(CHANGE);
+      boolean hasBasis = change.basis() != Change.ANY_BASIS;
+      writer.u8(hasBasis ? CHANGE_ON_BASIS : CHANGE);
       change.member().encode(writer);
       writer.u8(change.conditions());
+      if (hasBasis) {
+        writer.fixed64(change.basis());
+      }
     } else if (payload instanceof MachineEntry entry) {
       MachineEntryCodec.encode(entry, writer.u8(MACHINE));
     } else {
@@ -258,7 +274,9 @@ public record Envelope(long origin, long number, Payload payload) {
             yield new AuthChange(AuthCodec.decode(reader), by);
           }
           case PUBLISH -> published(MemberInfo.decode(reader));
-          case CHANGE -> Change.of(MemberInfo.decode(reader), reader.u8());
+          case CHANGE -> Change.of(MemberInfo.decode(reader), reader.u8(), Change.ANY_BASIS);
+          case CHANGE_ON_BASIS ->
+              Change.of(MemberInfo.decode(reader), reader.u8(), reader.fixed64());
           case UPGRADE -> new Upgrade(reader.varint());
           case INDEX_SHARE -> new IndexShare(reader.varint());
           case NEW_HISTORY -> new NewHistory(reader.fixed64(), reader.varint());

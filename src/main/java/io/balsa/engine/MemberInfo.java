@@ -17,6 +17,11 @@ public record MemberInfo(long id, String name, List<String> peerUrls, List<Strin
     clientUrls = List.copyOf(clientUrls);
   }
 
+  /** Whether a process has run as this member: it publishes its client URLs at its first start. */
+  public boolean hasStarted() {
+    return !clientUrls.isEmpty();
+  }
+
   public void encode(ByteWriter writer) {
     writer.fixed64(id).text(name);
     encodeTexts(writer, peerUrls);

@@ -7,7 +7,7 @@ import io.balsa.engine.backup.Progress;
 import io.balsa.engine.disk.FirstKeeper;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.machine.MachineCode;
-import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.replica.snapshot.Replayer;
 import io.balsa.engine.replica.state.ClusterState;

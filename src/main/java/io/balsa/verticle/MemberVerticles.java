@@ -11,7 +11,7 @@ import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
 import io.balsa.engine.disk.ValueKeeper;
-import io.balsa.engine.joining.JoinGrants;
+import io.balsa.engine.membership.JoinGrants;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.net.ListenAddresses;

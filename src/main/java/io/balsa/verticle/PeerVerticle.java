@@ -4,7 +4,7 @@ import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.joining.JoinGrants;
+import io.balsa.engine.membership.JoinGrants;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerStats;
 import io.balsa.verticle.peer.PeerTransport;

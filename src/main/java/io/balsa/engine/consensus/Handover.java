@@ -154,7 +154,9 @@ final class Handover {
     priorities.stopping();
   }
 
-  /** Hands over because this leader is to be removed; false if no voter can take over. */
+  /**
+   * Hands over because this leader is to be removed or demoted; false if no voter can take over.
+   */
   boolean beforeRemoval() {
     long target = successor();
     if (target != Message.NOBODY) {

@@ -7,6 +7,8 @@ import io.balsa.engine.Envelope;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.membership.ChangeGuard;
+import io.balsa.engine.membership.Health;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.ConfChangeRefusal;
 import io.balsa.raft.ProposalDroppedException;
@@ -236,18 +238,13 @@ final class ProposalIntake {
     } catch (MalformedException e) {
       throw new InvariantException("raft loop: proposed change cannot be read: " + e.getMessage());
     }
-    Result.Refused refusal = ChangeGuard.judge(node.status(), isActive, change, asked);
-    if (refusal == null
-        && change.operations().stream().anyMatch(this::removesSelf)
-        && handover.beforeRemoval()) {
+    Health health = Health.of(node.status(), isActive);
+    Result.Refused refusal = ChangeGuard.judge(health, change, asked);
+    if (refusal == null && ChangeGuard.deposesLeader(health, change) && handover.beforeRemoval()) {
       return new Result.Refused(
-          Refusal.NO_LEADER, "the leader transfers leadership before it is removed");
+          Refusal.NO_LEADER, "the leader transfers leadership before it loses its vote");
     }
     return refusal;
-  }
-
-  private boolean removesSelf(ConfChange.Operation operation) {
-    return operation.type() == ConfChange.OperationType.REMOVE && operation.member() == self;
   }
 
   private void refuse(long origin, List<Entry> entries, Refusal refusal, String detail) {

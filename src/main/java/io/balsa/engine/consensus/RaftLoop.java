@@ -220,6 +220,9 @@ public final class RaftLoop {
     if (priorities.areInUse()) {
       replaceSilentLeader();
     }
+    if (activity.hasFallenSilent(node.leader()) && !node.status().isVoter(options.memberId())) {
+      node.forgetLeader(); // A voter does that by campaigning.
+    }
     if (succession.isTurn(node.status(), ticks) && unfitToLead() == null) {
       node.campaign();
     }

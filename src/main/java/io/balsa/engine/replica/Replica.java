@@ -10,10 +10,11 @@ import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.membership.Decision;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.cluster.ClusterDuties;
-import io.balsa.engine.replica.cluster.Promotion;
 import io.balsa.engine.replica.cluster.Publication;
-import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.replica.cluster.SelfPromotion;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -24,7 +25,6 @@ import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Command;
-import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Message;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -52,7 +52,7 @@ public final class Replica {
   private final Applier applier;
   private final ClusterDuties cluster;
   private final Publication publication;
-  private final Promotion promotion;
+  private final SelfPromotion promotion;
 
   private boolean diverged;
   private boolean sweeping;
@@ -80,9 +80,10 @@ public final class Replica {
     values.handOver(out::toValues);
     this.cluster = new ClusterDuties(state, random);
     this.publication = new Publication(state);
-    this.promotion = new Promotion(state, cluster);
+    this.promotion = new SelfPromotion(state, cluster);
     this.parts =
-        new ReplicaParts(state, recovery, firstNumber, random, this::installed, this::isApplying);
+        new ReplicaParts(
+            state, cluster, recovery, firstNumber, random, this::installed, this::isApplying);
     this.requests = new RequestHandler(parts);
     this.applier = new Applier(parts, this::noticed);
     followVerdict();
@@ -139,7 +140,8 @@ public final class Replica {
     parts.machines.step();
     if (!state.isStopped()) {
       // Readiness waits for these, so they do not wait for a tick.
-      if (state.isRaisingVersionAlone()) {
+      // The release goes first, so a member that has started without reporting one is old.
+      if (state.isRaisingVersionAlone() || (!publication.isDone() && state.knowsLeader())) {
         cluster.propose(this::proposeOwn);
       }
       if (!publication.isDone()) {
@@ -375,9 +377,8 @@ public final class Replica {
     parts.proposals.addOwn(Envelope.encode(payload), null);
   }
 
-  private void proposePromotion(Envelope.Change context) {
-    parts.proposals.addOwn(
-        Envelope.encode(context), ConfChange.of(ConfChange.OperationType.ADD_VOTER, self));
+  private void proposePromotion(Decision.Propose proposal) {
+    parts.proposals.addOwn(Envelope.encode(proposal.context()), proposal.change());
   }
 
   private void stop() {

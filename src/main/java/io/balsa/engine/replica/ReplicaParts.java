@@ -3,6 +3,7 @@ package io.balsa.engine.replica;
 import io.balsa.engine.LogMemory;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.disk.StoredValues;
+import io.balsa.engine.replica.cluster.ClusterDuties;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.cluster.LeaderContact;
 import io.balsa.engine.replica.lock.LockWaits;
@@ -72,6 +73,7 @@ final class ReplicaParts implements ReplicaPart {
    */
   ReplicaParts(
       ReplicaState state,
+      ClusterDuties cluster,
       Recovery recovery,
       long firstNumber,
       RandomGenerator random,
@@ -96,7 +98,7 @@ final class ReplicaParts implements ReplicaPart {
     this.duties = new LeaderDuties(state, index, recovery.leases());
     this.reader = new StateReader(state, memory, duties::leases);
     this.tokens = new Tokens(state);
-    this.admission = new Admission(state, quota, index, proposals, keptBytes, random);
+    this.admission = new Admission(state, cluster, quota, index, proposals, keptBytes, random);
     this.machines =
         new MachineDesk(
             state, answers, slow, admission, index, reader, proposals, random, this::serves);

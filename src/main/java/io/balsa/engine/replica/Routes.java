@@ -83,22 +83,27 @@ final class Routes implements Request.Handler<ClientRequest, Reply> {
 
   @Override
   public Reply onMemberAdd(Request.MemberAdd request, ClientRequest asked) {
-    return parts.admission.addMember(asked, request);
+    return parts.admission.change(asked, changes -> changes.add(request));
+  }
+
+  @Override
+  public Reply onMemberDemote(Request.MemberDemote request, ClientRequest asked) {
+    return parts.admission.change(asked, changes -> changes.demote(request));
   }
 
   @Override
   public Reply onMemberPromote(Request.MemberPromote request, ClientRequest asked) {
-    return parts.admission.promoteMember(asked, request);
+    return parts.admission.change(asked, changes -> changes.promote(request));
   }
 
   @Override
   public Reply onMemberRemove(Request.MemberRemove request, ClientRequest asked) {
-    return parts.admission.removeMember(asked, request);
+    return parts.admission.change(asked, changes -> changes.remove(request));
   }
 
   @Override
   public Reply onMemberUpdate(Request.MemberUpdate request, ClientRequest asked) {
-    return parts.admission.updateMember(asked, request);
+    return parts.admission.change(asked, changes -> changes.update(request));
   }
 
   @Override

@@ -5,11 +5,11 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.RaftView;
-import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.membership.Changes;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.replication.Transfers;
 import io.balsa.engine.replica.state.ReplicaPart;
 import io.balsa.engine.replica.state.ReplicaState;
-import io.balsa.engine.replica.store.Admission;
 import io.balsa.engine.replica.store.AnswerBatches;
 import io.balsa.engine.replica.store.ClientRequest;
 import io.balsa.engine.replica.store.Proposer;
@@ -39,7 +39,7 @@ final class TransferDesk implements ReplicaPart {
     if (!named.isEmpty()) {
       MemberInfo member = membership.find(named);
       if (member == null) {
-        return Admission.noMember(named);
+        return Changes.noMember(named);
       }
       target = member.id();
       if (!membership.isVoter(target)) {

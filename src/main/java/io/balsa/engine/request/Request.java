@@ -49,6 +49,8 @@ public sealed interface Request {
 
     R onMemberPromote(MemberPromote request, C context);
 
+    R onMemberDemote(MemberDemote request, C context);
+
     R onMemberRemove(MemberRemove request, C context);
 
     R onMemberUpdate(MemberUpdate request, C context);
@@ -295,6 +297,19 @@ public sealed interface Request {
     @Override
     public <C, R> R deliverTo(Handler<C, R> handler, C context) {
       return handler.onMemberPromote(this, context);
+    }
+  }
+
+  /**
+   * Makes a voter a learner; answered like {@link MemberPromote}. From cluster version 5 on.
+   *
+   * @param member an id in hexadecimal, or a name
+   * @param successor a learner that takes the vote in the same change; empty for none
+   */
+  record MemberDemote(String member, String successor) implements Request {
+    @Override
+    public <C, R> R deliverTo(Handler<C, R> handler, C context) {
+      return handler.onMemberDemote(this, context);
     }
   }
 

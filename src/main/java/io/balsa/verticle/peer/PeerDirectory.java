@@ -2,8 +2,8 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
-import io.balsa.engine.joining.JoinAnswer;
-import io.balsa.engine.joining.JoinRequest;
+import io.balsa.engine.membership.JoinAnswer;
+import io.balsa.engine.membership.JoinRequest;
 import io.balsa.mvcc.PlaceSearch;
 import io.balsa.wire.proto.DescribeRequest;
 import io.balsa.wire.proto.EnrollRequest;

@@ -1,9 +1,9 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.joining.JoinAnswer;
-import io.balsa.engine.joining.JoinGrants;
-import io.balsa.engine.joining.JoinRequest;
+import io.balsa.engine.membership.JoinAnswer;
+import io.balsa.engine.membership.JoinGrants;
+import io.balsa.engine.membership.JoinRequest;
 import io.balsa.net.ForeignText;
 import io.balsa.net.ListenAddresses;
 import io.balsa.net.RefusedHandshakes;

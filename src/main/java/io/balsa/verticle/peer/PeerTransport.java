@@ -7,7 +7,7 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.joining.JoinGrants;
+import io.balsa.engine.membership.JoinGrants;
 import io.balsa.protocol.Problem;
 import io.balsa.raft.message.Message;
 import io.balsa.verticle.trace.Traces;

@@ -8,7 +8,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
-import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.fuzz.Fuzzer;
 import io.balsa.mvcc.Footprint;

@@ -8,7 +8,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.replica.cluster.Promotion;
+import io.balsa.engine.replica.cluster.SelfPromotion;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.LogLines;
@@ -181,7 +181,7 @@ class PromotionTest {
 
   @Test
   void itLogsARepeatedRefusalOnce() {
-    try (LogLines log = LogLines.of(Promotion.class.getPackage())) {
+    try (LogLines log = LogLines.of(SelfPromotion.class.getPackage())) {
       startUnderThisRelease(5);
       for (int i = 0; i < 3; i++) {
         long number = SoloReplica.numberOf(changesIn(20).get(0));

@@ -4,7 +4,7 @@ import io.balsa.data.Bytes;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.disk.ValueOptions;
-import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.mvcc.Whole;

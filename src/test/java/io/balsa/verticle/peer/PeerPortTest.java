@@ -3,7 +3,7 @@ package io.balsa.verticle.peer;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.engine.joining.JoinGrants;
+import io.balsa.engine.membership.JoinGrants;
 import io.balsa.kit.RawGrpc;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.NoteFile;

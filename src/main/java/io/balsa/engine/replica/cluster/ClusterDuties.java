@@ -1,10 +1,14 @@
 package io.balsa.engine.replica.cluster;
 
+import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberInfo;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -18,6 +22,9 @@ import org.slf4j.LoggerFactory;
 public final class ClusterDuties {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterDuties.class);
 
+  // For founders that start together: one of an older release cannot join afterwards.
+  private static final long FOUNDERS_NANOS = 3_000_000_000L;
+
   private record Reported(int version, long term) {}
 
   private final ReplicaState state;
@@ -29,6 +36,8 @@ public final class ClusterDuties {
   private final Resend share = new Resend();
   private final Resend history = new Resend();
   private long lastReporter;
+  private long leadingTerm;
+  private long leadingSinceNanos;
 
   public ClusterDuties(ReplicaState state, RandomGenerator random) {
     this.state = state;
@@ -52,7 +61,7 @@ public final class ClusterDuties {
     if (!state.membership().members().containsKey(self)) {
       return;
     }
-    // A member that has reported since may have begun with a snapshot, and its Promotion needs the
+    // A member that has reported since may have begun with a snapshot, and its promotion needs the
     // leader's release.
     boolean mayBeUnknown = state.view().isLeader() && lastReporter != self;
     int known = mayBeUnknown ? cluster.version() : versionOf(self);
@@ -66,9 +75,15 @@ public final class ClusterDuties {
       proposals.accept(new Envelope.IndexShare(indexBytes));
     }
     if (state.view().isLeader()) {
+      if (leadingTerm != state.view().term()) {
+        leadingTerm = state.view().term();
+        leadingSinceNanos = state.nowNanos();
+      }
       int common = state.options().release;
-      for (long member : state.membership().members().keySet()) {
-        common = Math.min(common, versionOf(member));
+      for (MemberInfo member : state.membership().members().values()) {
+        if (!isMissingFounder(member)) {
+          common = Math.min(common, versionOf(member.id()));
+        }
       }
       if (common > cluster.version() && upgrade.isDue(state)) {
         proposals.accept(new Envelope.Upgrade(common));
@@ -78,6 +93,40 @@ public final class ClusterDuties {
         proposals.accept(new Envelope.NewHistory(random.nextLong() | 1, firstRevision()));
       }
     }
+  }
+
+  /** A new cluster does not keep the rules of the first release for a member that never came. */
+  private boolean isMissingFounder(MemberInfo member) {
+    return !state.cluster().isVersioned()
+        && !member.hasStarted()
+        && !releases.containsKey(member.id())
+        && state.nowNanos() - leadingSinceNanos >= FOUNDERS_NANOS
+        && state.view().progress().stream()
+            .anyMatch(
+                each -> each.member() == member.id() && !each.recentActive() && each.match() == 0);
+  }
+
+  /**
+   * A temporary refusal for a request that needs a higher cluster version, if the cluster is new
+   * and about to reach that; else null.
+   */
+  public Reply.Refused refusalUntilRaised(int needed) {
+    if (state.cluster().isVersioned() || state.options().release < needed) {
+      return null;
+    }
+    List<String> missing = new ArrayList<>();
+    for (MemberInfo member : state.membership().members().values()) {
+      Reported reported = releases.get(member.id());
+      if (reported == null && !member.hasStarted()) {
+        missing.add(member.name());
+      } else if (reported == null || reported.version() < needed) {
+        return null;
+      }
+    }
+    return new Reply.Refused(
+        Refusal.NO_LEADER,
+        "the new cluster has not agreed on its version yet"
+            + (missing.isEmpty() ? "" : ", and waits briefly for " + String.join(", ", missing)));
   }
 
   /** The highest version that a member is known to have in this term. */

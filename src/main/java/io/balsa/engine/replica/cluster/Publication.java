@@ -37,7 +37,7 @@ public final class Publication {
     if (!isNew && !state.isCaughtUp()) {
       return; // The rest of the log may have an update.
     }
-    boolean neverRan = !isDone && listed.clientUrls().isEmpty();
+    boolean neverRan = !isDone && !listed.hasStarted();
     MemberInfo wanted =
         isNew || neverRan
             ? own

@@ -4,7 +4,7 @@ import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.legacy.MissingMachineException;
-import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.auth.Auth;

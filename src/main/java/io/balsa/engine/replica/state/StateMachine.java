@@ -15,7 +15,7 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.disk.ContentFiller;
 import io.balsa.engine.disk.ContentFrames;
 import io.balsa.engine.machine.MachineRun;
-import io.balsa.engine.replica.replication.Membership;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.replication.ProposalNumbers;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Effort;
@@ -347,7 +347,7 @@ public final class StateMachine {
       return;
     }
     took(entry, envelope);
-    Reply.Refused refusal = membership.judge(change, about);
+    Reply.Refused refusal = membership.judge(change, payload);
     if (refusal != null) {
       listener.changeRefused(envelope, refusal);
       return;

@@ -3,11 +3,13 @@ package io.balsa.engine.replica.store;
 import io.balsa.data.Bytes;
 import io.balsa.data.Refusal;
 import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
-import io.balsa.engine.MemberInfo;
+import io.balsa.engine.membership.Changes;
+import io.balsa.engine.membership.Decision;
+import io.balsa.engine.replica.cluster.ClusterDuties;
 import io.balsa.engine.replica.replication.Client;
-import io.balsa.engine.replica.replication.Membership;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.replication.Proposals.Cost;
 import io.balsa.engine.replica.state.ReplicaState;
@@ -24,12 +26,12 @@ import io.balsa.mvcc.command.Op;
 import io.balsa.mvcc.command.Ops;
 import io.balsa.mvcc.command.Result;
 import io.balsa.raft.message.ConfChange;
-import io.balsa.raft.message.ConfChange.OperationType;
-import io.balsa.raft.message.Message;
 import io.balsa.storage.DiskUse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,11 +42,11 @@ import java.util.random.RandomGenerator;
  */
 public final class Admission {
   private static final long LEASE_BYTES = 320; // As the store counts it.
-  private static final int MEMBERS_MAX = 64;
   // Of puts that keep a value, however short: it may be long by the time they are applied.
   private static final int KEEPING_PUTS_MAX = 32;
 
   private final ReplicaState state;
+  private final ClusterDuties cluster;
   private final Quota quota;
   private final IndexQuota index;
   private final Proposals proposals;
@@ -53,6 +55,7 @@ public final class Admission {
 
   public Admission(
       ReplicaState state,
+      ClusterDuties cluster,
       Quota quota,
       IndexQuota index,
       Proposals proposals,
@@ -60,6 +63,7 @@ public final class Admission {
       RandomGenerator random) {
     this.keptBytesMax = keptBytesMax;
     this.state = state;
+    this.cluster = cluster;
     this.quota = quota;
     this.index = index;
     this.proposals = proposals;
@@ -93,8 +97,12 @@ public final class Admission {
       return new Reply.Refused(Refusal.PRECONDITION_FAILED, "no key can have this mod revision");
     }
     if (write.op() instanceof Op.Put put && put.adds() && !state.cluster().hasOutcomes()) {
-      return new Reply.Refused(
-          Refusal.CONFLICT, "additions need cluster version 4: upgrade every member to 0.4.0");
+      return Objects.requireNonNullElseGet(
+          cluster.refusalUntilRaised(ClusterVersion.OUTCOMES),
+          () ->
+              new Reply.Refused(
+                  Refusal.CONFLICT,
+                  "additions need cluster version 4: upgrade every member to 0.4.0"));
     }
     Op op = write.onlyIf().guard(write.op());
     Optional<Ops.Violation> violation = Ops.check(op, state.options().txnOpsMax);
@@ -273,63 +281,14 @@ public final class Admission {
     return new Command.LeaseCheckpoint(leases);
   }
 
-  public Reply addMember(ClientRequest asked, Request.MemberAdd add) {
-    boolean blank = add.name().isBlank() && !add.name().isEmpty();
-    if (blank || !areUrls(add.peerUrls())) {
-      return new Reply.Refused(Refusal.INVALID, "a member needs a name, or none, and a peer URL");
-    }
-    Membership membership = state.membership();
-    if (membership.members().size() >= MEMBERS_MAX) {
-      return new Reply.Refused(
-          Refusal.CONFLICT, Text.format("a cluster has at most %d members", MEMBERS_MAX));
-    }
-    long id = random.nextLong();
-    while ((id >= Message.APPLY_THREAD && id <= Message.NOBODY)
-        || membership.members().containsKey(id)
-        || membership.removed().contains(id)) {
-      id = random.nextLong();
-    }
-    OperationType type = add.learner() ? OperationType.ADD_LEARNER : OperationType.ADD_VOTER;
-    MemberInfo about = new MemberInfo(id, add.name(), add.peerUrls(), List.of());
-    return change(asked, type, about, false);
-  }
-
-  public Reply promoteMember(ClientRequest asked, Request.MemberPromote promote) {
-    MemberInfo member = state.membership().find(promote.member());
-    if (member == null) {
-      return noMember(promote.member());
-    }
-    return state.membership().isVoter(member.id())
-        ? new Reply.Refused(Refusal.CONFLICT, promote.member() + " is a voter already")
-        : change(asked, OperationType.ADD_VOTER, member, false);
-  }
-
-  public Reply updateMember(ClientRequest asked, Request.MemberUpdate update) {
-    MemberInfo member = state.membership().find(update.member());
-    if (member == null) {
-      return noMember(update.member());
-    }
-    MemberInfo about =
-        new MemberInfo(member.id(), member.name(), update.peerUrls(), member.clientUrls());
-    return areUrls(update.peerUrls())
-        ? change(asked, OperationType.UPDATE, about, false)
-        : new Reply.Refused(Refusal.INVALID, "a member needs a peer URL");
-  }
-
-  public Reply removeMember(ClientRequest asked, Request.MemberRemove remove) {
-    MemberInfo member = state.membership().find(remove.member());
-    return member == null
-        ? noMember(remove.member())
-        : change(asked, OperationType.REMOVE, member, remove.force());
-  }
-
-  private static boolean areUrls(List<String> urls) {
-    return !urls.isEmpty() && urls.stream().noneMatch(String::isBlank);
-  }
-
-  private Reply change(ClientRequest asked, OperationType type, MemberInfo about, boolean force) {
-    Bytes payload = Envelope.encode(new Envelope.Change(about, force));
-    return add(asked, payload, ConfChange.of(type, about.id()));
+  /** Takes a request to change the members. */
+  public Reply change(ClientRequest asked, Function<Changes, Decision> request) {
+    Decision decision =
+        request.apply(
+            new Changes(state.membership(), state.cluster().version(), state.options(), random));
+    return decision instanceof Decision.Propose proposal
+        ? add(asked, Envelope.encode(proposal.context()), proposal.change())
+        : ((Decision.Refuse) decision).refusal();
   }
 
   private Reply add(ClientRequest asked, Command command, Cost cost, WriteKind kind) {
@@ -398,10 +357,6 @@ public final class Admission {
           Text.format("requests of %d bytes are waiting, which is the limit", among.bytes()));
     }
     return null;
-  }
-
-  public static Reply noMember(String idOrName) {
-    return new Reply.Refused(Refusal.MEMBER_NOT_FOUND, "no member has the id or name " + idOrName);
   }
 
   public static Reply refused(Ops.Violation violation) {

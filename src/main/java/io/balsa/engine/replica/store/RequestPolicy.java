@@ -140,6 +140,11 @@ public record RequestPolicy(Path path, Sender sender, boolean isDiagnostic) {
     }
 
     @Override
+    public RequestPolicy onMemberDemote(Request.MemberDemote request, Void none) {
+      return MEMBER_WRITE;
+    }
+
+    @Override
     public RequestPolicy onMemberPromote(Request.MemberPromote request, Void none) {
       return MEMBER_WRITE;
     }

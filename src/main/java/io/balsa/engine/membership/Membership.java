@@ -1,4 +1,4 @@
-package io.balsa.engine.replica.replication;
+package io.balsa.engine.membership;
 
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
@@ -6,13 +6,16 @@ import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Names;
 import io.balsa.data.Refusal;
+import io.balsa.data.Sha256;
 import io.balsa.data.Text;
+import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.request.Reply;
 import io.balsa.raft.confchange.Configurations;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.Operation;
 import io.balsa.raft.message.ConfState;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -57,18 +60,39 @@ public final class Membership {
     return confState.voters().contains(member) || confState.votersOutgoing().contains(member);
   }
 
+  /** Identifies who votes and who learns; never {@link Envelope.Change#ANY_BASIS}. */
+  public long fingerprint() {
+    ByteWriter writer = new ByteWriter(64);
+    for (List<Long> ids :
+        List.of(
+            confState.voters(),
+            confState.votersOutgoing(),
+            confState.learners(),
+            confState.learnersNext())) {
+      writer.varint(ids.size());
+      ids.stream().sorted().forEach(writer::fixed64);
+    }
+    return ByteBuffer.wrap(Sha256.digest().digest(writer.toArray())).getLong() | 1;
+  }
+
   /**
    * Judges a change against the present state; the same on every member.
    *
-   * @param about the member of the change's context, null for none
    * @return null if it may take effect
    */
-  public Reply.Refused judge(ConfChange change, MemberInfo about) {
+  public Reply.Refused judge(ConfChange change, Envelope.Change context) {
+    boolean hasBasis = context.basis() != Envelope.Change.ANY_BASIS;
+    if (hasBasis && context.basis() != fingerprint()) {
+      return new Reply.Refused(
+          Refusal.CONFLICT, "the members have changed since this change was decided: try again");
+    }
+    MemberInfo about = context.member();
     for (Operation operation : change.operations()) {
       long id = operation.member();
       Reply.Refused refusal =
           switch (operation.type()) {
-            case ADD_LEARNER -> judgeNew(id, about);
+            // Without a basis it is of an earlier cluster version, which had no demotion.
+            case ADD_LEARNER -> hasBasis && isVoter(id) ? null : judgeNew(id, about);
             case ADD_VOTER ->
                 confState.learners().contains(id) || isVoter(id) ? null : judgeNew(id, about);
             case REMOVE -> judgeKnown(id);
@@ -95,7 +119,7 @@ public final class Membership {
     if (refusal != null) {
       return refusal;
     }
-    return about == null || about.id() != id
+    return about.id() != id
         ? new Reply.Refused(Refusal.INVALID, "the change does not describe member " + id)
         : judgeUrls(about);
   }
@@ -105,7 +129,7 @@ public final class Membership {
       return new Reply.Refused(
           Refusal.MEMBER_EXISTS, "member id is taken, now or before: " + Long.toHexString(id));
     }
-    if (about == null || about.id() != id) {
+    if (about.id() != id) {
       return new Reply.Refused(Refusal.INVALID, "the change does not describe member " + id);
     }
     for (MemberInfo member : members.values()) {

@@ -1,11 +1,11 @@
-package io.balsa.engine.joining;
+package io.balsa.engine.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.joining.JoinAnswer.Verdict;
+import io.balsa.engine.membership.JoinAnswer.Verdict;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.NoteFile;
 import io.balsa.storage.file.SimulatedFileSystem;

@@ -1,4 +1,4 @@
-package io.balsa.engine.joining;
+package io.balsa.engine.membership;
 
 /**
  * The answer to a {@link JoinRequest}.

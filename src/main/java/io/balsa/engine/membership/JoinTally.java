@@ -1,6 +1,6 @@
-package io.balsa.engine.joining;
+package io.balsa.engine.membership;
 
-import io.balsa.engine.joining.JoinAnswer.Verdict;
+import io.balsa.engine.membership.JoinAnswer.Verdict;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

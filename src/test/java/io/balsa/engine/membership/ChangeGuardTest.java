@@ -1,4 +1,4 @@
-package io.balsa.engine.consensus;
+package io.balsa.engine.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +52,7 @@ class ChangeGuardTest {
     Status status = new Status(1, 7, 1, 5_000, 5_000, 1, Role.LEADER, 0, members, progress);
     Set<Long> active = Set.of(answering);
     return ChangeGuard.judge(
-        status, active::contains, ConfChange.of(type, asked.member().id()), asked);
+        Health.of(status, active::contains), ConfChange.of(type, asked.member().id()), asked);
   }
 
   @Test

@@ -1,8 +1,8 @@
-package io.balsa.engine.joining;
+package io.balsa.engine.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.engine.joining.JoinAnswer.Verdict;
+import io.balsa.engine.membership.JoinAnswer.Verdict;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

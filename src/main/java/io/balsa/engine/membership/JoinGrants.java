@@ -1,10 +1,10 @@
-package io.balsa.engine.joining;
+package io.balsa.engine.membership;
 
 import io.balsa.data.Names;
 import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.joining.JoinAnswer.Verdict;
+import io.balsa.engine.membership.JoinAnswer.Verdict;
 import io.balsa.storage.NoteFile;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;

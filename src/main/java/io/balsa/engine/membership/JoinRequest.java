@@ -1,4 +1,4 @@
-package io.balsa.engine.joining;
+package io.balsa.engine.membership;
 
 /**
  * A process claims a member id.

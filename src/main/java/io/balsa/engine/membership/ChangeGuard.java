@@ -1,0 +1,113 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.Envelope;
+import io.balsa.mvcc.command.Result;
+import io.balsa.raft.message.ConfChange;
+import io.balsa.raft.message.ConfChange.Operation;
+import io.balsa.raft.message.ConfChange.OperationType;
+import io.balsa.raft.tracker.ProgressState;
+import java.util.TreeSet;
+
+/**
+ * Judges whether the cluster can serve after a configuration change, which only the leader knows,
+ * and whether a promotion keeps its proposer's limit on voters. All other rules are checked on
+ * every member when the change is applied. A proposer repeats a change that is refused with {@link
+ * Refusal#NO_LEADER}.
+ */
+public final class ChangeGuard {
+  static final String JOINT = "two members are still swapping their roles";
+
+  private ChangeGuard() {}
+
+  /**
+   * Judges a change.
+   *
+   * @param asked the context of the change
+   * @return null if it may be proposed
+   */
+  public static Result.Refused judge(Health health, ConfChange change, Envelope.Change asked) {
+    if (health.configuration().isJoint()) {
+      return new Result.Refused(Refusal.NO_LEADER, JOINT);
+    }
+    String name = asked.member().name();
+    TreeSet<Long> before = new TreeSet<>(health.configuration().voters());
+    TreeSet<Long> voters = new TreeSet<>(before);
+    boolean removes = false;
+    for (Operation operation : change.operations()) {
+      long id = operation.member();
+      Health.Member member = health.member(id);
+      if (operation.type() == OperationType.ADD_VOTER) {
+        if (!Promotion.hasVacancy(voters.size(), asked.votersMax())) {
+          return new Result.Refused(Refusal.CONFLICT, Promotion.limitReached(asked.votersMax()));
+        }
+        Result.Refused refusal =
+            health.configuration().learners().contains(id) ? judgePromotion(id, member) : null;
+        if (refusal != null) {
+          return refusal;
+        }
+        voters.add(id);
+      } else if (takesVote(operation)) {
+        removes = operation.type() == OperationType.REMOVE;
+        if (removes && member.responds() && member.replication() == ProgressState.PROBE) {
+          // The removed member learns of its removal from the log, so replication to it must work
+          // first.
+          return new Result.Refused(
+              Refusal.NO_LEADER, "the leader has yet to find where the log of " + name + " ends");
+        }
+        voters.remove(id);
+      }
+    }
+    if (voters.isEmpty()) {
+      return new Result.Refused(
+          Refusal.CONFLICT,
+          name + " is the last voter: it cannot be " + (removes ? "removed" : "demoted"));
+    }
+    // The second member of a cluster of one cannot be started before it is added.
+    boolean addsSecond = before.size() == 1 && voters.containsAll(before);
+    if (voters.equals(before) || asked.force() || addsSecond) {
+      return null;
+    }
+    int quorum = Health.quorum(voters.size());
+    long alive = health.responding(voters);
+    return alive >= quorum
+        ? null
+        : new Result.Refused(
+            Refusal.CONFLICT,
+            Text.format(
+                "the change would lose quorum: %d of %d voters respond, %d are needed",
+                alive, voters.size(), quorum));
+  }
+
+  /** Whether the change takes the vote of the leader, which should hand leadership over first. */
+  public static boolean deposesLeader(Health health, ConfChange change) {
+    return change.operations().stream()
+        .anyMatch(operation -> takesVote(operation) && operation.member() == health.leader());
+  }
+
+  private static boolean takesVote(Operation operation) {
+    return operation.type() == OperationType.REMOVE
+        || operation.type() == OperationType.ADD_LEARNER;
+  }
+
+  private static Result.Refused judgePromotion(long id, Health.Member learner) {
+    if (!learner.responds()) {
+      return new Result.Refused(
+          Refusal.CONFLICT, Text.format("learner %x does not respond: start it first", id));
+    }
+    if (learner.lagEntries() > Health.LAG_ENTRIES_MAX) {
+      return new Result.Refused(
+          Refusal.CONFLICT,
+          Text.format(
+              "learner %x is %d entries behind, at most %d are allowed",
+              id, learner.lagEntries(), Health.LAG_ENTRIES_MAX));
+    }
+    if (learner.replication() != ProgressState.REPLICATE) { // It has just begun to answer.
+      return new Result.Refused(
+          Refusal.NO_LEADER,
+          Text.format("the leader has yet to find where the log of learner %x ends", id));
+    }
+    return null;
+  }
+}

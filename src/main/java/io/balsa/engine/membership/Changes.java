@@ -1,0 +1,144 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Refusal;
+import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.raft.message.ConfChange;
+import io.balsa.raft.message.ConfChange.Operation;
+import io.balsa.raft.message.ConfChange.OperationType;
+import io.balsa.raft.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Turns requests into configuration changes, by the state of the member that was asked. That state
+ * may be old, so {@link ChangeGuard} and {@link Membership#judge} have the last word.
+ *
+ * @param options of the member that was asked
+ * @param random draws the ids of new members
+ */
+public record Changes(
+    Membership membership, int clusterVersion, ReplicaOptions options, RandomGenerator random) {
+  /** The most members of a cluster. */
+  public static final int MEMBERS_MAX = 64;
+
+  /** Adds a member under an id that was never used. */
+  public Decision add(Request.MemberAdd add) {
+    boolean blank = add.name().isBlank() && !add.name().isEmpty();
+    if (blank || !areUrls(add.peerUrls())) {
+      return new Decision.Refuse(Refusal.INVALID, "a member needs a name, or none, and a peer URL");
+    }
+    if (membership.members().size() >= MEMBERS_MAX) {
+      return new Decision.Refuse(
+          Refusal.CONFLICT, Text.format("a cluster has at most %d members", MEMBERS_MAX));
+    }
+    long id = random.nextLong();
+    while ((id >= Message.APPLY_THREAD && id <= Message.NOBODY)
+        || membership.members().containsKey(id)
+        || membership.removed().contains(id)) {
+      id = random.nextLong();
+    }
+    OperationType type = add.learner() ? OperationType.ADD_LEARNER : OperationType.ADD_VOTER;
+    return single(type, new MemberInfo(id, add.name(), add.peerUrls(), List.of()), false);
+  }
+
+  /** Makes a learner a voter. */
+  public Decision promote(Request.MemberPromote promote) {
+    MemberInfo member = membership.find(promote.member());
+    if (member == null) {
+      return new Decision.Refuse(noMember(promote.member()));
+    }
+    if (membership.confState().isJoint()) {
+      return new Decision.Refuse(Refusal.NO_LEADER, ChangeGuard.JOINT);
+    }
+    return membership.isVoter(member.id())
+        ? votesAlready(promote.member())
+        : single(OperationType.ADD_VOTER, member, false);
+  }
+
+  /** Makes a voter a learner, and its successor a voter in the same joint change. */
+  public Decision demote(Request.MemberDemote demote) {
+    if (clusterVersion < ClusterVersion.DEMOTION) {
+      return new Decision.Refuse(
+          Refusal.CONFLICT, "a demotion needs cluster version 5: upgrade every member to 0.5.0");
+    }
+    MemberInfo member = membership.find(demote.member());
+    if (member == null) {
+      return new Decision.Refuse(noMember(demote.member()));
+    }
+    if (membership.confState().isJoint()) {
+      return new Decision.Refuse(Refusal.NO_LEADER, ChangeGuard.JOINT);
+    }
+    if (!membership.isVoter(member.id())) {
+      return new Decision.Refuse(Refusal.CONFLICT, demote.member() + " is a learner already");
+    }
+    List<Operation> operations = new ArrayList<>();
+    if (!demote.successor().isEmpty()) {
+      MemberInfo successor = membership.find(demote.successor());
+      if (successor == null) {
+        return new Decision.Refuse(noMember(demote.successor()));
+      }
+      if (membership.isVoter(successor.id())) {
+        return votesAlready(demote.successor());
+      }
+      operations.add(new Operation(OperationType.ADD_VOTER, successor.id()));
+    }
+    int votersAfter = membership.confState().voters().size() + operations.size() - 1;
+    if (options.seeksPromotion && Promotion.hasVacancy(votersAfter, options.votersMax)) {
+      return new Decision.Refuse(
+          Refusal.CONFLICT,
+          Text.format(
+              "%s would promote itself again: with discovery, learners do that until there are max-voters voters",
+              demote.member()));
+    }
+    operations.add(new Operation(OperationType.ADD_LEARNER, member.id()));
+    return new Decision.Propose(
+        new ConfChange(ConfChange.Transition.AUTO, operations, Bytes.EMPTY),
+        new Envelope.Change(member, false, 0, membership.fingerprint()));
+  }
+
+  /** Gives a member other peer URLs. */
+  public Decision update(Request.MemberUpdate update) {
+    MemberInfo member = membership.find(update.member());
+    if (member == null) {
+      return new Decision.Refuse(noMember(update.member()));
+    }
+    MemberInfo about =
+        new MemberInfo(member.id(), member.name(), update.peerUrls(), member.clientUrls());
+    return areUrls(update.peerUrls())
+        ? single(OperationType.UPDATE, about, false)
+        : new Decision.Refuse(Refusal.INVALID, "a member needs a peer URL");
+  }
+
+  /** Removes a member for good. */
+  public Decision remove(Request.MemberRemove remove) {
+    MemberInfo member = membership.find(remove.member());
+    return member == null
+        ? new Decision.Refuse(noMember(remove.member()))
+        : single(OperationType.REMOVE, member, remove.force());
+  }
+
+  /** The refusal of a request that names an unknown member. */
+  public static Reply.Refused noMember(String idOrName) {
+    return new Reply.Refused(Refusal.MEMBER_NOT_FOUND, "no member has the id or name " + idOrName);
+  }
+
+  private static Decision votesAlready(String member) {
+    return new Decision.Refuse(Refusal.CONFLICT, member + " is a voter already");
+  }
+
+  private static boolean areUrls(List<String> urls) {
+    return !urls.isEmpty() && urls.stream().noneMatch(String::isBlank);
+  }
+
+  private static Decision single(OperationType type, MemberInfo about, boolean force) {
+    return new Decision.Propose(ConfChange.of(type, about.id()), new Envelope.Change(about, force));
+  }
+}

@@ -1,0 +1,61 @@
+package io.balsa.engine.membership;
+
+import io.balsa.raft.Status;
+import io.balsa.raft.message.ConfState;
+import io.balsa.raft.tracker.Progress;
+import io.balsa.raft.tracker.ProgressState;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+
+/**
+ * How the leader sees the members. Every decision that depends on who is alive is made from this.
+ *
+ * @param members by id, including the leader
+ */
+public record Health(long leader, ConfState configuration, Map<Long, Health.Member> members) {
+  // A voter that lags further holds up the commits that need it.
+  static final long LAG_ENTRIES_MAX = 1000;
+
+  private static final Member UNKNOWN = new Member(false, Long.MAX_VALUE, ProgressState.PROBE);
+
+  /**
+   * One member.
+   *
+   * @param responds whether a message from it came within an election timeout
+   * @param lagEntries how far its stored log is behind the leader's
+   */
+  public record Member(boolean responds, long lagEntries, ProgressState replication) {}
+
+  /**
+   * The view of a leader.
+   *
+   * @param responds true for the leader itself
+   */
+  public static Health of(Status leader, LongPredicate responds) {
+    long last = leader.progress().get(leader.id()).match();
+    Map<Long, Member> members = new TreeMap<>();
+    for (Map.Entry<Long, Progress> each : leader.progress().entrySet()) {
+      Progress progress = each.getValue();
+      members.put(
+          each.getKey(),
+          new Member(responds.test(each.getKey()), last - progress.match(), progress.state()));
+    }
+    return new Health(leader.id(), leader.configuration(), members);
+  }
+
+  Member member(long id) {
+    return members.getOrDefault(id, UNKNOWN);
+  }
+
+  /** How many of these members respond. */
+  long responding(Collection<Long> ids) {
+    return ids.stream().filter(id -> member(id).responds()).count();
+  }
+
+  /** The size of a majority of so many. */
+  static int quorum(int voters) {
+    return voters / 2 + 1;
+  }
+}

@@ -1,0 +1,67 @@
+package io.balsa.engine.replica.cluster;
+
+import io.balsa.engine.membership.Decision;
+import io.balsa.engine.membership.Membership;
+import io.balsa.engine.membership.Promotion;
+import io.balsa.engine.replica.state.ReplicaState;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the proposals of {@link Promotion} until this member votes, and logs why it does not. */
+public final class SelfPromotion {
+  private static final Logger LOG = LoggerFactory.getLogger(SelfPromotion.class);
+
+  private final ReplicaState state;
+  private final ClusterDuties cluster;
+  private final Promotion promotion;
+  private final Resend resend = new Resend();
+  private boolean wasLearner;
+  private String logged = "";
+
+  public SelfPromotion(ReplicaState state, ClusterDuties cluster) {
+    this.state = state;
+    this.cluster = cluster;
+    this.promotion = new Promotion(state.options());
+  }
+
+  /** Proposes the promotion if it is due. A leader must be known. */
+  public void propose(Consumer<Decision.Propose> proposals) {
+    Membership membership = state.membership();
+    if (!state.options().seeksPromotion
+        || !membership.members().containsKey(state.self())
+        || !state.isCaughtUp()) {
+      return;
+    }
+    if (membership.isVoter(state.self())) {
+      if (wasLearner) {
+        wasLearner = false;
+        LOG.info("promoted to voter member={}", Long.toHexString(state.self()));
+      }
+      return;
+    }
+    wasLearner = true;
+    Decision decision =
+        promotion
+            .decide(
+                membership,
+                state.cluster().version(),
+                cluster.versionOf(state.view().leader()),
+                state.view().term(),
+                state.nowNanos())
+            .orElse(null);
+    if (decision instanceof Decision.Refuse refuse) {
+      notPromoted(refuse.refusal().detail());
+    } else if (decision instanceof Decision.Propose proposal && resend.isDue(state)) {
+      proposals.accept(proposal);
+    }
+  }
+
+  /** Logs why this member is still a learner, unless that was the last reason too. */
+  public void notPromoted(String reason) {
+    if (!reason.equals(logged)) {
+      logged = reason;
+      LOG.info("still a learner member={} reason=\"{}\"", Long.toHexString(state.self()), reason);
+    }
+  }
+}
