@@ -70,6 +70,19 @@ public sealed interface DiskInput {
   /** The log before this snapshot is no longer needed, nor are older snapshots. */
   record Release(Snapshot snapshot, long firstIndexNeeded) implements DiskInput {}
 
+  /** Makes what this member knows of its peers' directories durable. No answer. */
+  record KeepAcquaintances(List<String> lines) implements DiskInput {
+    public KeepAcquaintances {
+      lines = List.copyOf(lines);
+    }
+  }
+
+  /**
+   * This member lacks entries or votes that were acknowledged under its id. Marks the directory, so
+   * that it never starts again, and ends the member.
+   */
+  record Disqualify(String reason) implements DiskInput {}
+
   /** Keeps when leases were renewed, for the next process. Not durable; no answer. */
   record KeepLeaseTimes(Bytes content) implements DiskInput {
     /** The scratch file that keeps them. */

@@ -12,6 +12,9 @@ import java.util.List;
  * @param clientUrls empty until the member has published them
  */
 public record MemberInfo(long id, String name, List<String> peerUrls, List<String> clientUrls) {
+  /** The most peer URLs that a member may tell others. */
+  public static final int PEER_URLS_MAX = 16;
+
   public MemberInfo {
     peerUrls = List.copyOf(peerUrls);
     clientUrls = List.copyOf(clientUrls);

@@ -43,6 +43,16 @@ public sealed interface PeerInput {
     }
   }
 
+  /**
+   * The peer URLs in this member's settings, by name. They are tried after all others, so members
+   * find each other when the settings of all have changed.
+   */
+  record Listed(Map<String, List<String>> peerUrls) implements PeerInput {
+    public Listed {
+      peerUrls = Map.copyOf(peerUrls);
+    }
+  }
+
   /** Ask a member for the values of these puts. A {@link ReplicaInput.Borrowed} always follows. */
   record Borrow(long member, List<PlaceSearch.Put> puts) implements PeerInput {
     public Borrow {

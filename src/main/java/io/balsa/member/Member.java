@@ -11,13 +11,19 @@ import io.balsa.discovery.AddressBook;
 import io.balsa.discovery.Discovery;
 import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.discovery.Sighting;
-import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.machine.MachineCode;
-import io.balsa.engine.membership.JoinGrants;
+import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.JoinSettings;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.Joining;
+import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.replica.snapshot.AdvertisedUrls;
+import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
@@ -33,6 +39,7 @@ import io.balsa.verticle.DiscoveryVerticle;
 import io.balsa.verticle.MemberVerticles;
 import io.balsa.verticle.SurroundingsVerticle;
 import io.balsa.verticle.peer.PeerMetrics;
+import io.balsa.verticle.peer.PeerOptions;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -41,12 +48,12 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.LocalMap;
+import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +79,6 @@ public final class Member {
   private ListenAddresses listening;
   private final Closeable vertxCloses = this::vertxCloses;
   private MemberTls tls;
-  private Joining joining;
   private final Bookings bookings = new Bookings();
   private Addresses addresses;
   private boolean isRegistered; // In runningHere.
@@ -140,10 +146,18 @@ public final class Member {
     PassThroughCodec.register(vertx);
     String owner = Text.format("member %s (data directory %s)", config.name(), config.dataDir());
     return vertx
-        .executeBlocking(() -> ListenAddresses.take(owner, config.listenUrls()))
+        .executeBlocking(() -> take(owner))
         .onSuccess(this::listenOn)
         .onFailure(failure -> ((VertxInternal) vertx).removeCloseHook(vertxCloses))
         .mapEmpty();
+  }
+
+  private ListenAddresses take(String owner) throws IOException {
+    ListenAddresses taken = ListenAddresses.take(owner, config.listenUrls());
+    if (config.hasPeerUrl()) { // An empty founder must not take this member for absent.
+      taken.occupyLast();
+    }
+    return taken;
   }
 
   private void listenOn(ListenAddresses taken) {
@@ -173,14 +187,6 @@ public final class Member {
   public static IllegalStateException vertxClosed(MemberConfig config) {
     return new IllegalStateException(
         "Vert.x was closed before member " + config.name() + " had started");
-  }
-
-  /** Waits for an answer of other members, which may take for ever, unless the start is aborted. */
-  private <T> Future<T> awaitOthers(Future<T> answer) {
-    Promise<T> first = Promise.promise();
-    answer.onComplete(first::tryComplete, first::tryFail);
-    aborted.future().onFailure(first::tryFail);
-    return first.future();
   }
 
   private Future<Void> start() {
@@ -272,20 +278,24 @@ public final class Member {
    * The opened data directory.
    *
    * @param discovered null if the configuration lists the members
+   * @param cluster as it was described to a member that has just joined
    */
   private record Data(
-      MemberStore store, Recovery recovery, Discovered discovered, boolean peerUrlsChanged) {}
+      MemberStore store,
+      MemberStart start,
+      Discovered discovered,
+      Optional<ClusterDescription> cluster,
+      boolean peerUrlsChanged) {
+    Recovery recovery() {
+      return start.recovery();
+    }
+  }
 
   /** What the data directory keeps about members that are discovered. */
-  private record Discovered(JoinGrants grants, AddressBook addresses) {
-    static Discovered open(DataDir directory, MemberConfig config) throws StorageException {
-      Set<Long> founders =
-          config.initialCluster().members().stream()
-              .map(MemberInfo::id)
-              .collect(Collectors.toSet());
+  private record Discovered(KeptGrants grants, AddressBook addresses) {
+    static Discovered open(DataDir directory) throws StorageException {
       return new Discovered(
-          JoinGrants.open(directory.note("entry"), founders),
-          AddressBook.open(directory.note("addresses")));
+          KeptGrants.open(directory), AddressBook.open(directory.note("addresses")));
     }
   }
 
@@ -303,38 +313,69 @@ public final class Member {
 
   private Future<Data> open(DataDir directory) {
     return vertx
-        .executeBlocking(() -> discovery == null ? null : Discovered.open(directory, config))
+        .executeBlocking(() -> discovery == null ? null : Discovered.open(directory))
         .compose(
-            discovered -> {
-              joining =
-                  discovered == null
-                      ? new StaticJoining(vertx, config, tls)
-                      : new DiscoveredJoining(vertx, config, discovery, tls, discovered.grants());
-              return vertx
-                  .executeBlocking(directory::identity)
-                  .compose(this::identity)
-                  .compose(
-                      identity ->
-                          vertx.executeBlocking(() -> open(directory, identity, discovered)));
-            });
+            discovered ->
+                vertx
+                    .executeBlocking(directory::identity)
+                    .compose(
+                        stored ->
+                            stored.map(this::own).orElseGet(() -> join(directory, discovered)))
+                    .compose(
+                        admitted ->
+                            vertx.executeBlocking(() -> open(directory, admitted, discovered))));
   }
 
-  private Future<Identity> identity(Optional<Identity> stored) {
-    if (stored.isEmpty()) {
-      return awaitOthers(failingOnThrow(joining::identity));
-    }
-    if (!stored.get().name().equals(config.name())) {
+  private Future<JoinStep.Admitted> own(Identity stored) {
+    if (!stored.name().equals(config.name())) {
       return Future.failedFuture(
           new StorageException(
               Text.format(
                   "data directory %s belongs to member %s, not to %s",
-                  config.dataDir(), stored.get().name(), config.name())));
+                  config.dataDir(), stored.name(), config.name())));
     }
-    return Future.succeededFuture(stored.get());
+    return Future.succeededFuture(new JoinStep.Admitted(stored, Optional.empty()));
   }
 
-  private Data open(DataDir directory, Identity identity, Discovered discovered)
+  private Future<JoinStep.Admitted> join(DataDir directory, Discovered discovered) {
+    MembershipNotes notes = new MembershipNotes(directory);
+    Optional<KeptGrants> grants = Optional.ofNullable(discovered).map(Discovered::grants);
+    PeerOptions port = new MemberOptions(config, new Identity(0, 0, config.name())).peers(tls);
+    return vertx
+        .executeBlocking(
+            () ->
+                Joining.ofEmpty(
+                    joinSettings(),
+                    grants.isPresent() ? grants.get().nonce(new SecureRandom()) : 0,
+                    notes.declined()))
+        .compose(joining -> drive(joining).answering(port, grants).run())
+        .compose(
+            last ->
+                last instanceof JoinStep.Refused refused
+                    ? vertx
+                        .executeBlocking(() -> notes.refuse(refused))
+                        .compose(Future::failedFuture)
+                    : Future.succeededFuture((JoinStep.Admitted) last));
+  }
+
+  private JoinDriver drive(Joining joining) {
+    return new JoinDriver(vertx, tls, discovery, joining, aborted.future());
+  }
+
+  private JoinSettings joinSettings() {
+    return new JoinSettings(
+        config.name(),
+        config.dataDir().toString(),
+        config.hasPeerUrl() ? config.advertisePeerUrls() : List.of(),
+        config.initialCluster().clusterId(),
+        config.initialCluster().members(),
+        config.isNew(),
+        discovery != null);
+  }
+
+  private Data open(DataDir directory, JoinStep.Admitted admitted, Discovered discovered)
       throws StorageException {
+    Identity identity = admitted.identity();
     WalOptions wal = WalOptions.forStoreOf(config.limits().quotaBytes());
     MemberStore store = MemberStore.open(directory, identity, wal, System::nanoTime);
     try {
@@ -344,16 +385,11 @@ public final class Member {
           .tornTail()
           .ifPresent(torn -> LOG.warn("truncated a torn tail of the log: {}", torn));
       store.recovered().report().quarantined().forEach(why -> LOG.warn("{}", why));
-      ValueOptions values = ValueOptions.ofBudget(config.budget());
-      List<MemberInfo> founders = config.initialCluster().members();
-      boolean isFounder =
-          config.isNew()
-              && founders.stream().anyMatch(founder -> founder.id() == identity.memberId());
-      Recovery recovery =
-          (isFounder && Recovery.isBlank(store)
-                  ? Recovery.found(store, founders, values)
-                  : Recovery.of(store, values))
+      MemberStart start =
+          MemberStart.of(
+                  store, joinSettings(), ValueOptions.ofBudget(config.budget()), new SecureRandom())
               .withLeaseTimes(store, MachineClock.name(), System.nanoTime());
+      Recovery recovery = start.recovery();
       if (!config.hasPeerUrl() && mayHavePeers(recovery)) {
         throw new StorageException(
             Text.format(
@@ -370,8 +406,9 @@ public final class Member {
           recovery.recovered().entries().size());
       return new Data(
           store,
-          recovery,
+          start,
           discovered,
+          admitted.cluster(),
           AdvertisedUrls.haveChanged(
               directory, recovery, identity.memberId(), config.advertisePeerUrls()));
     } catch (StorageException | RuntimeException | Error e) {
@@ -423,12 +460,14 @@ public final class Member {
             config.timing().heartbeatMillis(),
             this::removed,
             this::fail);
+    PeerGate gate = data.start().gate(verticles.out()::toDisk);
     return verticles
         .deployStore(data.store())
         .compose(
-            done -> verticles.deployPeers(options.peers(tls), discovered.map(Discovered::grants)))
+            done ->
+                verticles.deployPeers(options.peers(tls), gate, discovered.map(Discovered::grants)))
         .onSuccess(done -> tls.useForPeers(verticles.peers()::renew))
-        .compose(done -> introduceMembers(data.recovery()))
+        .compose(done -> introduceMembers(data))
         .compose(
             done ->
                 verticles.deployEngine(
@@ -478,20 +517,26 @@ public final class Member {
   }
 
   /** A joining member has no state yet that lists the members, and could not answer its leader. */
-  private Future<Void> introduceMembers(Recovery recovery) {
-    if (recovery.knowsMembers()) {
+  private Future<Void> introduceMembers(Data data) {
+    verticles.out().toPeers(new PeerInput.Listed(joinSettings().listedPeers()));
+    if (data.recovery().knowsMembers()) {
       return Future.succeededFuture();
     }
-    return awaitOthers(joining.cluster())
-        .map(
-            cluster -> {
-              verticles
-                  .out()
-                  .toPeers(
-                      new PeerInput.Members(
-                          cluster.members(), cluster.learners(), cluster.removed()));
-              return null;
-            });
+    return data.cluster()
+        .map(Future::succeededFuture)
+        .orElseGet(() -> askForMembers(data.store().identity()))
+        .onSuccess(cluster -> verticles.out().toPeers(cluster.introduction()))
+        .mapEmpty();
+  }
+
+  private Future<ClusterDescription> askForMembers(Identity identity) {
+    return drive(Joining.ofAdmitted(joinSettings(), identity))
+        .run()
+        .compose(
+            last ->
+                last instanceof JoinStep.Refused refused
+                    ? Future.failedFuture(new StorageException(refused.reason()))
+                    : Future.succeededFuture(((JoinStep.Admitted) last).cluster().orElseThrow()));
   }
 
   private Future<Void> deployApis(MemberOptions options) {
@@ -519,7 +564,12 @@ public final class Member {
     stopByItself().onComplete(done -> ended.tryComplete());
   }
 
-  private void fail(Throwable cause) {
+  private void fail(Throwable found) {
+    Throwable cause =
+        found instanceof DamagedException damage
+                && damage.file().equals(MembershipNotes.DISQUALIFIED)
+            ? Replacement.explain(damage, config)
+            : found;
     if (cause instanceof StorageException || cause instanceof InvariantException) {
       LOG.error("must stop name={} reason={}", config.name(), cause.getMessage());
     } else { // A bug: log where it is.

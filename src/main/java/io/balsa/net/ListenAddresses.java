@@ -9,16 +9,20 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.SocketAddress;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -31,11 +35,14 @@ import java.util.concurrent.TimeUnit;
 public final class ListenAddresses implements AutoCloseable {
   private static final List<ListenAddresses> TAKEN = new ArrayList<>(); // Guarded by itself.
 
+  // Peers retry during a long start, and a full backlog would look like a machine that is off.
+  private static final int BACKLOG = 4096;
+
   private final String owner;
   private final List<Endpoint> urls = new ArrayList<>();
   private final List<InetSocketAddress> addresses = new ArrayList<>();
   // Bound, so that no other program gets the port before its server listens. Guarded by TAKEN.
-  private final List<Socket> reservations = new ArrayList<>();
+  private final Map<InetSocketAddress, Closeable> reservations = new HashMap<>();
 
   private ListenAddresses(String owner) {
     this.owner = owner;
@@ -83,9 +90,34 @@ public final class ListenAddresses implements AutoCloseable {
 
   private int reserve(InetAddress ip) throws IOException {
     Socket reservation = new Socket(Proxy.NO_PROXY);
-    reservations.add(reservation);
-    reservation.bind(new InetSocketAddress(ip, Endpoint.ANY_PORT));
+    try {
+      reservation.bind(new InetSocketAddress(ip, Endpoint.ANY_PORT));
+    } catch (IOException e) {
+      reservation.close();
+      throw e;
+    }
+    reservations.put(new InetSocketAddress(ip, reservation.getLocalPort()), reservation);
     return reservation.getLocalPort();
+  }
+
+  /**
+   * Lets the operating system accept connections at the last address until its server listens. They
+   * get no answer, which tells callers that a process is starting here.
+   */
+  public void occupyLast() {
+    InetSocketAddress address = addresses.get(addresses.size() - 1);
+    synchronized (TAKEN) {
+      if (reservations.containsKey(address)) {
+        return; // Nobody knows a port that was just chosen.
+      }
+      try {
+        ServerSocket waiting = new ServerSocket();
+        reservations.put(address, waiting);
+        waiting.bind(address, BACKLOG);
+      } catch (IOException e) {
+        // The server meets the same failure, and reports it.
+      }
+    }
   }
 
   private void refuseOverlap(ListenAddresses other) throws IOException {
@@ -109,21 +141,21 @@ public final class ListenAddresses implements AutoCloseable {
   public void close() {
     synchronized (TAKEN) {
       TAKEN.remove(this);
-      reservations.forEach(ListenAddresses::release);
+      reservations.values().forEach(ListenAddresses::release);
     }
   }
 
   private static void release(InetAddress ip, int port) {
     synchronized (TAKEN) {
       TAKEN.stream()
-          .flatMap(taken -> taken.reservations.stream())
-          .filter(reservation -> reservation.getLocalPort() == port)
-          .filter(reservation -> ip.isAnyLocalAddress() || ip.equals(reservation.getLocalAddress()))
-          .forEach(ListenAddresses::release);
+          .flatMap(taken -> taken.reservations.entrySet().stream())
+          .filter(reserved -> reserved.getKey().getPort() == port)
+          .filter(reserved -> ip.isAnyLocalAddress() || ip.equals(reserved.getKey().getAddress()))
+          .forEach(reserved -> release(reserved.getValue()));
     }
   }
 
-  private static void release(Socket reservation) {
+  private static void release(Closeable reservation) {
     try {
       reservation.close();
     } catch (IOException e) {

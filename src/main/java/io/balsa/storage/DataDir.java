@@ -12,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -182,6 +183,33 @@ public final class DataDir implements AutoCloseable {
   /** A small file of this name, which is there in a fresh directory too once it is written. */
   public NoteFile note(String name) {
     return new NoteFile(files, root.resolve(name));
+  }
+
+  /** A small file that goes with the member's data, when those are moved or replaced. */
+  public NoteFile memberNote(String name) {
+    return new NoteFile(files, root.resolve("member").resolve(name));
+  }
+
+  /**
+   * Checks that the member's files still have their names. Writes to open files succeed after they
+   * are deleted, but no start would find them.
+   *
+   * @throws StorageException if they are gone
+   */
+  public void checkPresent() throws StorageException {
+    try {
+      files.size(root.resolve("member").resolve("identity"));
+      if (files.list(wal()).stream().noneMatch(name -> name.matches(SEGMENT))) {
+        throw new NoSuchFileException(wal().resolve("*.wal").toString());
+      }
+    } catch (NoSuchFileException e) {
+      throw new StorageException(
+          Text.format(
+              "storage: data directory %s was deleted or moved while the member ran: %s is missing",
+              root, e.getFile()));
+    } catch (IOException e) {
+      // No evidence: the process may be out of file descriptors.
+    }
   }
 
   FileSystem files() {

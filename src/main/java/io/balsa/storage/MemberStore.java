@@ -440,6 +440,11 @@ public final class MemberStore implements AutoCloseable {
     wal.release(Math.min(firstIndexNeeded, fallbackIndex() + 1));
   }
 
+  /** The directory that it holds. */
+  public DataDir directory() {
+    return dataDir;
+  }
+
   /** Whether a snapshot has its file. */
   public boolean hasSnapshot(EntryId last) throws StorageException {
     return snapshots.contains(last);

@@ -10,8 +10,9 @@ import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.consensus.RaftLoopOptions;
 import io.balsa.engine.disk.DiskWriter;
+import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.disk.ValueKeeper;
-import io.balsa.engine.membership.JoinGrants;
+import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.net.ListenAddresses;
@@ -116,8 +117,8 @@ public final class MemberVerticles {
    *
    * @param grants present if members are discovered
    */
-  public Future<Void> deployPeers(PeerOptions options, Optional<JoinGrants> grants) {
-    peers = new PeerVerticle(options, addresses, grants, traces);
+  public Future<Void> deployPeers(PeerOptions options, PeerGate gate, Optional<KeptGrants> grants) {
+    peers = new PeerVerticle(options, addresses, gate, grants, traces);
     return deploy(sharedLoop).compose(done -> deployShared(peers));
   }
 

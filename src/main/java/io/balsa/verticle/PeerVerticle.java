@@ -4,7 +4,8 @@ import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.bus.QuietConsumer;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.membership.JoinGrants;
+import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.membership.PeerGate;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerStats;
 import io.balsa.verticle.peer.PeerTransport;
@@ -23,23 +24,24 @@ import java.util.Optional;
 public final class PeerVerticle extends VerticleBase {
   private final PeerOptions options;
   private final Addresses addresses;
-  private final Optional<JoinGrants> grants;
+  private final PeerGate gate;
+  private final Optional<KeptGrants> grants;
   private final Traces traces;
   private PeerTransport transport;
 
-  /** Listens and connects once deployed. */
-  public PeerVerticle(PeerOptions options, Addresses addresses) {
-    this(options, addresses, Optional.empty(), null);
-  }
-
   /**
-   * The same where members are discovered or traced.
+   * Listens and connects once deployed.
    *
    * @param grants the answers to processes that asked to join; present if members are discovered
    * @param traces null if nothing is traced
    */
-  PeerVerticle(
-      PeerOptions options, Addresses addresses, Optional<JoinGrants> grants, Traces traces) {
+  public PeerVerticle(
+      PeerOptions options,
+      Addresses addresses,
+      PeerGate gate,
+      Optional<KeptGrants> grants,
+      Traces traces) {
+    this.gate = gate;
     this.options = options;
     this.addresses = addresses;
     this.grants = grants;
@@ -49,7 +51,7 @@ public final class PeerVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     PassThroughCodec.register(vertx);
-    transport = new PeerTransport(vertx, options, addresses, grants, traces);
+    transport = new PeerTransport(vertx, options, addresses, gate, grants, traces);
     QuietConsumer.<PeerInput>of(vertx, addresses.peer(), transport::handle);
     vertx
         .eventBus()

@@ -1,6 +1,9 @@
 package io.balsa.wire;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.membership.Greeting;
+import io.balsa.engine.membership.Provenance;
 import io.balsa.raft.message.Message;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,7 @@ public sealed interface Frame {
    * @param peerUrls URLs of {@code from}, which may be newer than those in the log
    * @param readsSignals whether {@code from} reads a {@link Message.Signal} and skips unknown
    *     kinds; false up to release 0.3.0
+   * @param listenAddress the IP address on which {@code from} listens; empty if it is not just one
    */
   record Hello(
       int version,
@@ -24,16 +28,30 @@ public sealed interface Frame {
       String name,
       long to,
       List<String> peerUrls,
-      boolean readsSignals)
+      boolean readsSignals,
+      Provenance provenance,
+      String listenAddress)
       implements Frame {
     /** The most URLs of one member. */
-    public static final int URLS_MAX = 16;
+    public static final int URLS_MAX = MemberInfo.PEER_URLS_MAX;
 
     public Hello {
       peerUrls = List.copyOf(peerUrls);
     }
 
-    /** Of a member of this release. */
+    /** As releases up to 0.4.0 send it. */
+    public Hello(
+        int version,
+        long clusterId,
+        long from,
+        String name,
+        long to,
+        List<String> peerUrls,
+        boolean readsSignals) {
+      this(version, clusterId, from, name, to, peerUrls, readsSignals, Provenance.UNKNOWN, "");
+    }
+
+    /** As release 0.4.0 sends it. */
     public Hello(
         int version, long clusterId, long from, String name, long to, List<String> peerUrls) {
       this(version, clusterId, from, name, to, peerUrls, true);
@@ -42,6 +60,11 @@ public sealed interface Frame {
     /** Without URLs. */
     public Hello(int version, long clusterId, long from, String name, long to) {
       this(version, clusterId, from, name, to, List.of());
+    }
+
+    /** Who the sender says it is. */
+    public Greeting greeting() {
+      return new Greeting(clusterId, from, name, provenance);
     }
 
     /**
@@ -91,11 +114,13 @@ public sealed interface Frame {
    *
    * @param removedFrom the cluster that has removed the receiver; 0 for another reason
    * @param replacedBy the cluster that took the place of the receiver's; 0 for another reason
+   * @param disqualifies whether the receiver must never take part under its id again
    */
-  record Refusal(String reason, long removedFrom, long replacedBy) implements Frame {
+  record Refusal(String reason, long removedFrom, long replacedBy, boolean disqualifies)
+      implements Frame {
     /** For any other reason. */
     public Refusal(String reason) {
-      this(reason, 0, 0);
+      this(reason, 0, 0, false);
     }
 
     /** Whether {@code clusterId} has removed the receiver of this frame. */

@@ -7,10 +7,13 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.ProtoWriter;
+import io.balsa.data.Text;
+import io.balsa.engine.membership.Provenance;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
 import io.balsa.raft.message.Message;
 import io.balsa.wire.proto.Hello;
+import io.balsa.wire.proto.Origin;
 import io.balsa.wire.proto.ProposalTrace;
 import io.balsa.wire.proto.Refusal;
 import io.balsa.wire.proto.SnapshotProgress;
@@ -19,6 +22,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /** Encodes and decodes frames. */
@@ -88,6 +93,8 @@ public final class Wire {
     }
     ProtoWriter out = new ProtoWriter(128);
     if (frame instanceof Frame.Hello hello) {
+      out.text(9, hello.listenAddress());
+      write(hello.provenance(), out);
       out.bool(7, hello.readsSignals());
       for (int i = hello.peerUrls().size() - 1; i >= 0; i--) {
         out.text(6, hello.peerUrls().get(i));
@@ -99,6 +106,7 @@ public final class Wire {
       out.number(1, hello.version());
       out.message(1, 0);
     } else if (frame instanceof Frame.Refusal refusal) {
+      out.bool(4, refusal.disqualifies());
       out.fixed64(3, refusal.replacedBy());
       out.fixed64(2, refusal.removedFrom());
       out.text(1, refusal.reason());
@@ -199,7 +207,8 @@ public final class Wire {
               yield new Frame.Refusal(
                   text("reason", refusal.getReason()),
                   refusal.getRemovedFrom(),
-                  refusal.getReplacedBy());
+                  refusal.getReplacedBy(),
+                  refusal.getDisqualifies());
             }
             case 3 -> readBatch(in);
             case 5 -> readPart(in);
@@ -240,7 +249,55 @@ public final class Wire {
       text("peer URL", url);
     }
     return new Frame.Hello(
-        version, hello.getClusterId(), from, name, hello.getTo(), urls, hello.getReadsSignals());
+        version,
+        hello.getClusterId(),
+        from,
+        name,
+        hello.getTo(),
+        urls,
+        hello.getReadsSignals(),
+        provenance(hello.getProvenance()),
+        text("listen address", hello.getListenAddress()));
+  }
+
+  private static void write(Provenance provenance, ProtoWriter out) {
+    if (provenance.equals(Provenance.UNKNOWN)) {
+      return;
+    }
+    int before = out.size();
+    out.bool(6, provenance.hasHistory());
+    out.fixed64s(5, List.copyOf(provenance.founders().values()));
+    out.fixed64s(4, List.copyOf(provenance.founders().keySet()));
+    out.fixed64s(3, provenance.runs());
+    out.number(2, provenance.starts());
+    out.fixed64(1, provenance.directory());
+    out.message(8, before);
+  }
+
+  private static Provenance provenance(Origin origin) throws MalformedException {
+    int count = origin.getFoundersCount();
+    if (count != origin.getFounderDirectoriesCount()
+        || count > Provenance.FOUNDERS_MAX
+        || origin.getRunsCount() > Provenance.RUNS_MAX
+        || origin.getStarts() < origin.getRunsCount()) {
+      throw new MalformedException(
+          Text.format(
+              "hello: provenance has %d founders with %d directories, and %d runs in %d starts",
+              count,
+              origin.getFounderDirectoriesCount(),
+              origin.getRunsCount(),
+              origin.getStarts()));
+    }
+    SortedMap<Long, Long> founders = new TreeMap<>();
+    for (int i = 0; i < count; i++) {
+      founders.put(origin.getFounders(i), origin.getFounderDirectories(i));
+    }
+    return new Provenance(
+        origin.getDirectory(),
+        origin.getStarts(),
+        origin.getRunsList(),
+        founders,
+        origin.getHasHistory());
   }
 
   private static Frame.Batch readBatch(CodedInputStream in) throws IOException, MalformedException {

@@ -3,9 +3,12 @@ package io.balsa.engine;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
+import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.Seed;
 import io.balsa.mvcc.command.Op;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
 import java.util.List;
@@ -16,7 +19,7 @@ class OldCopyTest {
   private final long seed = Seed.of(OldCopyTest.class);
 
   @Test
-  void endsWithTheCauseAndTheSteps() throws StorageException {
+  void endsWithTheCauseAndRemembersIt() throws StorageException {
     EngineCluster cluster = EngineCluster.of(3, seed);
     EngineMember member = cluster.follower();
     cluster.ticks(3);
@@ -34,6 +37,12 @@ class OldCopyTest {
 
     assertThatThrownBy(() -> cluster.ticks(30), "seed %d", seed)
         .hasMessageContaining("its data directory is an old copy")
-        .hasMessageContaining("1. remove it: balsa member remove " + member.id);
+        .isInstanceOf(DamagedException.class);
+
+    copy.restart(0); // The power fails, and the next start meets no leader.
+    try (DataDir directory = DataDir.open(copy, EngineMember.DIRECTORY)) {
+      assertThatThrownBy(new MembershipNotes(directory)::checkQualified)
+          .hasMessageContaining("must never vote again: this member has acknowledged entry");
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.wire;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.PeerSignal;
+import io.balsa.engine.membership.Provenance;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -11,6 +12,8 @@ import io.balsa.raft.message.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** Messages of every kind that travels, with random contents. */
@@ -55,6 +58,14 @@ final class Samples {
     return message(random.nextInt(KINDS));
   }
 
+  private Provenance provenance() {
+    SortedMap<Long, Long> founders = new TreeMap<>();
+    ids().forEach(founder -> founders.put(founder, random.nextLong()));
+    List<Long> runs = ids();
+    return new Provenance(
+        random.nextLong(), runs.size() + random.nextInt(99), runs, founders, flag());
+  }
+
   Frame frame() {
     return switch (random.nextInt(7)) {
       case 0 ->
@@ -63,11 +74,22 @@ final class Samples {
           new Frame.Refusal(
               "cluster id mismatch: a, b",
               flag() ? random.nextLong() : 0,
-              flag() ? random.nextLong() : 0);
+              flag() ? random.nextLong() : 0,
+              flag());
       case 2 -> new Frame.Install((Message.InstallSnapshot) message(5));
       case 3 -> new Frame.Part(position(), data(), flag());
       case 4 -> new Frame.Progress(position(), flag());
-      case 5 -> new Frame.Hello(1, random.nextLong(), 5, "n5", id(), List.of("http://h:1"), flag());
+      case 5 ->
+          new Frame.Hello(
+              1,
+              random.nextLong(),
+              5,
+              "n5",
+              id(),
+              List.of("http://h:1"),
+              flag(),
+              flag() ? provenance() : Provenance.UNKNOWN,
+              flag() ? "10.0.0.7" : "");
       default -> {
         List<Message> messages = new ArrayList<>();
         for (int i = random.nextInt(5); i >= 0; i--) {

@@ -78,6 +78,7 @@ public final class RaftLoop {
   private boolean viewChanged = true;
   private boolean leading;
   private boolean diverged;
+  private boolean isDisqualified; // Then nothing happens until the disk writer ends the member.
 
   /**
    * Starts as a follower.
@@ -133,6 +134,9 @@ public final class RaftLoop {
 
   /** Takes one input. */
   public void handle(RaftInput input) {
+    if (isDisqualified) {
+      return;
+    }
     if (input instanceof RaftInput.FromPeer fromPeer) {
       fromPeer.messages().forEach(this::fromPeer);
     } else if (input instanceof RaftInput.Propose propose) {
@@ -272,7 +276,7 @@ public final class RaftLoop {
   // ---- From peers
 
   private void fromPeer(Message message) {
-    if (priorities.take(message)) {
+    if (isDisqualified || priorities.take(message)) {
       return; // No sign of activity: the sender may not hear this member.
     }
     activity.heard(message.from());
@@ -349,9 +353,11 @@ public final class RaftLoop {
     } catch (ProposalDroppedException e) {
       throw new InvariantException("raft loop: proposals do not reach the core by step");
     } catch (InvariantException e) {
-      throw message instanceof Message.Heartbeat heartbeat && heartbeat.commit() > log.lastIndex()
-          ? logLost(heartbeat, e)
-          : e;
+      if (!(message instanceof Message.Heartbeat heartbeat
+          && heartbeat.commit() > log.lastIndex())) {
+        throw e;
+      }
+      logLost(heartbeat);
     }
   }
 
@@ -360,11 +366,13 @@ public final class RaftLoop {
    * may have forgotten votes too, and until it had caught up it could elect a leader that lacks
    * committed entries.
    */
-  private InvariantException logLost(Message.Heartbeat heartbeat, InvariantException found) {
-    return new InvariantException(
-        Text.format(
-            "this member has acknowledged entry %d, but its log ends at %d: its data directory is an old copy, or its disk has lost writes. It must not vote with that log. Start it with the newer directory if that exists; otherwise 1. remove it: balsa member remove %x 2. move its data directory away 3. add it again with balsa member add 4. start it with --initial-cluster-state existing. \"balsa doctor DATA-DIR --endpoints OTHER\" prints these commands (%s)",
-            heartbeat.commit(), log.lastIndex(), options.memberId(), found.getMessage()));
+  private void logLost(Message.Heartbeat heartbeat) {
+    isDisqualified = true;
+    out.toDisk(
+        new DiskInput.Disqualify(
+            Text.format(
+                "this member has acknowledged entry %d, but its log ends at %d: its data directory is an old copy, or its disk has lost writes",
+                heartbeat.commit(), log.lastIndex())));
   }
 
   // ---- From the disk writer and the replica
@@ -426,6 +434,9 @@ public final class RaftLoop {
 
   /** Hands on all results of the inputs so far. */
   public void flush() {
+    if (isDisqualified) {
+      return;
+    }
     hadLeader |= node.leader() != Message.NOBODY;
     if (node.leader() != Message.NOBODY && commitAtStart.mustAsk(node.term(), ticks)) {
       node.readIndex(commitAtStart.ask(node.term(), ticks));

@@ -36,6 +36,7 @@ public final class DiskWriter implements AutoCloseable {
   private final MemberStore store;
   private final Outbox out;
   private final SnapshotImports imports;
+  private final MembershipNotes notes;
   private final ScratchFile leaseTimes;
   private final ScratchFile leaderLoss;
   // Did not fit on the disk; repeated with each report.
@@ -46,6 +47,8 @@ public final class DiskWriter implements AutoCloseable {
   private long unmeasuredBytes; // Appended since the room was measured.
   // Found no room for its mark; repeated with each report.
   private DiskInput.Release unreleased;
+  // Could not be written; repeated with each report.
+  private DiskInput.KeepAcquaintances unkept;
   private volatile boolean preparationFails;
   private volatile boolean preparationWaits;
 
@@ -54,6 +57,7 @@ public final class DiskWriter implements AutoCloseable {
     this.store = store;
     this.out = out;
     this.imports = new SnapshotImports(store, out);
+    this.notes = new MembershipNotes(store.directory());
     this.leaseTimes = store.scratch(DiskInput.KeepLeaseTimes.FILE);
     this.leaderLoss = store.scratch(DiskInput.KeepLeaderLoss.FILE);
   }
@@ -83,6 +87,10 @@ public final class DiskWriter implements AutoCloseable {
       keep(leaseTimes, times.content());
     } else if (input instanceof DiskInput.KeepLeaderLoss loss) {
       keep(leaderLoss, loss.content());
+    } else if (input instanceof DiskInput.KeepAcquaintances known) {
+      keep(known);
+    } else if (input instanceof DiskInput.Disqualify disqualify) {
+      throw notes.disqualify(disqualify.reason());
     } else if (input instanceof DiskInput.ExpectSnapshot expected) {
       store.expectSnapshot(expected.bytes());
       measure();
@@ -124,7 +132,23 @@ public final class DiskWriter implements AutoCloseable {
     }
   }
 
+  private void keep(DiskInput.KeepAcquaintances known) {
+    try {
+      notes.keep(known.lines());
+      unkept = null;
+    } catch (StorageException e) { // A full disk must not keep the member from its peers.
+      if (unkept == null) {
+        LOG.warn("cannot store the peers' directories reason={}", e.getMessage());
+      }
+      unkept = known;
+    }
+  }
+
   private void report() throws StorageException {
+    store.directory().checkPresent();
+    if (unkept != null) {
+      keep(unkept);
+    }
     imports.tick();
     if (withoutRoom != null) {
       append(withoutRoom);

@@ -6,7 +6,7 @@ package io.balsa.engine.membership;
  * @param from the member id of the process that answers
  * @param reason a text for operators; empty for a grant
  */
-public record JoinAnswer(long from, Verdict verdict, String reason) {
+public record JoinAnswer(long from, Verdict verdict, String reason) implements PeerAnswer {
   /** What the requesting process may do. */
   public enum Verdict {
     /** Ask again: this process does not know the member yet. */

@@ -1,197 +1,155 @@
 package io.balsa.engine.membership;
 
+import io.balsa.data.MalformedException;
 import io.balsa.data.Names;
 import io.balsa.data.Text;
-import io.balsa.engine.MemberInfo;
-import io.balsa.engine.PeerInput;
 import io.balsa.engine.membership.JoinAnswer.Verdict;
-import io.balsa.storage.NoteFile;
-import io.balsa.storage.file.DamagedException;
-import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.random.RandomGenerator;
 
 /**
- * The grants of one process, and its own nonce. Both are kept in a file, because they must survive
- * a restart. Any thread; waits for the disk.
+ * The grants of one process, and its own nonce: a number that it draws at its first start. A
+ * process grants each member id to the first nonce that asks for it, for ever. Immutable.
+ *
+ * @param granted the nonce that has each member id
  */
-public final class JoinGrants {
+public record JoinGrants(Optional<Long> nonce, SortedMap<Long, Long> granted) {
+  /** Before the first start. */
+  public static final JoinGrants NONE = new JoinGrants(Optional.empty(), new TreeMap<>());
+
   private static final String NONCE = "nonce";
   private static final String GRANTED = "granted";
 
-  private final NoteFile note;
-  private final Set<Long> founders;
-  // By member, in the order of ids.
-  private final TreeMap<Long, Long> granted = new TreeMap<>(Long::compareUnsigned);
-  private Optional<Long> nonce = Optional.empty();
-
-  private JoinGrants(NoteFile note, Set<Long> founders) {
-    this.note = note;
-    this.founders = Set.copyOf(founders);
+  public JoinGrants {
+    granted = Collections.unmodifiableSortedMap(new TreeMap<>(granted));
   }
 
-  /** The process that is asked. */
-  public record Callee(long clusterId, long memberId, Set<Long> founders) {
+  /**
+   * The process that is asked.
+   *
+   * @param peers the ids that it grants while it waits to be admitted itself
+   */
+  public record Callee(long clusterId, long memberId, Set<Long> peers) {
+    /** A process that does not know yet which member it will be. */
+    public static final Callee NOBODY = new Callee(0, 0, Set.of());
+
     public Callee {
-      founders = Set.copyOf(founders);
+      peers = Set.copyOf(peers);
     }
   }
 
   /**
-   * Reads the earlier grants.
+   * An answer.
    *
-   * @param founders the ids that the configuration of this process gives its founders
-   * @throws StorageException if they cannot be read: then nothing may be granted
+   * @param after must be durable before the answer is sent
    */
-  public static JoinGrants open(NoteFile note, Set<Long> founders) throws StorageException {
-    JoinGrants grants = new JoinGrants(note, founders);
-    for (String line : note.read().orElse(List.of())) {
-      grants.take(line.split(" "));
-    }
-    return grants;
-  }
+  public record Outcome(JoinAnswer answer, JoinGrants after) {}
 
-  private void take(String[] words) throws DamagedException {
-    try {
-      if (words.length == 2 && words[0].equals(NONCE)) {
-        nonce = Optional.of(Long.parseUnsignedLong(words[1], 16));
-        return;
-      }
-      if (words.length == 3 && words[0].equals(GRANTED)) {
-        granted.put(Long.parseUnsignedLong(words[1], 16), Long.parseUnsignedLong(words[2], 16));
-        return;
-      }
-    } catch (NumberFormatException e) {
-      // Reported below.
-    }
-    throw new DamagedException(
-        "storage: grants: unknown line: " + String.join(" ", words), "entry", 0);
-  }
-
-  /** The nonce of this data directory: drawn at the first call, then always the same. */
-  public synchronized long nonce(RandomGenerator random) throws StorageException {
-    if (nonce.isEmpty()) {
-      save(Optional.of(random.nextLong()), granted);
-    }
-    return nonce.orElseThrow();
+  /** The same grants with this nonce. */
+  public JoinGrants withNonce(long drawn) {
+    return new JoinGrants(Optional.of(drawn), granted);
   }
 
   /**
-   * The ids that no process may join with: those of removed members. A cluster that never had the
-   * configured founders, such as a restored one, has taken the place of theirs. So they count as
-   * removed: by that a new process recognizes the cluster, and does not wait to found another.
-   */
-  public Set<Long> gone(PeerInput.Members members) {
-    Set<Long> gone = new TreeSet<>(members.removed());
-    if (gone.stream().noneMatch(founders::contains)
-        && members.members().stream().map(MemberInfo::id).noneMatch(founders::contains)) {
-      gone.addAll(founders);
-    }
-    return gone;
-  }
-
-  /**
-   * Answers a request; a grant is durable before this returns.
+   * Answers a request.
    *
-   * @param members null while this process does not know them: it has not read its log, or has none
+   * @param cluster as this process describes it; null if it has not read its log, or has none
    */
-  public synchronized JoinAnswer answer(
-      JoinRequest request, Callee callee, PeerInput.Members members) throws StorageException {
+  public Outcome answer(JoinRequest request, Callee callee, ClusterDescription cluster) {
     long id = request.memberId();
+    String member = Text.format("%s (%x)", request.name(), id);
     if (!Names.isName(request.name())) {
-      return refuse(callee, "the name of a member must be " + Names.RULE);
+      return answer(callee, Verdict.REFUSED, "the name of a member must be " + Names.RULE);
     }
-    if (members != null && gone(members).contains(id)) {
-      return answer(callee, Verdict.REMOVED, Text.format("member %s was removed", text(request)));
+    if (cluster != null && cluster.removed().contains(id)) {
+      return answer(callee, Verdict.REMOVED, Text.format("member %s was removed", member));
     }
-    if (members == null && callee.founders().isEmpty()) { // Its cluster may be a restored one.
+    if (cluster == null && callee.peers().isEmpty()) { // Its cluster may be a restored one.
       return answer(callee, Verdict.LATER, "this member is still starting");
     }
     if (request.clusterId() != callee.clusterId()) {
-      return refuse(
+      return answer(
           callee,
+          Verdict.REFUSED,
           Text.format(
               "cluster id mismatch: expected %x, found %x: token and founders must be the same on all",
               callee.clusterId(), request.clusterId()));
     }
-    Optional<MemberInfo> known =
-        members == null
-            ? Optional.empty()
-            : members.members().stream().filter(member -> member.id() == id).findFirst();
-    if (members == null ? !callee.founders().contains(id) : known.isEmpty()) {
-      return answer(
-          callee, Verdict.LATER, Text.format("no member %s is known here yet", text(request)));
+    if (cluster == null ? !callee.peers().contains(id) : cluster.member(id).isEmpty()) {
+      return answer(callee, Verdict.LATER, Text.format("no member %s is known here yet", member));
     }
-    if (known.isPresent() && !known.get().clientUrls().isEmpty()) {
-      return refuse(
-          callee,
-          Text.format(
-              "member %s has been running before: restore its data directory, or remove it and start again",
-              text(request)));
+    if (cluster != null && cluster.hasRun(id)) {
+      return answer(callee, Verdict.REFUSED, ranBefore(request.name(), id));
     }
     return id == callee.memberId()
-        ? answerNamesake(request, callee, members == null)
-        : answerFirst(request, callee);
+        ? answerNamesake(request, callee, cluster == null, member)
+        : answerFirst(request, callee, member);
   }
 
-  private JoinAnswer answerFirst(JoinRequest request, Callee callee) throws StorageException {
-    Long first = granted.get(request.memberId());
-    if (first == null) {
-      TreeMap<Long, Long> more = new TreeMap<>(granted);
-      more.put(request.memberId(), request.nonce());
-      save(nonce, more);
-    } else if (first != request.nonce()) {
-      return refuse(
+  static String ranBefore(String name, long id) {
+    return Text.format(
+        "member %s (%x) has been running before: restore its data directory, or remove it and start again",
+        name, id);
+  }
+
+  private Outcome answerFirst(JoinRequest request, Callee callee, String member) {
+    SortedMap<Long, Long> more = new TreeMap<>(granted);
+    if (more.computeIfAbsent(request.memberId(), id -> request.nonce()) != request.nonce()) {
+      return answer(
           callee,
+          Verdict.REFUSED,
           Text.format(
               "another process already claimed member %s: started twice, or data directory deleted?"
                   + " if the cluster is not founded yet, move the data directories of all founders aside",
-              text(request)));
+              member));
     }
-    return answer(callee, Verdict.GRANTED, "");
+    return new JoinGrants(nonce, more).answer(callee, Verdict.GRANTED, "");
   }
 
   /** If two processes wait as the same member, the one with the larger nonce gives way. */
-  private JoinAnswer answerNamesake(JoinRequest request, Callee callee, boolean waits) {
+  private Outcome answerNamesake(JoinRequest request, Callee callee, boolean waits, String member) {
     boolean same = nonce.isPresent() && nonce.get() == request.nonce();
     boolean givesWay =
         waits && nonce.isPresent() && Long.compareUnsigned(request.nonce(), nonce.get()) < 0;
     return same || givesWay
         ? answer(callee, Verdict.GRANTED, "")
-        : refuse(
+        : answer(
             callee,
-            Text.format("another process runs as member %s: started twice?", text(request)));
+            Verdict.REFUSED,
+            Text.format("another process runs as member %s: started twice?", member));
   }
 
-  private static JoinAnswer refuse(Callee callee, String reason) {
-    return answer(callee, Verdict.REFUSED, reason);
+  private Outcome answer(Callee callee, Verdict verdict, String reason) {
+    return new Outcome(new JoinAnswer(callee.memberId(), verdict, reason), this);
   }
 
-  private static JoinAnswer answer(Callee callee, Verdict verdict, String reason) {
-    return new JoinAnswer(callee.memberId(), verdict, reason);
-  }
-
-  private static String text(JoinRequest request) {
-    return Text.format("%s (%x)", request.name(), request.memberId());
-  }
-
-  private void save(Optional<Long> newNonce, TreeMap<Long, Long> newGranted)
-      throws StorageException {
+  /** What to store. */
+  public List<String> lines() {
     List<String> lines = new ArrayList<>();
-    newNonce.ifPresent(number -> lines.add(NONCE + Text.format(" %016x", number)));
-    for (Map.Entry<Long, Long> grant : newGranted.entrySet()) {
-      lines.add(GRANTED + Text.format(" %016x %016x", grant.getKey(), grant.getValue()));
+    nonce.ifPresent(number -> lines.add(NoteLine.write(NONCE, number)));
+    granted.forEach((member, first) -> lines.add(NoteLine.write(GRANTED, member, first)));
+    return lines;
+  }
+
+  /** Reads {@link #lines}. */
+  public static JoinGrants parse(List<String> lines) throws MalformedException {
+    Optional<Long> nonce = Optional.empty();
+    SortedMap<Long, Long> granted = new TreeMap<>();
+    for (String text : lines) {
+      NoteLine line = NoteLine.read(text);
+      if (line.is(NONCE, 1)) {
+        nonce = Optional.of(line.number(0));
+      } else if (line.is(GRANTED, 2)) {
+        granted.put(line.number(0), line.number(1));
+      } else {
+        throw NoteLine.unknown(text);
+      }
     }
-    note.write(lines);
-    nonce = newNonce;
-    if (newGranted != granted) {
-      granted.putAll(newGranted);
-    }
+    return new JoinGrants(nonce, granted);
   }
 }

@@ -39,19 +39,7 @@ public final class JoinTally {
    * @param removed whose answers do not count: they may wait to found a cluster that was recovered
    */
   public static JoinTally ofJoiner(Collection<Long> otherVoters, Set<Long> removed) {
-    return new JoinTally(otherVoters, majority(otherVoters.size()), removed);
-  }
-
-  /**
-   * Whether another member may be added before those that have not started yet. Up to release 0.2.0
-   * a process needs grants from a majority of all members, so they would wait for each other.
-   */
-  public static boolean canJoin(int members, int started) {
-    return started >= majority(members);
-  }
-
-  private static int majority(int members) {
-    return members / 2 + 1;
+    return new JoinTally(otherVoters, Health.quorum(otherVoters.size()), removed);
   }
 
   /**

@@ -1,16 +1,34 @@
 /**
- * Decides which process may become a member when all have empty data directories and no list of
- * addresses. Of all processes that claim the same member id, at most one gets it.
+ * Decides who is a member: founding, admission, promotion, demotion and removal, and which
+ * processes a member hears. Pure: no clock, IO, thread, logger or randomness of its own. The
+ * verticles and the simulator carry out what it decides.
  *
- * <p>At its first start a process draws a number, its nonce, and keeps it. It asks the other
- * members, or the processes that also wait to become members. Each of them grants the id to the
- * first nonce that asks for it, for ever: {@link io.balsa.engine.membership.JoinGrants}. A founder
- * needs a grant from every other founder. A process that joins later needs grants from a majority
- * of the voters. So two processes never both have enough: {@link
- * io.balsa.engine.membership.JoinTally}. A process can grant before it has grants itself, so there
- * is no deadlock. One refusal is final.
+ * <table border="1">
+ * <caption>The decisions, in the order of a member's life</caption>
+ * <tr><th>decision</th><th>where it is made</th><th>class</th></tr>
+ * <tr><td>found, join, wait or refuse</td><td>a process with an empty directory</td>
+ * <td>{@link io.balsa.engine.membership.Joining}</td></tr>
+ * <tr><td>add a process that asks; which process gets an id</td><td>any member</td>
+ * <td>{@link io.balsa.engine.membership.Reception}, {@link io.balsa.engine.membership.JoinGrants}
+ * </td></tr>
+ * <tr><td>hear a process, or disqualify it</td><td>each of its peers</td>
+ * <td>{@link io.balsa.engine.membership.PeerGate}</td></tr>
+ * <tr><td>propose a change</td><td>the member that was asked; a learner for itself</td>
+ * <td>{@link io.balsa.engine.membership.Changes}, {@link io.balsa.engine.membership.Promotion}
+ * </td></tr>
+ * <tr><td>let it into the log, by the members' {@link io.balsa.engine.membership.Health}</td>
+ * <td>the leader</td><td>{@link io.balsa.engine.membership.ChangeGuard}</td></tr>
+ * <tr><td>let it take effect</td><td>every member, when it applies the entry</td>
+ * <td>{@link io.balsa.engine.membership.Membership}</td></tr>
+ * </table>
  *
- * <p>The caller sends a {@link io.balsa.engine.membership.JoinRequest} to each process and gives
- * the answers to the tally. Start with {@link io.balsa.engine.membership.JoinGrants}.
+ * <p>Raft assumes that a member id is one disk that never forgets. So an id is bound to one data
+ * directory twice over. A process asks before it takes an id, and with discovery it needs grants
+ * that no second process can get ({@link io.balsa.engine.membership.JoinTally}). Afterwards each
+ * peer remembers the directory and its last run, and hears no other. Both need a witness that can
+ * be reached; the manual's page on membership lists what cannot be prevented without one.
+ *
+ * <p>Start with {@link io.balsa.engine.membership.Joining}, then {@link
+ * io.balsa.engine.membership.PeerGate}.
  */
 package io.balsa.engine.membership;

@@ -1,9 +1,11 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
-import io.balsa.data.Text;
+import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.PeerGate.Verdict;
 import io.balsa.wire.Frame;
 import io.balsa.wire.Wire;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.InvalidMessageException;
@@ -11,7 +13,8 @@ import io.vertx.grpc.common.MessageSizeOverflowException;
 import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.util.Optional;
-import java.util.function.LongPredicate;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,25 +43,29 @@ final class InboundStream {
   private final GrpcServerResponse<Buffer, Buffer> response;
   private final PeerOptions options;
   private final Warnings warnings;
-  private final LongPredicate isRemoved;
+  private final Handshakes handshakes;
+  private final LongFunction<InboundStream> messageStreams;
   private final Listener listener;
   private Frame.Hello peer; // Null until the handshake.
+  private boolean isGreeted;
   private boolean over;
 
   /**
-   * @param isRemoved whether a member has been removed from the cluster
+   * @param messageStreams returns the open message stream of a member, or null
    */
   InboundStream(
       GrpcServerRequest<Buffer, Buffer> request,
       PeerOptions options,
       Warnings warnings,
-      LongPredicate isRemoved,
+      Handshakes handshakes,
+      LongFunction<InboundStream> messageStreams,
       Listener listener) {
     this.request = request;
     this.response = request.response();
     this.options = options;
     this.warnings = warnings;
-    this.isRemoved = isRemoved;
+    this.handshakes = handshakes;
+    this.messageStreams = messageStreams;
     this.listener = listener;
     // A stream may end in any of these ways, and in more than one of them.
     request.exceptionHandler(failure -> end());
@@ -72,6 +79,19 @@ final class InboundStream {
   /** The hello of the peer; null before {@link Listener#opened}. */
   Frame.Hello peer() {
     return peer;
+  }
+
+  /** The IP address from which the peer calls. */
+  String address() {
+    return request.connection().remoteAddress().hostAddress();
+  }
+
+  /** Whether the peer's process answers a ping in time. */
+  Future<Boolean> answers(long millis) {
+    return Future.succeededFuture()
+        .compose(none -> request.connection().ping(OutboundStream.PING))
+        .timeout(millis, TimeUnit.MILLISECONDS)
+        .transform(pong -> Future.succeededFuture(pong.succeeded()));
   }
 
   /** Stops frames until {@link #resume}. Flow control stops the peer. */
@@ -114,19 +134,16 @@ final class InboundStream {
     refuse(new Frame.Refusal(reason), GrpcStatus.FAILED_PRECONDITION);
   }
 
-  /** Tells the peer that it is not a member any more, and ends the stream. */
-  void refuseRemoved(long member) {
-    String reason = "removed from the cluster: member " + Long.toHexString(member);
-    refuse(new Frame.Refusal(reason, options.clusterId(), 0), GrpcStatus.PERMISSION_DENIED);
-  }
-
-  /** Tells a member of the cluster that this one replaces that it cannot come back. */
-  private void refuseReplaced(Frame.Hello hello) {
-    String reason =
-        Text.format(
-            "cluster id mismatch: cluster %x of member %x (%s) was recovered as cluster %x, without it",
-            hello.clusterId(), hello.from(), hello.name(), options.clusterId());
-    refuse(new Frame.Refusal(reason, 0, options.clusterId()), GrpcStatus.PERMISSION_DENIED);
+  /** Tells the peer why it is not heard, and ends the stream. */
+  void refuse(PeerGate.Ruling ruling) {
+    Verdict verdict = ruling.verdict();
+    refuse(
+        new Frame.Refusal(
+            ruling.reason(),
+            verdict == Verdict.REMOVED ? options.clusterId() : 0,
+            verdict == Verdict.REPLACED ? options.clusterId() : 0,
+            verdict == Verdict.DISQUALIFIED),
+        verdict == Verdict.REFUSED ? GrpcStatus.FAILED_PRECONDITION : GrpcStatus.PERMISSION_DENIED);
   }
 
   private void refuse(Frame.Refusal refusal, GrpcStatus status) {
@@ -149,9 +166,12 @@ final class InboundStream {
       Frame frame = Frames.decode(buffer);
       if (peer != null && frame instanceof Frame.Unknown unknown) {
         LOG.debug("skipped a frame of unknown kind peer={} kind={}", name(), unknown.kind());
+      } else if (peer != null && frame instanceof Frame.Hello again) {
+        greetAgain(again);
       } else if (peer != null) {
         listener.received(this, frame, buffer.length());
-      } else if (frame instanceof Frame.Hello hello) {
+      } else if (frame instanceof Frame.Hello hello && !isGreeted) {
+        isGreeted = true;
         greet(hello);
       } else {
         refuse("the first frame must be a hello");
@@ -175,27 +195,41 @@ final class InboundStream {
   }
 
   private void greet(Frame.Hello hello) {
-    Frame.Hello own =
-        new Frame.Hello(
-            Wire.VERSION, options.clusterId(), options.memberId(), options.name(), hello.from());
-    Optional<String> mismatch = own.mismatch(hello);
-    if (mismatch.isEmpty() && isRemoved.test(hello.from())) {
-      refuseRemoved(hello.from()); // Without a hello, so that the peer never counts as connected.
-      return;
-    }
-    if (hello.clusterId() != options.clusterId() && isRemoved.test(hello.from())) {
-      refuseReplaced(hello);
-      return;
-    }
-    write(own);
-    if (mismatch.isPresent()) {
+    Optional<String> mismatch = handshakes.helloTo(hello.from()).mismatch(hello);
+    boolean isForeign = hello.version() == Wire.VERSION && hello.clusterId() != options.clusterId();
+    if (mismatch.isPresent() && !isForeign) {
+      write(handshakes.helloTo(hello.from()));
       refuse(mismatch.get() + " (" + hello.name() + ")");
       return;
     }
-    peer = hello;
-    warnings.forget(host()); // Refusals before the handshake name only the host.
-    warnings.forget(name());
-    listener.opened(this);
+    handshakes
+        .called(hello, messageStreams.apply(hello.from()))
+        .onSuccess(ruling -> judged(hello, ruling));
+  }
+
+  private void judged(Frame.Hello hello, PeerGate.Ruling ruling) {
+    // These get no hello, so that they never count as connected.
+    if (ruling.verdict() != Verdict.REMOVED && ruling.verdict() != Verdict.REPLACED) {
+      write(handshakes.helloTo(hello.from()));
+    }
+    if (ruling.verdict() != Verdict.HEARD) {
+      refuse(ruling);
+    } else if (!over) {
+      peer = hello;
+      warnings.forget(host()); // Refusals before the handshake name only the host.
+      warnings.forget(name());
+      listener.opened(this);
+    }
+  }
+
+  private void greetAgain(Frame.Hello hello) throws MalformedException {
+    if (hello.from() != peer.from() || hello.version() != peer.version()) {
+      throw new MalformedException("message stream: a second hello of another member");
+    }
+    PeerGate.Ruling ruling = handshakes.called(hello, null).result();
+    if (ruling.verdict() != Verdict.HEARD) {
+      refuse(ruling);
+    }
   }
 
   private void end() {

@@ -1,5 +1,6 @@
 package io.balsa.verticle.peer;
 
+import io.balsa.engine.membership.Provenance;
 import io.balsa.net.ForeignText;
 import io.balsa.raft.message.Message;
 import io.balsa.verticle.peer.OutboundStream.Cause;
@@ -36,7 +37,8 @@ final class MessageLink implements OutboundStream.Listener {
   private final Vertx vertx;
   private final PeerOptions options;
   private final Dialer dialer;
-  private final Frame.Hello hello;
+  private final Handshakes handshakes;
+  private final long member;
   private final Counters counters;
   private final Runnable unreachable;
   private final Runnable gone;
@@ -49,11 +51,14 @@ final class MessageLink implements OutboundStream.Listener {
   private List<String> logUrls = List.of();
   private List<String> namedUrls = List.of(); // Found by discovery.
   private List<String> saidUrls = List.of(); // Sent by the member in its hello.
+  private List<String> listedUrls = List.of(); // In this member's settings.
   private List<String> urls = List.of(); // All of these, without duplicates.
   private int nextUrl;
   private int failuresInRow;
   private OutboundStream stream; // Null while waiting for the next attempt.
   private String streamUrl;
+  private Frame.Hello hello; // The last one on the stream.
+  private String seenAt = ""; // The IP address of the member when it last connected.
   private long dialledNanos;
   private long openedNanos;
   // Once until a stream opens: two members with slow handshakes would restart each other's forever.
@@ -65,7 +70,6 @@ final class MessageLink implements OutboundStream.Listener {
   private boolean closed;
 
   /**
-   * @param hello the first frame to the member, with the id of that member
    * @param unreachable called when messages are being lost, at most once per heartbeat interval
    *     while that lasts
    * @param gone called when the process that was connected has ended
@@ -77,7 +81,8 @@ final class MessageLink implements OutboundStream.Listener {
       Vertx vertx,
       PeerOptions options,
       Dialer dialer,
-      Frame.Hello hello,
+      Handshakes handshakes,
+      long member,
       Counters counters,
       Runnable unreachable,
       Runnable gone,
@@ -87,7 +92,8 @@ final class MessageLink implements OutboundStream.Listener {
     this.vertx = vertx;
     this.options = options;
     this.dialer = dialer;
-    this.hello = hello;
+    this.handshakes = handshakes;
+    this.member = member;
     this.counters = counters;
     this.unreachable = unreachable;
     this.gone = gone;
@@ -107,10 +113,17 @@ final class MessageLink implements OutboundStream.Listener {
     }
     logUrls = List.copyOf(now);
     merge();
-    if (stream == null || !urls.contains(streamUrl)) {
+    if (stream == null || isLeftBehind()) {
       dropStream();
       redial();
     }
+  }
+
+  /** Whether at most the settings still have the URL of the stream. */
+  private boolean isLeftBehind() {
+    return !logUrls.contains(streamUrl)
+        && !saidUrls.contains(streamUrl)
+        && !namedUrls.contains(streamUrl);
   }
 
   /** Sets the URLs found by discovery. An open stream is kept. */
@@ -118,6 +131,17 @@ final class MessageLink implements OutboundStream.Listener {
     if (!now.equals(namedUrls)) {
       namedUrls = List.copyOf(now);
       hinted();
+    }
+  }
+
+  /** Sets the URLs in this member's settings, which may be older or newer than the log's. */
+  void listed(List<String> now) {
+    if (!now.equals(listedUrls)) {
+      listedUrls = List.copyOf(now);
+      merge();
+      if (stream == null) {
+        redial();
+      }
     }
   }
 
@@ -141,6 +165,7 @@ final class MessageLink implements OutboundStream.Listener {
     Set<String> all = new LinkedHashSet<>(saidUrls); // The newest first: the log may be behind.
     all.addAll(namedUrls);
     all.addAll(logUrls);
+    all.addAll(listedUrls);
     urls = List.copyOf(all);
   }
 
@@ -210,14 +235,39 @@ final class MessageLink implements OutboundStream.Listener {
    * The member has just connected to this one. Connects now if the link waits for its next attempt,
    * or for the answer to an old one: that went to the member's previous process or machine, and
    * would take twice the stall time to fail.
+   *
+   * @param address its IP address, which name servers and caches may not have yet
    */
-  void wake() {
-    if (stream == null && lastEnd.isSilence()) {
-      dial();
+  void wake(Frame.Hello caller, String address) {
+    if (counters.connected && !stream.peer().provenance().isOtherRunThan(caller.provenance())) {
+      return;
+    }
+    boolean hasMoved =
+        !urls.isEmpty() && dialer.expect(urls.get(0), address) && !address.equals(seenAt);
+    seenAt = address;
+    if (counters.connected || hasMoved) {
+      dropStream();
+      redial();
+    } else if (stream == null && lastEnd.isSilence()) {
+      redial();
     } else if (stream != null && !counters.connected && !hasGivenUpAttempt && isAttemptOld()) {
       hasGivenUpAttempt = true;
       stream.close(); // It has sent nothing of the queue.
-      dial();
+      redial();
+    }
+  }
+
+  /** Tells the member what has changed in this one's hello, ahead of the messages that follow. */
+  void announce() {
+    if (stream == null
+        || !stream.isOpen()
+        || stream.peer().provenance().equals(Provenance.UNKNOWN)) {
+      return;
+    }
+    Frame.Hello now = handshakes.helloTo(member);
+    if (!now.equals(hello)) {
+      hello = now;
+      stream.write(Frames.encode(now));
     }
   }
 
@@ -250,7 +300,18 @@ final class MessageLink implements OutboundStream.Listener {
     counters.trouble = "";
     warnings.forget(name());
     LOG.info("connected to peer={} url={}", name(), ForeignText.of(streamUrl));
+    announce();
     flush();
+  }
+
+  @Override
+  public boolean accepts(Frame.Hello callee) {
+    return handshakes.answered(callee);
+  }
+
+  @Override
+  public void disqualified(String reason) {
+    handshakes.disqualified(reason);
   }
 
   @Override
@@ -277,6 +338,8 @@ final class MessageLink implements OutboundStream.Listener {
     lastEnd = cause;
     if (wasOpen) {
       report(); // Messages in transit may be lost.
+    } else {
+      dialer.doubt(streamUrl);
     }
     dropStream();
     if (!cause.isSilence()) {
@@ -332,6 +395,7 @@ final class MessageLink implements OutboundStream.Listener {
     streamUrl = urls.get(nextUrl);
     counters.url = streamUrl;
     dialledNanos = System.nanoTime();
+    hello = handshakes.helloTo(member);
     stream =
         new OutboundStream(
             vertx, dialer, Frames.MESSAGES, streamUrl, hello, options.stallMillis(), this);
@@ -394,6 +458,6 @@ final class MessageLink implements OutboundStream.Listener {
   }
 
   private String name() {
-    return Long.toHexString(hello.to());
+    return Long.toHexString(member);
   }
 }

@@ -44,6 +44,14 @@ final class OutboundStream {
 
     /** Another cluster took the place of this member's. Followed by {@link #ended}. */
     default void replaced(long cluster) {}
+
+    /** This member must never take part under its id again. Followed by {@link #ended}. */
+    default void disqualified(String reason) {}
+
+    /** Whether the process that has answered belongs to this member's history. */
+    default boolean accepts(Frame.Hello callee) {
+      return true;
+    }
   }
 
   /** Why a stream ended, and whether a new attempt can succeed. */
@@ -63,7 +71,7 @@ final class OutboundStream {
     }
   }
 
-  private static final Buffer PING = Buffer.buffer(new byte[8]);
+  static final Buffer PING = Buffer.buffer(new byte[8]);
 
   private final Vertx vertx;
   private final Frame.Hello hello;
@@ -199,6 +207,9 @@ final class OutboundStream {
       if (refusal.replacedBy() != 0) {
         listener.replaced(refusal.replacedBy());
       }
+      if (refusal.disqualifies() && peer != null) {
+        listener.disqualified(refusal.reason());
+      }
       end(
           refusal.removes(hello.clusterId()) ? Cause.REMOVAL : Cause.REFUSAL,
           "refused by the peer: " + refusal.reason());
@@ -206,8 +217,10 @@ final class OutboundStream {
       listener.received(frame);
     } else if (frame instanceof Frame.Hello other) {
       Optional<String> mismatch = hello.mismatch(other);
-      if (mismatch.isPresent()) {
-        end(Cause.REFUSAL, mismatch.get());
+      if (!listener.accepts(other) || mismatch.isPresent()) {
+        end(
+            Cause.REFUSAL,
+            mismatch.orElse("the cluster was founded twice: the peer has another history"));
       } else {
         peer = other;
         listener.opened();

@@ -1,9 +1,10 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
+import io.balsa.engine.membership.PeerAnswer.Cause;
 import io.balsa.net.ForeignText;
+import io.balsa.net.TlsFailure;
 import io.balsa.port.netty.ConnectedGrpcClient;
-import io.balsa.verticle.peer.DescribeException.Kind;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -18,6 +19,7 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 
 /** A unary call to a peer, on a connection of its own that is closed after the answer. */
 final class PeerCall<Q, R, T> {
@@ -25,6 +27,8 @@ final class PeerCall<Q, R, T> {
   interface Reader<R, T> {
     T read(R response) throws MalformedException;
   }
+
+  private static final long CONNECT_MILLIS_MIN = 1_000;
 
   private final Vertx vertx;
   private final String peerUrl;
@@ -80,7 +84,9 @@ final class PeerCall<Q, R, T> {
       Reader<R, T> reader,
       long answerBytesMax) {
     PeerCall<Q, R, T> call = new PeerCall<>(vertx, peerUrl, method, question, reader);
-    Dialer dialer = new Dialer(vertx, tls, timeoutMillis);
+    // Shorter than the call, to tell a machine that is off from a process that does not answer.
+    long connectMillis = Math.max(Math.min(timeoutMillis, CONNECT_MILLIS_MIN), timeoutMillis / 3);
+    Dialer dialer = new Dialer(vertx, tls, connectMillis);
     vertx.runOnContext(none -> call.ask(dialer, timeoutMillis, answerBytesMax));
     return call.answer.future().eventually(dialer::close);
   }
@@ -88,8 +94,7 @@ final class PeerCall<Q, R, T> {
   private void ask(Dialer dialer, long timeoutMillis, long answerBytesMax) {
     long timer =
         vertx.setTimer(
-            timeoutMillis,
-            id -> fail(Kind.NO_ANSWER, "no response within " + timeoutMillis + " ms"));
+            timeoutMillis, id -> fail(Cause.SLOW, "no response within " + timeoutMillis + " ms"));
     answer.future().onComplete(done -> vertx.cancelTimer(timer));
     dialer
         .dial(peerUrl)
@@ -98,7 +103,7 @@ final class PeerCall<Q, R, T> {
   }
 
   private void request(HttpClientConnection connection, long answerBytesMax) {
-    connection.closeHandler(none -> fail(Kind.NO_ANSWER, "connection closed"));
+    connection.closeHandler(none -> fail(Cause.ABSENT, "connection closed"));
     connection.exceptionHandler(this::failed);
     ConnectedGrpcClient.of(vertx, connection, answerBytesMax)
         .request(method)
@@ -113,7 +118,7 @@ final class PeerCall<Q, R, T> {
 
   private void read(GrpcClientResponse<Q, R> response) {
     response.exceptionHandler(this::failed);
-    response.errorHandler(error -> fail(Kind.NOT_A_PEER, "not a balsa peer: " + error));
+    response.errorHandler(error -> fail(Cause.NOT_A_PEER, "not a balsa peer: " + error));
     response.handler(this::answered);
     response.endHandler(none -> ended(response));
   }
@@ -122,16 +127,20 @@ final class PeerCall<Q, R, T> {
     try {
       answer.tryComplete(reader.read(response));
     } catch (MalformedException e) {
-      fail(Kind.NOT_A_PEER, "not a balsa peer: " + e.getMessage());
+      fail(Cause.NOT_A_PEER, "not a balsa peer: " + e.getMessage());
     }
   }
 
   private void ended(GrpcClientResponse<Q, R> response) {
     String says = response.statusMessage() == null ? "" : ": " + response.statusMessage();
     if (response.status() == GrpcStatus.UNAVAILABLE) {
-      fail(Kind.NOT_STARTED, "unavailable" + says);
+      fail(Cause.SLOW, "unavailable" + says);
+    } else if (response.status() == GrpcStatus.FAILED_PRECONDITION) {
+      fail(Cause.EMPTY, "not a member" + says);
+    } else if (response.status() == GrpcStatus.PERMISSION_DENIED) {
+      fail(Cause.UNTRUSTED, "refused" + says);
     } else {
-      fail(Kind.NOT_A_PEER, "not a balsa peer: answered " + response.status() + says);
+      fail(Cause.NOT_A_PEER, "not a balsa peer: answered " + response.status() + says);
     }
   }
 
@@ -143,14 +152,18 @@ final class PeerCall<Q, R, T> {
             || failure instanceof ClosedChannelException
             || failure instanceof HttpClosedException;
     if (gone) {
-      fail(Kind.NO_ANSWER, "cannot be reached: " + OutboundStream.text(failure));
+      fail(Cause.ABSENT, "cannot be reached: " + OutboundStream.text(failure));
+    } else if (failure instanceof TimeoutException) { // Of the name server.
+      fail(Cause.SLOW, "cannot be resolved: " + OutboundStream.text(failure));
+    } else if (TlsFailure.reason(failure).isPresent()) {
+      fail(Cause.UNTRUSTED, OutboundStream.text(failure));
     } else {
-      fail(Kind.NOT_A_PEER, "not a balsa peer: " + OutboundStream.text(failure));
+      fail(Cause.NOT_A_PEER, "not a balsa peer: " + OutboundStream.text(failure));
     }
   }
 
   /** Only the first outcome counts. */
-  private void fail(Kind kind, String text) {
+  private void fail(Cause kind, String text) {
     answer.tryFail(new DescribeException(kind, ForeignText.of("peer " + peerUrl + ": " + text)));
   }
 }

@@ -2,9 +2,13 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
+import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.JoinAnswer;
 import io.balsa.engine.membership.JoinRequest;
+import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.membership.PeerQuestion;
 import io.balsa.mvcc.PlaceSearch;
+import io.balsa.net.ForeignText;
 import io.balsa.wire.proto.DescribeRequest;
 import io.balsa.wire.proto.EnrollRequest;
 import io.balsa.wire.proto.EnterRequest;
@@ -25,6 +29,27 @@ import java.util.Optional;
  * @param timeoutMillis for one call, including the connection
  */
 public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long timeoutMillis) {
+  /** Asks a question of a process that is not a member yet. Never fails. */
+  public Future<PeerAnswer> ask(String peerUrl, PeerQuestion question) {
+    Future<? extends PeerAnswer> asked;
+    if (question instanceof JoinRequest request) {
+      asked = enter(peerUrl, request);
+    } else if (question instanceof PeerQuestion.Enroll enroll) {
+      asked =
+          enroll(peerUrl, enroll.clusterId(), enroll.name(), enroll.peerUrls())
+              .map(refusal -> new PeerAnswer.Enrolled(refusal.orElse("")));
+    } else {
+      asked = describe(peerUrl);
+    }
+    return asked
+        .map(PeerAnswer.class::cast)
+        .otherwise(
+            failure ->
+                new PeerAnswer.None(
+                    failure instanceof DescribeException none ? none.kind() : PeerAnswer.Cause.SLOW,
+                    ForeignText.of(failure)));
+  }
+
   /** The members of the cluster of the member at {@code peerUrl}. */
   public Future<ClusterDescription> describe(String peerUrl) {
     return PeerCall.ask(
@@ -34,11 +59,11 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
         timeoutMillis,
         PeerGrpcClient.Describe,
         DescribeRequest.getDefaultInstance(),
-        ClusterDescription::decode);
+        Descriptions::decode);
   }
 
   /** Whether this process may join as the member that it requests to be. */
-  public Future<JoinAnswer> enter(String peerUrl, JoinRequest request) {
+  private Future<JoinAnswer> enter(String peerUrl, JoinRequest request) {
     return PeerCall.ask(
         vertx,
         tls,

@@ -1,6 +1,7 @@
 package io.balsa.verticle.peer;
 
-import io.balsa.engine.PeerInput;
+import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.JoinAnswer;
 import io.balsa.engine.membership.JoinGrants;
 import io.balsa.engine.membership.JoinRequest;
@@ -39,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listening socket for other members. A founder that waits for the others opens one only to
- * answer the call Enter, and closes it before its transport opens the next one on the same port.
+ * The listening socket for other members. A process without data opens one while it waits to become
+ * a member, and closes it before its transport opens the next one on the same port.
  */
 public final class PeerPort {
   private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
@@ -83,29 +84,34 @@ public final class PeerPort {
   /**
    * Opens the port of a process that is not a member yet.
    *
-   * @param callee the identity with which it answers
+   * @param grants present where members are discovered
+   * @param callee returns the identity with which it grants
    */
   public static Future<PeerPort> open(
-      Vertx vertx, PeerOptions options, JoinGrants grants, JoinGrants.Callee callee) {
+      Vertx vertx,
+      PeerOptions options,
+      Optional<KeptGrants> grants,
+      Supplier<JoinGrants.Callee> callee) {
     PeerPort port = new PeerPort(vertx, options);
-    port.grant(vertx, grants, callee, () -> null);
+    port.answer(
+        PeerMethods.DESCRIBE,
+        (asked, response) -> end(response, GrpcStatus.FAILED_PRECONDITION, "no data yet"));
+    grants.ifPresent(kept -> port.grant(kept, callee, () -> null));
     return port.listen().map(port);
   }
 
   /**
    * Answers the call Enter.
    *
-   * @param members returns null while the members are unknown
+   * @param cluster returns null while the members are unknown
    */
   void grant(
-      Vertx vertx,
-      JoinGrants grants,
-      JoinGrants.Callee callee,
-      Supplier<PeerInput.Members> members) {
+      KeptGrants grants, Supplier<JoinGrants.Callee> self, Supplier<ClusterDescription> cluster) {
     answer(
         PeerMethods.ENTER,
         (asked, response) -> {
-          PeerInput.Members known = members.get();
+          JoinGrants.Callee callee = self.get();
+          ClusterDescription known = cluster.get();
           vertx
               .executeBlocking(() -> grants.answer(read(asked), callee, known), false)
               .onSuccess(answer -> end(response, write(answer)))

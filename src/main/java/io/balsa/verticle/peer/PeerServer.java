@@ -3,14 +3,14 @@ package io.balsa.verticle.peer;
 import com.google.protobuf.ByteString;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.ReplicaClient;
-import io.balsa.data.Endpoint;
 import io.balsa.data.MalformedException;
-import io.balsa.data.Names;
-import io.balsa.data.Text;
+import io.balsa.data.Refusal;
 import io.balsa.data.Version;
 import io.balsa.engine.PeerInput;
-import io.balsa.engine.membership.JoinGrants;
-import io.balsa.engine.membership.JoinTally;
+import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.PeerQuestion;
+import io.balsa.engine.membership.Reception;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.protocol.StatusJson;
@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -40,9 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server for message and snapshot streams of other members, and for calls of future members. An
- * unknown member is accepted, because this member may be behind or new itself. Only a removed
- * member is refused.
+ * The server for message and snapshot streams of other members, and for calls of future members.
+ * The {@link PeerGate} decides whom it hears, and what it answers.
  */
 final class PeerServer {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
@@ -50,19 +48,19 @@ final class PeerServer {
 
   private final PeerOptions options;
   private final PeerPort port;
-  private final Optional<JoinGrants> grants;
+  private final PeerGate gate;
+  private final Reception reception;
   private final Supplier<ReplicaClient> replicaClient;
   private final SnapshotDisk disk;
   private final ValueLoans loans;
   private final Consumer<Frame.Batch> raft;
   private final LongFunction<Counters> counters;
-  private final Consumer<Frame.Hello> heardOf;
+  private final Consumer<InboundStream> heardOf;
   private final Warnings warnings = new Warnings(LOG);
   private final Map<Long, InboundStream> messageStreams = new HashMap<>();
   private final Map<Long, SnapshotReceiver> snapshotReceivers = new HashMap<>();
-  private PeerInput.Members members; // Null until they are read from the log.
+  private boolean knowsMembers;
   private ReplicaClient replica; // Null until the first question for it.
-  private boolean isEnrolling; // The members will soon be others.
 
   /**
    * @param grants present where members are discovered
@@ -74,13 +72,16 @@ final class PeerServer {
       Vertx vertx,
       PeerOptions options,
       Addresses addresses,
-      Optional<JoinGrants> grants,
+      PeerGate gate,
+      Handshakes handshakes,
+      Optional<KeptGrants> grants,
       SnapshotDisk disk,
       Consumer<Frame.Batch> raft,
       LongFunction<Counters> counters,
-      Consumer<Frame.Hello> heardOf) {
+      Consumer<InboundStream> heardOf) {
     this.options = options;
-    this.grants = grants;
+    this.gate = gate;
+    this.reception = gate.reception();
     this.disk = disk;
     this.loans = new ValueLoans(vertx, options, addresses);
     this.raft = raft;
@@ -92,18 +93,20 @@ final class PeerServer {
     SnapshotStreams snapshots = new SnapshotStreams();
     port.handle(
         Frames.MESSAGES,
-        request -> new InboundStream(request, options, warnings, this::isRemoved, messages));
+        request ->
+            new InboundStream(
+                request, options, warnings, handshakes, messageStreams::get, messages));
     port.handle(
         Frames.SNAPSHOTS,
-        request -> new InboundStream(request, options, warnings, this::isRemoved, snapshots));
+        request ->
+            new InboundStream(
+                request, options, warnings, handshakes, messageStreams::get, snapshots));
     port.answer(PeerMethods.DESCRIBE, (asked, response) -> describe(response));
     port.answer(PeerMethods.ENROLL, this::enroll);
     port.answer(PeerMethods.STATUS, this::status);
     port.answer(PeerMethods.VALUES, this::values);
-    // Without founders: members that are not in the log are unknown.
-    JoinGrants.Callee callee =
-        new JoinGrants.Callee(options.clusterId(), options.memberId(), Set.of());
-    grants.ifPresent(promises -> port.grant(vertx, promises, callee, () -> members));
+    grants.ifPresent(
+        kept -> port.grant(kept, reception::callee, () -> reception.describe().orElse(null)));
   }
 
   Future<?> listen() {
@@ -112,11 +115,11 @@ final class PeerServer {
 
   /** Sets the current members. Ends the streams of removed ones. */
   void members(PeerInput.Members now) {
-    members = now;
+    knowsMembers = true;
     for (long member : now.removed()) {
       InboundStream stream = messageStreams.get(member);
       if (stream != null) {
-        stream.refuseRemoved(member);
+        stream.refuse(PeerGate.removal(member));
       }
       SnapshotReceiver receiver = snapshotReceivers.get(member);
       if (receiver != null) {
@@ -126,47 +129,31 @@ final class PeerServer {
     }
   }
 
-  private boolean isRemoved(long member) {
-    return members != null && members.removed().contains(member);
-  }
-
   private void describe(GrpcServerResponse<DescribeRequest, DescribeResponse> response) {
-    if (members == null) {
-      PeerPort.end(response, GrpcStatus.UNAVAILABLE, "not started yet");
-      return;
-    }
-    Set<Long> gone = grants.map(each -> each.gone(members)).orElse(members.removed());
-    PeerPort.end(
-        response,
-        new ClusterDescription(
-                options.clusterId(),
-                options.memberId(),
-                members.members(),
-                members.learners(),
-                gone)
-            .encoded());
+    reception
+        .describe()
+        .ifPresentOrElse(
+            cluster -> PeerPort.end(response, Descriptions.encode(cluster)),
+            () -> PeerPort.end(response, GrpcStatus.UNAVAILABLE, "not started yet"));
   }
 
   private void enroll(
       EnrollRequest asked, GrpcServerResponse<EnrollRequest, EnrollResponse> response) {
-    if (members == null) {
+    if (!knowsMembers) {
       PeerPort.end(response, GrpcStatus.UNAVAILABLE, "not started yet");
       return;
     }
-    refusal(asked)
-        .map(Future::succeededFuture)
-        .orElseGet(() -> add(asked))
-        .onSuccess(
-            refusal ->
-                PeerPort.end(response, EnrollResponse.newBuilder().setRefusal(refusal).build()));
-  }
-
-  private Future<String> add(EnrollRequest asked) {
-    isEnrolling = true;
-    return replica()
-        .call(new Request.MemberAdd(asked.getName(), asked.getPeerUrlsList(), true), ANSWER_MILLIS)
-        .map(reply -> reply instanceof Reply.Refused refused ? refused.detail() : "")
-        .onComplete(done -> isEnrolling = false);
+    Consumer<String> answer =
+        refusal -> PeerPort.end(response, EnrollResponse.newBuilder().setRefusal(refusal).build());
+    reception
+        .enroll(
+            new PeerQuestion.Enroll(asked.getClusterId(), asked.getName(), asked.getPeerUrlsList()),
+            add ->
+                replica()
+                    .call(add, Reception.ENROLL_MILLIS)
+                    .otherwise(failure -> new Reply.Refused(Refusal.STOPPING, "stopping"))
+                    .onSuccess(reply -> answer.accept(reception.enrolled(reply).refusal())))
+        .ifPresent(answer);
   }
 
   private ReplicaClient replica() {
@@ -178,7 +165,7 @@ final class PeerServer {
 
   private void status(
       StatusRequest asked, GrpcServerResponse<StatusRequest, StatusResponse> response) {
-    if (members == null) {
+    if (!knowsMembers) {
       PeerPort.end(response, GrpcStatus.UNAVAILABLE, "not started yet");
       return;
     }
@@ -203,9 +190,9 @@ final class PeerServer {
 
   private void values(
       ValuesRequest asked, GrpcServerResponse<ValuesRequest, ValuesResponse> response) {
-    if (members == null) {
+    if (!knowsMembers) {
       PeerPort.end(response, GrpcStatus.UNAVAILABLE, "not started yet");
-    } else if (asked.getClusterId() != options.clusterId() || isRemoved(asked.getMemberId())) {
+    } else if (asked.getClusterId() != options.clusterId() || gate.isRemoved(asked.getMemberId())) {
       PeerPort.end(response, GrpcStatus.PERMISSION_DENIED, "not a member of this cluster");
     } else {
       loans.asked(asked, response);
@@ -215,28 +202,6 @@ final class PeerServer {
   /** Answers a call for values. */
   void lent(PeerInput.Lent lent) {
     loans.lent(lent);
-  }
-
-  private Optional<String> refusal(EnrollRequest asked) {
-    if (asked.getClusterId() != options.clusterId()) {
-      return Optional.of(
-          Text.format(
-              "cluster id mismatch: this member is in %x, the new one wants to join %x",
-              options.clusterId(), asked.getClusterId()));
-    }
-    if (!Names.isName(asked.getName())) {
-      return Optional.of("the name of a member must be " + Names.RULE);
-    }
-    long started =
-        members.members().stream().filter(member -> !member.clientUrls().isEmpty()).count();
-    if (isEnrolling || !JoinTally.canJoin(members.members().size(), (int) started)) {
-      return Optional.of("members that were added before must start first");
-    }
-    return asked.getPeerUrlsCount() <= Frame.Hello.URLS_MAX
-            && asked.getPeerUrlsList().stream().allMatch(url -> Endpoint.parse(url).isPresent())
-        ? Optional.empty()
-        : Optional.of(
-            "each of at most " + Frame.Hello.URLS_MAX + " peer URLs must be " + Endpoint.RULE);
   }
 
   Future<?> renew(PeerOptions.Tls tls) {
@@ -260,7 +225,7 @@ final class PeerServer {
       if (older != null) {
         older.finish();
       }
-      heardOf.accept(stream.peer());
+      heardOf.accept(stream);
     }
 
     @Override

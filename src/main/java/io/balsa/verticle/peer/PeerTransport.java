@@ -7,12 +7,12 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.membership.JoinGrants;
+import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.membership.PeerGate;
 import io.balsa.protocol.Problem;
 import io.balsa.raft.message.Message;
 import io.balsa.verticle.trace.Traces;
 import io.balsa.wire.Frame;
-import io.balsa.wire.Wire;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -49,6 +49,8 @@ public final class PeerTransport {
   private final Vertx vertx;
   private final PeerOptions options;
   private final Addresses addresses;
+  private final PeerGate gate;
+  private final Handshakes handshakes;
   private final Dialer dialer;
   private final SnapshotDisk disk;
   private final PeerServer server;
@@ -60,6 +62,7 @@ public final class PeerTransport {
   // catches up only if it answers them.
   private final Set<Long> guests = new TreeSet<>();
   private Map<String, List<String>> hinted = Map.of();
+  private Map<String, List<String>> listed = Map.of();
   private final Counters strangers = new Counters(); // The traffic of unknown members.
 
   private volatile Optional<PeerOptions.Tls> tls; // As renewed last.
@@ -79,13 +82,17 @@ public final class PeerTransport {
       Vertx vertx,
       PeerOptions options,
       Addresses addresses,
-      Optional<JoinGrants> grants,
+      PeerGate gate,
+      Optional<KeptGrants> grants,
       Traces traces) {
     this.traces = traces;
     this.vertx = vertx;
     this.options = options;
     this.tls = options.tls();
     this.addresses = addresses;
+    this.gate = gate;
+    this.handshakes =
+        new Handshakes(options, gate, () -> links.values().forEach(MessageLink::announce));
     this.dialer = new Dialer(vertx, options.tls(), options.stallMillis());
     this.disk = new SnapshotDisk(vertx, addresses);
     this.server =
@@ -93,6 +100,8 @@ public final class PeerTransport {
             vertx,
             options,
             addresses,
+            gate,
+            handshakes,
             grants,
             disk,
             this::received,
@@ -101,6 +110,9 @@ public final class PeerTransport {
   }
 
   private void received(Frame.Batch batch) {
+    if (gate.isDisqualified()) {
+      return;
+    }
     if (traces != null) {
       batch.traces().forEach(traces::add); // Before the raft loop stores the entries.
     }
@@ -145,11 +157,15 @@ public final class PeerTransport {
     if (input instanceof PeerInput.Send send) {
       send(send.messages());
     } else if (input instanceof PeerInput.Members members) {
+      handshakes.members(members);
       server.members(members);
       guests.removeAll(members.removed());
       members(members.members());
     } else if (input instanceof PeerInput.Hints hints) {
       hinted = hints.peerUrls();
+      names.forEach(this::hint);
+    } else if (input instanceof PeerInput.Listed settings) {
+      listed = settings.peerUrls();
       names.forEach(this::hint);
     } else if (input instanceof PeerInput.Borrow borrow) {
       borrow(borrow);
@@ -223,6 +239,9 @@ public final class PeerTransport {
   }
 
   private void send(List<Message> messages) {
+    if (gate.isDisqualified()) {
+      return;
+    }
     boolean canWait = true;
     for (int i = 0; i < messages.size(); i++) {
       Message message = messages.get(i);
@@ -283,7 +302,7 @@ public final class PeerTransport {
             vertx,
             options,
             dialer,
-            helloTo(member),
+            handshakes.helloTo(member),
             urls,
             disk,
             message,
@@ -325,6 +344,7 @@ public final class PeerTransport {
     if (urls != null) {
       link(member).named(urls);
     }
+    link(member).listed(listed.getOrDefault(name, List.of()));
   }
 
   private MessageLink link(long member) {
@@ -335,7 +355,8 @@ public final class PeerTransport {
                 vertx,
                 options,
                 dialer,
-                helloTo(id),
+                handshakes,
+                id,
                 counters.computeIfAbsent(id, none -> new Counters()),
                 () -> raft(new RaftInput.Unreachable(id)),
                 () -> raft(new RaftInput.Gone(id)),
@@ -354,7 +375,8 @@ public final class PeerTransport {
     }
   }
 
-  private void heardOf(Frame.Hello hello) {
+  private void heardOf(InboundStream stream) {
+    Frame.Hello hello = stream.peer();
     MessageLink link = links.get(hello.from());
     if (link == null && guests.size() < GUESTS_MAX && !hello.peerUrls().isEmpty()) {
       guests.add(hello.from());
@@ -364,18 +386,8 @@ public final class PeerTransport {
       if (!hello.peerUrls().isEmpty()) {
         link.said(hello.peerUrls());
       }
-      link.wake();
+      link.wake(hello, hello.listenAddress().isEmpty() ? stream.address() : hello.listenAddress());
     }
-  }
-
-  private Frame.Hello helloTo(long member) {
-    return new Frame.Hello(
-        Wire.VERSION,
-        options.clusterId(),
-        options.memberId(),
-        options.name(),
-        member,
-        options.peerUrls());
   }
 
   private void raft(RaftInput input) {

@@ -2,6 +2,7 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
 import io.balsa.engine.SnapshotIo;
+import io.balsa.engine.membership.PeerGate;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.Snapshot;
 import io.balsa.wire.Frame;
@@ -71,7 +72,7 @@ final class SnapshotReceiver {
   /** The sender is no longer a member. */
   void removed() {
     if (stream != null) {
-      stream.refuseRemoved(origin);
+      stream.refuse(PeerGate.removal(origin));
     }
   }
 

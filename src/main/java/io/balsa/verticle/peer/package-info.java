@@ -8,13 +8,14 @@
  *
  * <p>The server also answers unary calls of processes that are not members yet: who is in the
  * cluster, whether they may join, and the request to be added. {@link
- * io.balsa.verticle.peer.PeerDirectory} is their client. A founder answers the second one before it
- * has a transport, on a {@link io.balsa.verticle.peer.PeerPort} of its own. A removed member is
- * told so when it connects, or at once if it is connected. An unknown member is accepted, because
- * it may be new to this member.
+ * io.balsa.verticle.peer.PeerDirectory} is their client. A process without data answers them before
+ * it has a transport, on a {@link io.balsa.verticle.peer.PeerPort} of its own. Who is heard is
+ * decided by {@link io.balsa.engine.membership.PeerGate}, through {@link
+ * io.balsa.verticle.peer.Handshakes}.
  *
- * <p>A member is reached at its URLs in the log, at those found by discovery and at those that it
- * has sent itself. The handshake proves its identity.
+ * <p>A member is reached at its URLs in the log, at those found by discovery, at those that it has
+ * sent itself and at those in the settings. For a host name, the address from which it has just
+ * connected is tried first. The handshake proves its identity.
  *
  * <p>After the handshake, frames and messages of unknown kinds are skipped. For a peer whose hello
  * does not announce signals, {@link io.balsa.verticle.peer.DisguisedSignals} translates them.

@@ -41,7 +41,7 @@ enum Symptom {
 
   /** A follower is told to commit an entry that it does not have. */
   COMMIT_BEYOND_LOG(
-      "member \\w+ stopped itself: \\S+ this member has acknowledged entry \\d+, but its log ends"),
+      "member \\w+ failed by itself: .* this member has acknowledged entry \\d+, but its log ends"),
 
   /** Members disagree on the configuration at an index. */
   OTHER_CONFIGURATION("member \\w+ has another configuration "),

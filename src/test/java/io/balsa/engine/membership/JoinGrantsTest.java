@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
+import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.membership.JoinAnswer.Verdict;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.NoteFile;
@@ -27,7 +28,7 @@ class JoinGrantsTest {
 
   @Test
   void theFirstNonceHasTheIdForEver() throws Exception {
-    JoinGrants grants = open();
+    KeptGrants grants = open();
 
     assertThat(waiting(grants, -3, 7)).isEqualTo(Verdict.GRANTED);
     assertThat(waiting(grants, -3, 8)).isEqualTo(Verdict.REFUSED);
@@ -35,7 +36,7 @@ class JoinGrantsTest {
     assertThat(waiting(grants, 2, 8)).isEqualTo(Verdict.GRANTED);
 
     files.restart(0);
-    JoinGrants later = open();
+    KeptGrants later = open();
     assertThat(waiting(later, -3, 8)).isEqualTo(Verdict.REFUSED);
     assertThat(waiting(later, -3, 7)).isEqualTo(Verdict.GRANTED);
     assertThat(running(later, 2, 9, info(2))).isEqualTo(Verdict.REFUSED);
@@ -44,22 +45,28 @@ class JoinGrantsTest {
 
   @Test
   void aRestoredClusterTakesThePlaceOfTheFoundersOnceItKnowsItsMembers() throws Exception {
-    JoinGrants grants = JoinGrants.open(note(), Set.of(1L, 2L));
+    KeptGrants grants = open();
     JoinRequest founder = new JoinRequest(77, 2, "n2", 7);
-    JoinGrants.Callee restored = new JoinGrants.Callee(88, 5, Set.of());
-    PeerInput.Members members = new PeerInput.Members(List.of(info(5)), Set.of(), Set.of(6L));
+    Reception restored =
+        new Reception(new Standing(88, 5, true, true, true, Set.of(1L, 2L)), new Acquaintances());
 
-    assertThat(grants.answer(founder, restored, null).verdict()).isEqualTo(Verdict.LATER);
-    assertThat(grants.answer(founder, restored, members).verdict()).isEqualTo(Verdict.REMOVED);
-    assertThat(grants.gone(members)).containsExactly(1L, 2L, 6L);
-    assertThat(grants.gone(new PeerInput.Members(List.of(info(1)), Set.of(), Set.of()))).isEmpty();
-    assertThat(grants.gone(new PeerInput.Members(List.of(info(5)), Set.of(), Set.of(1L))))
-        .containsExactly(1L);
+    assertThat(grants.answer(founder, restored.callee(), null).verdict()).isEqualTo(Verdict.LATER);
+    ClusterDescription cluster = describe(restored, 5, Set.of(6L));
+    assertThat(grants.answer(founder, restored.callee(), cluster).verdict())
+        .isEqualTo(Verdict.REMOVED);
+    assertThat(cluster.removed()).containsExactlyInAnyOrder(1L, 2L, 6L);
+    assertThat(describe(restored, 1, Set.of()).removed()).isEmpty();
+    assertThat(describe(restored, 5, Set.of(1L)).removed()).containsExactly(1L);
+  }
+
+  private static ClusterDescription describe(Reception reception, long member, Set<Long> removed) {
+    reception.members(new PeerInput.Members(List.of(info(member)), Set.of(), removed));
+    return reception.describe().orElseThrow();
   }
 
   @Test
   void whatCannotBeKeptIsNotPromised() throws Exception {
-    JoinGrants grants = open();
+    KeptGrants grants = open();
     files.failCall(3);
 
     assertThatThrownBy(() -> waiting(grants, 2, 7)).isInstanceOf(StorageException.class);
@@ -70,7 +77,7 @@ class JoinGrantsTest {
 
   @Test
   void whoHasBeenRunningDoesNotEnterAgain() throws Exception {
-    JoinGrants grants = open();
+    KeptGrants grants = open();
     MemberInfo published = new MemberInfo(2, "n2", List.of("http://h:1"), List.of("http://h:2"));
 
     JoinAnswer answer = grants.answer(request(2, 7), MEMBER, members(published));
@@ -85,7 +92,7 @@ class JoinGrantsTest {
 
   @Test
   void aMemberAnswersFromItsLogAlone() throws Exception {
-    JoinGrants grants = open();
+    KeptGrants grants = open();
 
     assertThat(grants.answer(request(2, 7), MEMBER, null).verdict()).isEqualTo(Verdict.LATER);
     assertThat(running(grants, 2, 7, info(5))).isEqualTo(Verdict.LATER);
@@ -94,7 +101,8 @@ class JoinGrantsTest {
                 .answer(
                     request(2, 7),
                     MEMBER,
-                    new PeerInput.Members(List.of(info(5)), Set.of(), Set.of(2L)))
+                    new ClusterDescription(
+                        CLUSTER, SELF, List.of(info(5)), Set.of(), Set.of(2L), Set.of()))
                 .verdict())
         .isEqualTo(Verdict.REMOVED);
     assertThat(running(grants, 2, 8, info(2))).isEqualTo(Verdict.GRANTED);
@@ -125,7 +133,7 @@ class JoinGrantsTest {
 
   @Test
   void ofTwoThatWaitUnderOneNameOneGivesWay() throws Exception {
-    JoinGrants grants = open();
+    KeptGrants grants = open();
     long nonce = grants.nonce(new Random(5));
 
     assertThat(waiting(grants, SELF, nonce)).isEqualTo(Verdict.GRANTED);
@@ -158,11 +166,11 @@ class JoinGrantsTest {
     assertThatThrownBy(this::open).hasMessageContaining("unknown line: granted 2");
   }
 
-  private static Verdict waiting(JoinGrants grants, long id, long nonce) throws StorageException {
+  private static Verdict waiting(KeptGrants grants, long id, long nonce) throws StorageException {
     return grants.answer(request(id, nonce), FOUNDER, null).verdict();
   }
 
-  private static Verdict running(JoinGrants grants, long id, long nonce, MemberInfo... members)
+  private static Verdict running(KeptGrants grants, long id, long nonce, MemberInfo... members)
       throws StorageException {
     return grants.answer(request(id, nonce), MEMBER, members(members)).verdict();
   }
@@ -171,8 +179,8 @@ class JoinGrantsTest {
     return new JoinRequest(CLUSTER, id, "name", nonce);
   }
 
-  private static PeerInput.Members members(MemberInfo... members) {
-    return new PeerInput.Members(List.of(members), Set.of(), Set.of());
+  private static ClusterDescription members(MemberInfo... members) {
+    return new ClusterDescription(CLUSTER, SELF, List.of(members), Set.of(), Set.of(), Set.of());
   }
 
   /** A member that has yet to run. */
@@ -180,8 +188,10 @@ class JoinGrantsTest {
     return new MemberInfo(id, "n" + id, List.of(), List.of());
   }
 
-  private JoinGrants open() throws StorageException {
-    return JoinGrants.open(note(), Set.of());
+  private KeptGrants open() throws StorageException {
+    try (DataDir directory = DataDir.open(files, Path.of("/data"))) {
+      return KeptGrants.open(directory);
+    }
   }
 
   private NoteFile note() throws StorageException {

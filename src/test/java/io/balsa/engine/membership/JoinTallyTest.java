@@ -41,8 +41,6 @@ class JoinTallyTest {
       // Two sets of so many have one in common.
       assertThat(2 * needed).isGreaterThan(members);
       assertThat(2 * (needed - 1)).isLessThanOrEqualTo(members);
-      assertThat(JoinTally.canJoin(members, needed)).isTrue();
-      assertThat(JoinTally.canJoin(members, needed - 1)).isFalse();
     }
   }
 

@@ -4,10 +4,11 @@ import static io.balsa.kit.Await.await;
 import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.PeerAnswer.Cause;
 import io.balsa.kit.FaultyProxy;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TimeLimits;
-import io.balsa.verticle.peer.DescribeException.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -44,7 +45,7 @@ class PeerDirectoryTest {
 
     assertFails(
         describe(vertx, one.url(), TIMEOUT_MILLIS),
-        Kind.NOT_STARTED,
+        Cause.SLOW,
         "peer " + one.url() + ": unavailable: not started yet");
   }
 
@@ -56,7 +57,7 @@ class PeerDirectoryTest {
 
     assertFails(
         describe(vertx, url, TIMEOUT_MILLIS),
-        Kind.NO_ANSWER,
+        Cause.ABSENT,
         "peer " + url + ": cannot be reached: Connection refused");
   }
 
@@ -71,7 +72,7 @@ class PeerDirectoryTest {
         () ->
             assertFails(
                 describe(vertx, url, 200),
-                Kind.NO_ANSWER,
+                Cause.SLOW,
                 "peer " + url + ": no response within 200 ms"));
   }
 
@@ -100,14 +101,14 @@ class PeerDirectoryTest {
       String url = "http://127.0.0.1:" + port;
       assertFails(
           describe(vertx, url, TIMEOUT_MILLIS),
-          Kind.NOT_A_PEER,
+          Cause.NOT_A_PEER,
           "peer " + url + ": not a balsa peer: ");
     }
   }
 
   @Test
   void saysThatItIsNoUrl() {
-    assertFails(describe(vertx, "nonsense", TIMEOUT_MILLIS), Kind.NOT_A_PEER, "peer nonsense: ");
+    assertFails(describe(vertx, "nonsense", TIMEOUT_MILLIS), Cause.NOT_A_PEER, "peer nonsense: ");
   }
 
   @Test
@@ -126,7 +127,7 @@ class PeerDirectoryTest {
     return new PeerDirectory(vertx, Optional.empty(), timeoutMillis).describe(url);
   }
 
-  private static void assertFails(Future<?> future, Kind kind, String text) {
+  private static void assertFails(Future<?> future, Cause kind, String text) {
     until("done", future::isComplete);
     assertThat(future.cause()).isInstanceOf(DescribeException.class);
     assertThat(((DescribeException) future.cause()).kind())

@@ -3,10 +3,10 @@ package io.balsa.verticle.peer;
 import static io.balsa.kit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.membership.JoinGrants;
 import io.balsa.kit.RawGrpc;
 import io.balsa.storage.DataDir;
-import io.balsa.storage.NoteFile;
 import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
 import io.balsa.wire.proto.EnterRequest;
@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -44,8 +45,8 @@ class PeerPortTest {
   @Test
   void whoAsksToEnterMayGoBeforeTheAnswer() throws Exception {
     vertx.exceptionHandler(failures::add);
-    JoinGrants grants = JoinGrants.open(note(), Set.of());
-    await(PeerPort.open(vertx, OPTIONS, grants, CALLEE));
+    KeptGrants grants = grants();
+    await(PeerPort.open(vertx, OPTIONS, Optional.of(grants), () -> CALLEE));
     HttpClientRequest impatient = ask();
     synchronized (grants) { // Nothing is granted meanwhile.
       impatient.end(QUESTION);
@@ -76,10 +77,10 @@ class PeerPortTest {
     return RawGrpc.frame(message);
   }
 
-  private static NoteFile note() throws StorageException {
+  private static KeptGrants grants() throws StorageException {
     try (DataDir directory =
         DataDir.open(new SimulatedFileSystem(new Random(1)), Path.of("/data"))) {
-      return directory.note("entry");
+      return KeptGrants.open(directory);
     }
   }
 

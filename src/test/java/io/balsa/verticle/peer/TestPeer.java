@@ -12,6 +12,9 @@ import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.SnapshotIo;
 import io.balsa.engine.ValueInput;
+import io.balsa.engine.membership.Acquaintances;
+import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.Standing;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -65,7 +68,14 @@ public final class TestPeer {
     this.vertx = vertx;
     this.id = options.memberId();
     this.addresses = new Addresses("test." + Long.toHexString(id) + "." + System.nanoTime());
-    this.verticle = new PeerVerticle(options, addresses);
+    this.verticle = new PeerVerticle(options, addresses, gate(options), Optional.empty(), null);
+  }
+
+  /** Of a member that knows nothing of its directory. */
+  public static PeerGate gate(PeerOptions options) {
+    Standing self =
+        new Standing(options.clusterId(), options.memberId(), false, false, false, Set.of());
+    return new PeerGate(self, new Acquaintances(), input -> {});
   }
 
   /** Quick to try again. */

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -49,7 +50,9 @@ final class PeerBench {
     Map<Long, MemberInfo> members = new TreeMap<>();
     for (int i = 0; i <= followers; i++) {
       addresses[i] = Addresses.of(i + 1);
-      verticles[i] = new PeerVerticle(TestPeer.options(i + 1), addresses[i]);
+      PeerOptions options = TestPeer.options(i + 1);
+      verticles[i] =
+          new PeerVerticle(options, addresses[i], TestPeer.gate(options), Optional.empty(), null);
       await(vertx.deployVerticle(verticles[i]));
       String url = "http://127.0.0.1:" + verticles[i].port();
       members.put(i + 1L, new MemberInfo(i + 1, "n", List.of(url), List.of()));

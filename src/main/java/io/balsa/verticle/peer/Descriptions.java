@@ -2,40 +2,26 @@ package io.balsa.verticle.peer;
 
 import io.balsa.data.MalformedException;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.wire.proto.DescribeResponse;
 import io.balsa.wire.proto.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * A cluster as one of its members knows it. The member may be behind.
- *
- * @param memberId the member that answered
- * @param members all members, usually with {@code memberId}
- * @param learners ids of the members that do not vote; empty from releases up to 0.2.0
- * @param removed ids of removed members, which are never used again
- */
-public record ClusterDescription(
-    long clusterId,
-    long memberId,
-    List<MemberInfo> members,
-    Set<Long> learners,
-    Set<Long> removed) {
-  public ClusterDescription {
-    members = List.copyOf(members);
-    learners = Set.copyOf(learners);
-    removed = Set.copyOf(removed);
-  }
+/** The wire form of a {@link ClusterDescription}. */
+final class Descriptions {
+  private Descriptions() {}
 
-  DescribeResponse encoded() {
+  static DescribeResponse encode(ClusterDescription cluster) {
     DescribeResponse.Builder response =
         DescribeResponse.newBuilder()
-            .setClusterId(clusterId)
-            .setMemberId(memberId)
-            .addAllLearners(learners)
-            .addAllRemoved(removed);
-    for (MemberInfo member : members) {
+            .setClusterId(cluster.clusterId())
+            .setMemberId(cluster.memberId())
+            .addAllLearners(cluster.learners())
+            .addAllRemoved(cluster.removed())
+            .addAllMet(cluster.met());
+    for (MemberInfo member : cluster.members()) {
       response.addMembers(
           Member.newBuilder()
               .setId(member.id())
@@ -64,6 +50,7 @@ public record ClusterDescription(
         response.getMemberId(),
         members,
         Set.copyOf(response.getLearnersList()),
-        Set.copyOf(response.getRemovedList()));
+        Set.copyOf(response.getRemovedList()),
+        Set.copyOf(response.getMetList()));
   }
 }

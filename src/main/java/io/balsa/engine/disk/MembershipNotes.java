@@ -1,0 +1,117 @@
+package io.balsa.engine.disk;
+
+import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
+import io.balsa.engine.membership.Acquaintances;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.Joining;
+import io.balsa.engine.membership.NoteLine;
+import io.balsa.engine.membership.Standing;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.StorageException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The small files in which a data directory keeps what must hold whatever its log says. Releases up
+ * to 0.4.0 ignore them. One thread at a time; waits for the disk.
+ */
+public record MembershipNotes(DataDir directory) {
+  /** The file that marks a member's data as incomplete, and the {@link DamagedException#file}. */
+  public static final String DISQUALIFIED = "disqualified";
+
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipNotes.class);
+  private static final String PEERS = "peers";
+  private static final String DECLINED = "member";
+
+  /** The ids that this directory must never take. */
+  public Set<Long> declined() throws StorageException {
+    Set<Long> ids = new TreeSet<>();
+    try {
+      for (String line : directory.note(Joining.DECLINED_FILE).read().orElse(List.of())) {
+        ids.addAll(NoteLine.read(line).numbers());
+      }
+    } catch (MalformedException e) {
+      throw new DamagedException(
+          "storage: declined ids: " + e.getMessage(), Joining.DECLINED_FILE, 0);
+    }
+    return ids;
+  }
+
+  /** Stores what a refusal has found, and returns the failure of the start. */
+  public StorageException refuse(JoinStep.Refused refused) {
+    StorageException failure = new StorageException(refused.reason().replaceAll("\\p{Cntrl}", "?"));
+    try {
+      Set<Long> ids = declined();
+      if (refused.declined() != 0 && ids.add(refused.declined())) {
+        directory
+            .note(Joining.DECLINED_FILE)
+            .write(ids.stream().map(id -> NoteLine.write(DECLINED, id)).toList());
+      }
+    } catch (StorageException e) {
+      LOG.warn("the next start will not know of this refusal reason={}", e.getMessage());
+    }
+    return failure;
+  }
+
+  /** Marks the member's data as incomplete, and returns the failure that ends it. */
+  DamagedException disqualify(String reason) {
+    String line = reason.replaceAll("\\p{Cntrl}", "?");
+    try {
+      directory.memberNote(DISQUALIFIED).write(List.of(line));
+    } catch (StorageException e) {
+      LOG.warn("cannot mark the data directory: do not start it again reason={}", e.getMessage());
+    }
+    return disqualified(line);
+  }
+
+  /**
+   * Checks that the member may start.
+   *
+   * @throws DamagedException if an earlier run has found its data to be incomplete
+   */
+  public void checkQualified() throws StorageException {
+    Optional<List<String>> mark = directory.memberNote(DISQUALIFIED).read();
+    if (mark.isPresent()) {
+      throw disqualified(String.join(" ", mark.get()));
+    }
+  }
+
+  private DamagedException disqualified(String reason) {
+    return new DamagedException(
+        Text.format(
+            "storage: data directory %s must never vote again: %s; start the member with its newer directory if there is one",
+            directory.root(), reason),
+        DISQUALIFIED,
+        0);
+  }
+
+  /**
+   * Counts this start. A note that cannot be read or written does not prevent it: the member then
+   * tells its peers nothing new, because they would hold it against the next start.
+   */
+  public Acquaintances start(Standing self, RandomGenerator random) {
+    Acquaintances stored = new Acquaintances();
+    try {
+      List<String> lines = directory.memberNote(PEERS).read().orElse(List.of());
+      stored = Acquaintances.parse(lines);
+      Acquaintances started = Acquaintances.parse(lines);
+      started.start(self, random);
+      keep(started.lines());
+      return started;
+    } catch (StorageException | MalformedException e) {
+      LOG.warn("peers cannot tell this data directory from a copy reason={}", e.getMessage());
+      return stored;
+    }
+  }
+
+  void keep(List<String> acquaintances) throws StorageException {
+    directory.memberNote(PEERS).write(acquaintances);
+  }
+}

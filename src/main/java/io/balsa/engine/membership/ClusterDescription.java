@@ -1,0 +1,57 @@
+package io.balsa.engine.membership;
+
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerInput;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A cluster as one of its members knows it. The member may be behind.
+ *
+ * @param memberId the member that answered
+ * @param members all members, usually with {@code memberId}
+ * @param learners ids of the members that do not vote; empty from releases up to 0.2.0
+ * @param removed ids of removed members, which are never used again
+ * @param met ids of members whose data directory is known to have existed; empty from releases up
+ *     to 0.4.0
+ */
+public record ClusterDescription(
+    long clusterId,
+    long memberId,
+    List<MemberInfo> members,
+    Set<Long> learners,
+    Set<Long> removed,
+    Set<Long> met)
+    implements PeerAnswer {
+  public ClusterDescription {
+    members = List.copyOf(members);
+    learners = Set.copyOf(learners);
+    removed = Set.copyOf(removed);
+    met = Set.copyOf(met);
+  }
+
+  /** Whether a process has run as this member, so that no empty directory may take its id. */
+  boolean hasRun(long id) {
+    return met.contains(id) || member(id).filter(MemberInfo::hasStarted).isPresent();
+  }
+
+  Optional<MemberInfo> member(long id) {
+    return members.stream().filter(member -> member.id() == id).findFirst();
+  }
+
+  Optional<MemberInfo> member(String name) {
+    return members.stream().filter(member -> member.name().equals(name)).findFirst();
+  }
+
+  /** The members, for a transport whose own log does not have them yet. */
+  public PeerInput.Members introduction() {
+    return new PeerInput.Members(members, learners, removed);
+  }
+
+  /** Whether a cluster of these members may have served clients. */
+  static boolean hasHistory(Collection<MemberInfo> members) {
+    return members.size() == 1 || members.stream().anyMatch(MemberInfo::hasStarted);
+  }
+}

@@ -1,0 +1,277 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.Text;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.membership.PeerAnswer.Cause;
+import io.balsa.storage.Identity;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Joining where founders are known by name and their addresses are discovered. Two processes may
+ * use the same name, so a process needs grants: each member grants an id to one process only.
+ *
+ * <p>Each attempt begins with the descriptions of all in sight. A founder then needs the grants of
+ * all other founders. Any other process asks a member to add it, and needs the grants of a majority
+ * of the voters. Both answer requests for grants meanwhile, and wait as long as it takes. After a
+ * restart they ask again and get the same answers.
+ */
+final class DiscoveredJoining implements Joining {
+  static final long PAUSE_MILLIS = 500;
+
+  private final JoinSettings settings;
+  private final long nonce;
+  private final Set<Long> declined;
+  private final Survey survey;
+  private final Deque<String> sponsors = new ArrayDeque<>(); // Not yet asked to add this process.
+  private PeerQuestion asked; // Null before the first round, and while discovery is down.
+  private JoinGrants.Callee granting = JoinGrants.Callee.NOBODY;
+  private boolean mayFound; // Until it is known that the cluster has gone on without this founder.
+  private Claim claim; // Null while it seeks no grants.
+
+  /**
+   * The id that this process seeks grants for.
+   *
+   * @param cluster empty for a founder
+   */
+  private record Claim(Identity identity, Optional<ClusterDescription> cluster, JoinTally tally) {}
+
+  DiscoveredJoining(JoinSettings settings, long nonce, Set<Long> declined) {
+    this.settings = settings;
+    this.nonce = nonce;
+    this.declined = Set.copyOf(declined);
+    this.survey = new Survey(settings);
+    this.mayFound = settings.founder(settings.name()).isPresent();
+  }
+
+  @Override
+  public JoinStep next(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
+    survey.take(answers, nowNanos);
+    List<Sight.Peer> others = sight.others(settings);
+    if (asked instanceof JoinRequest) {
+      return afterGrants(others);
+    }
+    if (asked instanceof PeerQuestion.Enroll) {
+      return afterEnrolment(others);
+    }
+    Optional<JoinStep> blind = survey.withoutDiscovery(sight, "is empty", granting);
+    if (blind.isPresent()) {
+      asked = null;
+      return blind.get();
+    }
+    return asked == null ? describe(0, others, "") : afterDescriptions(others);
+  }
+
+  private JoinStep afterDescriptions(List<Sight.Peer> others) {
+    List<ClusterDescription> all = survey.answers(ClusterDescription.class);
+    List<ClusterDescription> ours = all.stream().filter(this::isOurs).toList();
+    if (mayFound) {
+      long self = settings.founder(settings.name()).orElseThrow().id();
+      mayFound = ours.stream().noneMatch(cluster -> cluster.removed().contains(self));
+      if (mayFound) {
+        return found(self, all, others);
+      }
+    }
+    if (ours.isEmpty()) {
+      return describe(
+          PAUSE_MILLIS,
+          others,
+          Text.format(
+              "waiting for a member of cluster=%x inSight=%s otherClusters=%s",
+              settings.clusterId(),
+              names(others),
+              all.stream().map(each -> Long.toHexString(each.clusterId())).distinct().toList()));
+    }
+    return join(ours, others);
+  }
+
+  /** Whether it is the cluster of the founders, or was recovered or restored in its place. */
+  private boolean isOurs(ClusterDescription found) {
+    return found.clusterId() == settings.clusterId()
+        || settings.founderIds().stream().anyMatch(found.removed()::contains);
+  }
+
+  // ---- Founding
+
+  /**
+   * Only founders are asked for grants. If none of them has its data, as when the only one lost its
+   * volume, members that joined later still know the cluster.
+   */
+  private JoinStep found(long self, List<ClusterDescription> all, List<Sight.Peer> others) {
+    for (ClusterDescription cluster : all) {
+      if (isOurs(cluster) && cluster.hasRun(self)) {
+        return ranBefore(self);
+      }
+      // Clusters with other names may share one Hazelcast.
+      if (!isOurs(cluster)
+          && ClusterDescription.hasHistory(cluster.members())
+          && settings.founders().stream()
+              .anyMatch(each -> cluster.member(each.name()).isPresent())) {
+        return refused(
+            Text.format(
+                "founding would start a second cluster beside cluster %x, which has a member with the name of a founder: token and founders must be the same on all",
+                cluster.clusterId()),
+            self);
+      }
+    }
+    if (declined.contains(self)) {
+      return survey.declinedEarlier(self);
+    }
+    if (claim == null) {
+      List<Long> rest = settings.founderIds().stream().filter(id -> id != self).toList();
+      Identity identity = new Identity(settings.clusterId(), self, settings.name());
+      claim = new Claim(identity, Optional.empty(), JoinTally.ofFounder(rest));
+      granting = new JoinGrants.Callee(settings.clusterId(), self, settings.founderIds());
+    }
+    if (!claim.tally().isEnough()) {
+      return seekGrants(
+          others.stream().filter(peer -> settings.founder(peer.name()).isPresent()).toList());
+    }
+    // The grants of founders that are all empty say nothing about members that joined later.
+    for (Sight.Peer peer : others) {
+      Optional<PeerAnswer.None> doubt =
+          survey.doubt(peer.peerUrls()).filter(none -> none.cause() != Cause.UNTRUSTED);
+      if (doubt.isPresent() && settings.founder(peer.name()).isEmpty()) {
+        String line = "waiting for member=%s, which may have data reason=\"%s\"";
+        return describe(PAUSE_MILLIS, others, Text.format(line, peer.name(), doubt.get().detail()));
+      }
+    }
+    return new JoinStep.Admitted(claim.identity(), Optional.empty());
+  }
+
+  // ---- Joining
+
+  private JoinStep join(List<ClusterDescription> ours, List<Sight.Peer> others) {
+    for (ClusterDescription cluster : ours) {
+      long id = cluster.member(settings.name()).map(MemberInfo::id).orElse(0L);
+      // The member that answers may be behind, and list a predecessor with the same name.
+      if (id == 0 || ours.stream().anyMatch(each -> each.removed().contains(id))) {
+        continue;
+      }
+      if (ours.stream().anyMatch(each -> each.hasRun(id))) {
+        return ranBefore(id);
+      }
+      if (declined.contains(id)) {
+        return survey.declinedEarlier(id);
+      }
+      Set<Long> ids =
+          cluster.members().stream()
+              .map(MemberInfo::id)
+              .collect(Collectors.toCollection(TreeSet::new));
+      List<Long> voters =
+          ids.stream().filter(each -> each != id && !cluster.learners().contains(each)).toList();
+      Identity identity = new Identity(cluster.clusterId(), id, settings.name());
+      claim =
+          new Claim(identity, Optional.of(cluster), JoinTally.ofJoiner(voters, cluster.removed()));
+      // Other voters may be empty too, as when only one founder was restored from a backup.
+      granting = new JoinGrants.Callee(cluster.clusterId(), id, ids);
+      return seekGrants(others);
+    }
+    claim = null;
+    granting = JoinGrants.Callee.NOBODY;
+    sponsors.clear();
+    sponsors.addAll(survey.urlsOf(ours));
+    return enroll(
+        new PeerQuestion.Enroll(ours.get(0).clusterId(), settings.name(), settings.peerUrls()), "");
+  }
+
+  private JoinStep enroll(PeerQuestion question, String line) {
+    return ask(0, question, List.of(sponsors.remove()), line);
+  }
+
+  /** Asks one member after another to add this one, until one does. */
+  private JoinStep afterEnrolment(List<Sight.Peer> others) {
+    String refusal =
+        Stream.concat(
+                survey.answers(PeerAnswer.Enrolled.class).stream()
+                    .map(PeerAnswer.Enrolled::refusal),
+                survey.answers(PeerAnswer.None.class).stream().map(PeerAnswer.None::detail))
+            .collect(Collectors.joining());
+    if (refusal.isEmpty()) {
+      return describe(
+          PAUSE_MILLIS, others, "added to the cluster as a learner name=" + settings.name());
+    }
+    String line = Text.format("not added to the cluster reason=\"%s\"", refusal);
+    return sponsors.isEmpty() ? describe(PAUSE_MILLIS, others, line) : enroll(asked, line);
+  }
+
+  // ---- Grants
+
+  private JoinStep seekGrants(List<Sight.Peer> peers) {
+    Identity identity = claim.identity();
+    JoinRequest request =
+        new JoinRequest(identity.clusterId(), identity.memberId(), identity.name(), nonce);
+    return ask(0, request, urlsOf(peers), "");
+  }
+
+  private JoinStep afterGrants(List<Sight.Peer> others) {
+    JoinTally tally = claim.tally();
+    survey.answers(JoinAnswer.class).forEach(tally::take);
+    if (tally.refusal().isPresent()) {
+      return refused(tally.refusal().get(), 0);
+    }
+    if (tally.isRemoved()) { // So the cluster exists, and this process may be added again.
+      mayFound = false;
+      claim = null;
+      granting = JoinGrants.Callee.NOBODY;
+      return describe(PAUSE_MILLIS, others, "");
+    }
+    if (tally.isEnough()) {
+      return mayFound
+          ? describe(0, others, "")
+          : new JoinStep.Admitted(claim.identity(), claim.cluster());
+    }
+    return describe(
+        PAUSE_MILLIS,
+        others,
+        Text.format("waiting to join missing=%s inSight=%s", missing(), names(others)));
+  }
+
+  private List<String> missing() {
+    List<MemberInfo> members =
+        claim.cluster().map(ClusterDescription::members).orElse(settings.founders());
+    return members.stream()
+        .filter(member -> claim.tally().missing().contains(member.id()))
+        .map(MemberInfo::name)
+        .sorted()
+        .toList();
+  }
+
+  // ---- Steps
+
+  private JoinStep describe(long pauseMillis, List<Sight.Peer> peers, String line) {
+    return ask(pauseMillis, Survey.DESCRIBE, urlsOf(peers), line);
+  }
+
+  private JoinStep ask(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
+    asked = question;
+    return survey.ask(pauseMillis, question, urls, granting, line);
+  }
+
+  private JoinStep ranBefore(long id) {
+    return refused(JoinGrants.ranBefore(settings.name(), id), id);
+  }
+
+  private JoinStep refused(String reason, long declinedId) {
+    return new JoinStep.Refused(
+        Text.format(
+            "data directory %s is empty, and %s must not join: %s",
+            settings.dataDir(), settings.name(), reason),
+        declinedId);
+  }
+
+  static List<String> urlsOf(List<Sight.Peer> peers) {
+    return peers.stream().flatMap(peer -> peer.peerUrls().stream()).toList();
+  }
+
+  private static List<String> names(List<Sight.Peer> peers) {
+    return peers.stream().map(Sight.Peer::name).distinct().sorted().toList();
+  }
+}

@@ -1,0 +1,35 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.Names;
+import io.balsa.engine.request.Reply;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The processes of other clusters that were in contact lately. Any thread. */
+final class ForeignClusters {
+  // A refused peer calls again within seconds.
+  private static final long MEMORY_NANOS = 30_000_000_000L;
+  private static final int PROCESSES_MAX = 16;
+
+  private final Map<Reply.Foreign, Long> seenNanos = new LinkedHashMap<>();
+
+  synchronized void seen(Greeting process, long nowNanos) {
+    forgetOld(nowNanos);
+    String name =
+        Names.isName(process.name()) ? process.name() : Long.toHexString(process.member());
+    Reply.Foreign foreign = new Reply.Foreign(process.clusterId(), name);
+    if (seenNanos.containsKey(foreign) || seenNanos.size() < PROCESSES_MAX) {
+      seenNanos.put(foreign, nowNanos);
+    }
+  }
+
+  synchronized List<Reply.Foreign> list(long nowNanos) {
+    forgetOld(nowNanos);
+    return List.copyOf(seenNanos.keySet());
+  }
+
+  private void forgetOld(long nowNanos) {
+    seenNanos.values().removeIf(seen -> nowNanos - seen > MEMORY_NANOS);
+  }
+}

@@ -1,0 +1,41 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.MalformedException;
+import io.balsa.data.Text;
+import java.util.List;
+
+/** A line of a note in the data directory: a word, and numbers in hexadecimal. */
+public record NoteLine(String word, List<Long> numbers) {
+  /** The text of a line. */
+  public static String write(String word, long... numbers) {
+    StringBuilder text = new StringBuilder(word);
+    for (long number : numbers) {
+      text.append(Text.format(" %016x", number));
+    }
+    return text.toString();
+  }
+
+  /** Reads what {@link #write} wrote. */
+  public static NoteLine read(String text) throws MalformedException {
+    List<String> words = List.of(text.split(" ", -1));
+    try {
+      return new NoteLine(
+          words.get(0),
+          words.stream().skip(1).map(word -> Long.parseUnsignedLong(word, 16)).toList());
+    } catch (NumberFormatException e) {
+      throw unknown(text);
+    }
+  }
+
+  static MalformedException unknown(String text) {
+    return new MalformedException("unknown line: " + text);
+  }
+
+  boolean is(String expected, int count) {
+    return word.equals(expected) && numbers.size() == count;
+  }
+
+  long number(int index) {
+    return numbers.get(index);
+  }
+}

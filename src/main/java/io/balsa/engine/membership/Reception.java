@@ -1,0 +1,105 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.Endpoint;
+import io.balsa.data.Names;
+import io.balsa.data.Text;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** What a member tells processes that are not members yet. One thread. */
+public final class Reception {
+  /** How long the caller waits for the log to add a process. */
+  public static final long ENROLL_MILLIS = 5_000;
+
+  private final Standing self;
+  private final Acquaintances known;
+  private PeerInput.Members members; // Null until they are read from the log.
+  private boolean isEnrolling; // The members will soon be others.
+
+  Reception(Standing self, Acquaintances known) {
+    this.self = self;
+    this.known = known;
+  }
+
+  void members(PeerInput.Members now) {
+    members = now;
+  }
+
+  /** As whom this member answers a {@link JoinRequest}: it grants by its log alone. */
+  public JoinGrants.Callee callee() {
+    return new JoinGrants.Callee(self.clusterId(), self.memberId(), Set.of());
+  }
+
+  /** The cluster; empty until this member knows it. */
+  public Optional<ClusterDescription> describe() {
+    return Optional.ofNullable(members)
+        .map(
+            now ->
+                new ClusterDescription(
+                    self.clusterId(),
+                    self.memberId(),
+                    now.members(),
+                    now.learners(),
+                    gone(),
+                    known.members()));
+  }
+
+  /**
+   * The ids that no process may join with: those of removed members. A cluster that never had the
+   * configured founders, such as a restored one, has taken the place of theirs. So they count as
+   * removed: by that a new process recognizes the cluster, and does not wait to found another.
+   */
+  private Set<Long> gone() {
+    Set<Long> founders = self.discoveredFounders();
+    Set<Long> gone = new TreeSet<>(members.removed());
+    if (gone.stream().noneMatch(founders::contains)
+        && members.members().stream().map(MemberInfo::id).noneMatch(founders::contains)) {
+      gone.addAll(founders);
+    }
+    return gone;
+  }
+
+  /**
+   * Judges the wish of a process to be added. The members must be known.
+   *
+   * @param add gets the request for the replica if it may be; {@link #enrolled} must follow
+   * @return the reason if it may not
+   */
+  public Optional<String> enroll(PeerQuestion.Enroll asked, Consumer<Request.MemberAdd> add) {
+    if (asked.clusterId() != self.clusterId()) {
+      return Optional.of(
+          Text.format(
+              "cluster id mismatch: this member is in %x, the new one wants to join %x",
+              self.clusterId(), asked.clusterId()));
+    }
+    if (!Names.isName(asked.name())) {
+      return Optional.of("the name of a member must be " + Names.RULE);
+    }
+    // Up to release 0.2.0 a process needs grants from a majority of all members, so too many new
+    // ones would wait for each other.
+    long started = members.members().stream().filter(MemberInfo::hasStarted).count();
+    if (isEnrolling || started < Health.quorum(members.members().size())) {
+      return Optional.of("members that were added before must start first");
+    }
+    if (asked.peerUrls().size() > MemberInfo.PEER_URLS_MAX
+        || asked.peerUrls().stream().anyMatch(url -> Endpoint.parse(url).isEmpty())) {
+      return Optional.of(
+          "each of at most " + MemberInfo.PEER_URLS_MAX + " peer URLs must be " + Endpoint.RULE);
+    }
+    isEnrolling = true;
+    add.accept(new Request.MemberAdd(asked.name(), asked.peerUrls(), true));
+    return Optional.empty();
+  }
+
+  /** The replica has answered the request of {@link #enroll}. */
+  public PeerAnswer.Enrolled enrolled(Reply reply) {
+    isEnrolling = false;
+    return new PeerAnswer.Enrolled(reply instanceof Reply.Refused refused ? refused.detail() : "");
+  }
+}

@@ -1,0 +1,145 @@
+package io.balsa.member;
+
+import io.balsa.discovery.Discovery;
+import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.membership.JoinGrants;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.Joining;
+import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.membership.Sight;
+import io.balsa.net.ForeignText;
+import io.balsa.verticle.peer.PeerDirectory;
+import io.balsa.verticle.peer.PeerOptions;
+import io.balsa.verticle.peer.PeerPort;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the steps of a {@link Joining} over the network, until it ends or the start is
+ * aborted. It is used once.
+ */
+final class JoinDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinDriver.class);
+  private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final Vertx vertx;
+  private final MemberTls tls;
+  private final Discovery discovery;
+  private final Joining joining;
+  private final Promise<JoinStep> last = Promise.promise();
+  private volatile JoinGrants.Callee granting = JoinGrants.Callee.NOBODY;
+  private Supplier<Future<?>> beforeAsking = Future::succeededFuture;
+  private Future<PeerPort> port; // Null unless it was opened.
+  private Runnable endRenewal = () -> {};
+  private String logged = "";
+  private long loggedNanos;
+
+  /**
+   * @param discovery null if the settings list the members
+   * @param aborted fails if the start must not go on
+   */
+  JoinDriver(Vertx vertx, MemberTls tls, Discovery discovery, Joining joining, Future<?> aborted) {
+    this.vertx = vertx;
+    this.tls = tls;
+    this.discovery = discovery;
+    this.joining = joining;
+    aborted.onFailure(last::tryFail);
+  }
+
+  /** For a process without a transport: answers on its peer port while it asks others. */
+  JoinDriver answering(PeerOptions options, Optional<KeptGrants> grants) {
+    beforeAsking =
+        () -> {
+          if (port == null) {
+            port =
+                PeerPort.open(vertx, options, grants, () -> granting)
+                    .onSuccess(open -> endRenewal = tls.useForPeers(open::renew));
+          }
+          return port;
+        };
+    return this;
+  }
+
+  /** Returns the last step, which is not an {@link JoinStep.Ask}. */
+  Future<JoinStep> run() {
+    next(Map.of());
+    return last.future().eventually(this::closePort);
+  }
+
+  private Future<Void> closePort() {
+    endRenewal.run();
+    return port != null && port.succeeded() ? port.result().close() : Future.succeededFuture();
+  }
+
+  private void next(Map<String, PeerAnswer> answers) {
+    if (last.future().isComplete()) {
+      return;
+    }
+    Future.succeededFuture() // What is thrown must not be lost in a timer.
+        .map(none -> joining.next(answers, sight(), System.nanoTime()))
+        .compose(
+            step -> {
+              if (step instanceof JoinStep.Ask ask) {
+                return ask(ask).onSuccess(this::next);
+              }
+              last.tryComplete(step);
+              return Future.succeededFuture();
+            })
+        .onFailure(last::tryFail);
+  }
+
+  private Sight sight() {
+    if (discovery == null) {
+      return Sight.NONE;
+    }
+    return new Sight(
+        discovery.sightings().stream()
+            .map(each -> new Sight.Peer(each.name(), each.peerUrls()))
+            .toList(),
+        discovery.failure().orElse(""),
+        discovery.isFailureTransient());
+  }
+
+  private Future<Map<String, PeerAnswer>> ask(JoinStep.Ask ask) {
+    granting = ask.granting();
+    log(ask.waitingFor());
+    return beforeAsking
+        .get()
+        .compose(open -> vertx.timer(Math.max(1, ask.pauseMillis())))
+        .compose(paused -> askAll(ask));
+  }
+
+  private Future<Map<String, PeerAnswer>> askAll(JoinStep.Ask ask) {
+    PeerDirectory peers = new PeerDirectory(vertx, tls.peer(), ask.timeoutMillis());
+    List<Future<PeerAnswer>> asked =
+        ask.urls().stream().map(url -> peers.ask(url, ask.question())).toList();
+    return Future.all(asked)
+        .map(
+            done -> {
+              Map<String, PeerAnswer> answers = new LinkedHashMap<>();
+              for (int i = 0; i < asked.size(); i++) {
+                answers.put(ask.urls().get(i), asked.get(i).result());
+              }
+              LOG.debug("asked peers answers={}", ForeignText.of(answers.toString()));
+              return answers;
+            });
+  }
+
+  /** Repeats a line once in a while, not at every attempt. */
+  private void log(String line) {
+    if (!line.isEmpty() && (!line.equals(logged) || System.nanoTime() - loggedNanos >= LOG_NANOS)) {
+      logged = line;
+      loggedNanos = System.nanoTime();
+      LOG.info("{}", ForeignText.of(line));
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.balsa.verticle.peer;
+
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.PeerGate.Rival;
+import io.balsa.engine.membership.PeerGate.Ruling;
+import io.balsa.engine.membership.Provenance;
+import io.balsa.net.ForeignText;
+import io.balsa.wire.Frame;
+import io.balsa.wire.Wire;
+import io.netty.util.NetUtil;
+import io.vertx.core.Future;
+import java.net.InetAddress;
+
+/** Writes this member's hellos, and shows those of others to its {@link PeerGate}. */
+final class Handshakes {
+  private final PeerOptions options;
+  private final PeerGate gate;
+  private final Runnable changed;
+  private final String listenAddress;
+
+  /**
+   * @param changed called when this member's hello is another than before
+   */
+  Handshakes(PeerOptions options, PeerGate gate, Runnable changed) {
+    this.options = options;
+    this.gate = gate;
+    this.changed = changed;
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(options.host());
+    this.listenAddress = literal == null || literal.isAnyLocalAddress() ? "" : options.host();
+  }
+
+  /** This member's hello, as of now. */
+  Frame.Hello helloTo(long member) {
+    return new Frame.Hello(
+        Wire.VERSION,
+        options.clusterId(),
+        options.memberId(),
+        options.name(),
+        member,
+        options.peerUrls(),
+        true,
+        gate.provenance(),
+        listenAddress);
+  }
+
+  void members(PeerInput.Members members) {
+    Provenance before = gate.provenance();
+    gate.members(members);
+    announceIfNot(before);
+  }
+
+  /**
+   * Judges a caller.
+   *
+   * @param open the member's message stream; null for none
+   * @return complete at once unless that stream is of another process
+   */
+  Future<Ruling> called(Frame.Hello caller, InboundStream open) {
+    boolean hasRival = open != null && open.peer().provenance().isOtherRunThan(caller.provenance());
+    Ruling ruling = called(caller, hasRival ? Rival.UNASKED : Rival.NONE);
+    return ruling.verdict() == PeerGate.Verdict.ASK_RIVAL
+        ? open.answers(PeerGate.RIVAL_MILLIS)
+            .map(answers -> called(caller, answers ? Rival.ANSWERS : Rival.NONE))
+        : Future.succeededFuture(ruling);
+  }
+
+  private Ruling called(Frame.Hello caller, Rival rival) {
+    Provenance before = gate.provenance();
+    Ruling ruling = gate.called(caller.greeting(), rival, System.nanoTime());
+    announceIfNot(before);
+    return ruling;
+  }
+
+  private void announceIfNot(Provenance before) {
+    if (!gate.provenance().equals(before)) {
+      changed.run();
+    }
+  }
+
+  /** Whether a process that answers this member's call belongs to the same history. */
+  boolean answered(Frame.Hello callee) {
+    return callee.version() != Wire.VERSION || gate.answered(callee.greeting(), System.nanoTime());
+  }
+
+  /** A peer has refused this member for good. */
+  void disqualified(String reason) {
+    gate.disqualify(ForeignText.of(reason));
+  }
+}
