@@ -1,0 +1,270 @@
+package io.balsa.sim;
+
+import io.balsa.data.Bytes;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.mvcc.command.Op;
+import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.EntryType;
+import io.balsa.storage.Identity;
+import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.StorageException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The judge of {@link MembershipWorld}: there is one history, one process for each member id, and
+ * no acknowledged write is lost. It goes by what has happened, never by what members have stored
+ * about it.
+ */
+final class Histories {
+  /** What no member can prevent. The manual names each. */
+  enum Limit {
+    /** Empty founders reach no member with data. The histories must still never mix. */
+    BLIND_FOUNDING,
+    /** An emptied disk or a copy calls a member that never heard the run which it lacks. */
+    NO_WITNESS,
+    /** A copy of a running member calls a peer that the original does not answer. */
+    SILENT_ORIGINAL,
+    /** The only voter runs on a copy: it needs nobody to hear it. */
+    ONLY_VOTER,
+    /** Too few voters have kept their disks. */
+    LOST_MAJORITY
+  }
+
+  /** The run has met a {@link Limit}, and nothing is promised beyond it. */
+  static final class Excluded extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final Limit limit;
+
+    Excluded(Limit limit) {
+      super(limit.name());
+      this.limit = limit;
+    }
+  }
+
+  /** The committed entries of one founding. */
+  static final class History {
+    final Map<Long, Entry> entries = new HashMap<>();
+    final List<Bytes> acknowledged = new ArrayList<>();
+    long revision; // The highest that a client was given.
+  }
+
+  private record Seat(long cluster, long member) {
+    static Seat of(Identity identity) {
+      return new Seat(identity.clusterId(), identity.memberId());
+    }
+  }
+
+  private final MembershipWorld world;
+  private final Map<Bytes, History> byEntry = new HashMap<>(); // No two proposals are equal.
+  private final List<History> living = new ArrayList<>();
+  private final Map<Seat, SimDisk> admitted = new HashMap<>();
+  private final Map<Seat, SimProcess> lastHeard = new HashMap<>();
+  private final Map<SimProcess, Map<Long, SimProcess>> heardBy = new IdentityHashMap<>();
+  private final Map<SimProcess, SimProcess> lastRuns = new IdentityHashMap<>(); // By the first.
+  private final Set<SimDisk> forks = Collections.newSetFromMap(new IdentityHashMap<>());
+  private History restored; // Null unless it waits for its first entry.
+  private long restoredCluster;
+
+  Histories(MembershipWorld world) {
+    this.world = world;
+  }
+
+  /** Without those that a restore has replaced. */
+  List<History> living() {
+    return living;
+  }
+
+  /** The cluster was stopped for good. The next one has this many of its acknowledged writes. */
+  void restore(History from, int writes, long cluster) {
+    living.clear();
+    restored = new History();
+    restored.acknowledged.addAll(from.acknowledged.subList(0, writes));
+    restored.revision = from.revision;
+    restoredCluster = cluster;
+    living.add(restored);
+  }
+
+  // ---- Processes
+
+  void admitted(SimProcess process, Identity identity) {
+    world.count(process.settings.founds(identity.memberId()) ? "founded" : "joined");
+    SimDisk before = admitted.put(Seat.of(identity), process.disk);
+    // Only grants keep namesakes apart before they meet anybody, and only while disks are kept.
+    Violation.unless(
+        before == null || before == process.disk || !world.isDiscovered || world.hasLostDisks,
+        "two processes were admitted as member %s",
+        identity.name());
+  }
+
+  void started(SimProcess process, MemberStore store) throws StorageException {
+    Violation.unless(
+        !process.disk.isCondemned,
+        "%s runs on a disk that it has found incomplete",
+        process.host.name);
+    List<SimProcess> runs = process.disk.runs;
+    runs.add(process);
+    SimProcess last = lastRuns.put(runs.get(0), process);
+    if (process.disk.copiedUnder != null || (last != null && !runs.contains(last))) {
+      forks.add(process.disk);
+    }
+    store.readCommitted(entry -> committed(process, entry));
+  }
+
+  void disqualified(SimProcess process, String reason) {
+    Violation.unless(
+        world.hasLostDisks || world.hasRivals,
+        "%s is disqualified without cause: %s",
+        process.host.name,
+        reason);
+    world.count("disqualified");
+    process.disk.isCondemned = true;
+  }
+
+  /**
+   * A member is about to take the messages of a process.
+   *
+   * @param isBesideRival whether another process of that member has a working stream to it
+   */
+  void heard(SimProcess listener, SimProcess caller, boolean isBesideRival) {
+    Identity identity = caller.engine.identity;
+    long member = identity.memberId();
+    Map<Long, SimProcess> own = heardBy.computeIfAbsent(listener, any -> new HashMap<>());
+    SimProcess witnessed = own.getOrDefault(member, listener.disk.witnessed.get(member));
+    Violation.unless(
+        !isBesideRival && (witnessed == null || caller.disk.runs.contains(witnessed)),
+        "%s hears two processes as member %s",
+        listener.host.name,
+        identity.name());
+    if (caller.disk.copiedUnder != null) {
+      throw new Excluded(
+          witnessed == caller.disk.copiedUnder ? Limit.SILENT_ORIGINAL : Limit.NO_WITNESS);
+    }
+    SimProcess last = lastHeard.put(Seat.of(identity), caller);
+    if (last != null && !caller.disk.runs.contains(last) && !areApart(listener, caller, last)) {
+      throw new Excluded(Limit.NO_WITNESS);
+    }
+    if (listener.release >= ClusterVersion.DEMOTION && caller.release >= ClusterVersion.DEMOTION) {
+      own.put(member, caller);
+      listener.engine.afterDisk(() -> listener.disk.witnessed.put(member, caller));
+    }
+  }
+
+  /**
+   * Whether two processes with one id are in different foundings, and the listener in the first.
+   */
+  private static boolean areApart(SimProcess listener, SimProcess caller, SimProcess other) {
+    History its = other.disk.history;
+    History own = listener.disk.history;
+    boolean isBlank = listener.engine.isRunning() && listener.engine.raft().lastIndex() <= 1;
+    boolean isCopy = caller.disk.runs.get(0) == other.disk.runs.get(0);
+    return !isCopy
+        && its != null
+        && its != caller.disk.history
+        && (own == null ? isBlank : own != its);
+  }
+
+  // ---- Entries
+
+  void committed(SimProcess process, Entry entry) {
+    SimDisk disk = process.disk;
+    if (forks.contains(disk) && process.engine != null && process.engine.isOnlyVoter()) {
+      throw new Excluded(Limit.ONLY_VOTER);
+    }
+    boolean isProposal = entry.type() == EntryType.NORMAL && !entry.data().isEmpty();
+    if (disk.history == null && isProposal) {
+      disk.history = byEntry.containsKey(entry.data()) ? byEntry.get(entry.data()) : begin(process);
+    }
+    if (disk.history == null) {
+      return;
+    }
+    Entry first = disk.history.entries.putIfAbsent(entry.index(), entry);
+    Violation.unless(
+        first == null || first.equals(entry),
+        "histories are mixed: %s finds another entry committed at %d",
+        process.host.name,
+        entry.index());
+    if (isProposal) {
+      byEntry.put(entry.data(), disk.history);
+    }
+  }
+
+  private History begin(SimProcess leader) {
+    if (restored != null && leader.engine.identity.clusterId() == restoredCluster) {
+      History begun = restored;
+      restored = null;
+      return begun;
+    }
+    if (!living.isEmpty()) {
+      Violation.unless(
+          world.hosts.stream()
+              .anyMatch(host -> host.disk.history == null && host.disk.foundedBlind),
+          "a second cluster is founded by %s, beside one that its founders could reach",
+          leader.host.name);
+      world.count(Limit.BLIND_FOUNDING.name());
+    }
+    History history = new History();
+    living.add(history);
+    return history;
+  }
+
+  void installs(SimProcess process, History sent) {
+    Violation.unless(
+        sent == null || process.disk.history == null || process.disk.history == sent,
+        "histories are mixed: %s gets a snapshot of another",
+        process.host.name);
+    process.disk.history = sent == null ? process.disk.history : sent;
+  }
+
+  /** Looks at a member after each turn of its replica. */
+  void applied(SimProcess process) {
+    int voters = process.engine.state().confState().voters().size();
+    Violation.unless(
+        world.votersMax == 0 || voters <= Math.max(world.votersMax, world.founderCount()),
+        "a vacancy is filled twice: %d voters, at most %d",
+        voters,
+        world.votersMax);
+  }
+
+  // ---- Clients
+
+  /** Writes a new key through a member. Its revision is a fencing token. */
+  void write(SimProcess process, Bytes key) {
+    History history = process.disk.history;
+    if (history == null) {
+      return;
+    }
+    long floor = history.revision;
+    process.engine.call(
+        new Request.Write(Op.Put.of(key, key, 0)),
+        2_000,
+        reply -> {
+          if (reply instanceof Reply.Done done && living.contains(history)) {
+            Violation.unless(
+                done.revision() > floor, "a token fell from %d to %d", floor, done.revision());
+            history.revision = Math.max(history.revision, done.revision());
+            history.acknowledged.add(key);
+            world.count("written");
+          }
+        });
+  }
+
+  /** Checks a member that has applied all of its history. */
+  void checkWrites(SimProcess process) {
+    for (Bytes key : process.disk.history.acknowledged) {
+      Violation.unless(
+          process.engine.state().store().contains(key),
+          "%s has lost the write %s",
+          process.host.name,
+          key);
+    }
+  }
+}

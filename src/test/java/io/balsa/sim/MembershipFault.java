@@ -1,0 +1,141 @@
+package io.balsa.sim;
+
+import io.balsa.engine.ClusterVersion;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** What happens to the hosts of a {@link MembershipWorld}. */
+enum MembershipFault {
+  KILL((world, host) -> host.restart()),
+
+  POWER_LOSS(
+      (world, host) -> {
+        host.restart();
+        host.disk.files.restart(world.random.nextDouble());
+      }),
+
+  LONG_OUTAGE((world, host) -> host.restart(world.millis(30_000), 0)),
+
+  SLOW_START((world, host) -> host.restart(0, world.millis(30_000))),
+
+  PAUSE(
+      (world, host) -> {
+        if (host.process != null) {
+          host.process.pause(world.millis(8_000));
+        }
+      }),
+
+  CUT((world, host) -> world.cut(host, world.millis(10_000))),
+
+  UPGRADE(
+      (world, host) -> {
+        host.release = ClusterVersion.LATEST;
+        host.restart();
+      }),
+
+  /** A further instance, which is added before it starts unless members are discovered. */
+  NEW_HOST((world, host) -> world.addHost()),
+
+  MEDDLING((world, host) -> world.administrator.meddle(false)),
+
+  /** A change of the members, in the middle of which the member that it is about goes for good. */
+  DEPARTURE((world, host) -> world.administrator.meddle(true)),
+
+  /** A change of the members while one has been down for a while. */
+  MEDDLING_IN_OUTAGE(
+      (world, host) -> {
+        host.restart(10 * Timeline.SECONDS, 0);
+        world.timeline.after(4 * Timeline.SECONDS, () -> world.administrator.meddle(false));
+      }),
+
+  /** A second instance with the same name and an empty disk. */
+  NAMESAKE((world, host) -> world.addTwin(host, world.emptyDisk())),
+
+  NEW_ADDRESS((world, host) -> world.move(List.of(host), false)),
+
+  ALL_NEW_ADDRESSES((world, host) -> world.move(world.wanted(), false)),
+
+  /** Each gets the address that another had. */
+  REUSED_ADDRESSES((world, host) -> world.move(world.wanted(), true)),
+
+  /** Two new instances are put into the list of founders, instead of being added. */
+  LONGER_FOUNDER_LIST((world, host) -> world.lengthenFounders()),
+
+  RESTORE((world, host) -> world.restoreFrom(host)),
+
+  WIPE(Disks.LOST, (world, host) -> wipe(world, host)),
+
+  /** All founders but one lose their disks, while that one is slow or down. */
+  WIPE_MAJORITY(
+      Disks.LOST,
+      (world, host) -> {
+        world.wanted().stream()
+            .filter(other -> other != host && other.listsFounders)
+            .forEach(other -> wipe(world, other));
+        long nanos = 5 * Timeline.SECONDS + world.millis(25_000);
+        boolean isSlow = world.random.nextBoolean();
+        host.restart(isSlow ? 0 : nanos, isSlow ? nanos : 0);
+      }),
+
+  /** A copy is taken while it is stopped, and put back after it has run again. */
+  REVERT(
+      Disks.LOST,
+      (world, host) -> {
+        host.restart();
+        SimDisk original = host.disk;
+        SimDisk copy = original.copy(null);
+        world.timeline.after(
+            5 * Timeline.SECONDS + world.millis(10_000),
+            () -> {
+              if (host.disk == original && host.isWanted() && !world.isCalm()) {
+                host.replaceDisk(copy);
+                host.restart();
+              }
+            });
+      }),
+
+  /** A second instance starts from a snapshot of the volume, taken while it is in use. */
+  CLONE(
+      Disks.LOST,
+      (world, host) -> {
+        if (host.engine() != null) {
+          world.addTwin(host, host.disk.copy(host.process));
+        }
+      });
+
+  private enum Disks {
+    KEPT,
+    LOST
+  }
+
+  private final Disks disks;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The lambdas capture nothing.
+  private final BiConsumer<MembershipWorld, SimHost> action;
+
+  MembershipFault(BiConsumer<MembershipWorld, SimHost> action) {
+    this(Disks.KEPT, action);
+  }
+
+  MembershipFault(Disks disks, BiConsumer<MembershipWorld, SimHost> action) {
+    this.disks = disks;
+    this.action = action;
+  }
+
+  private static void wipe(MembershipWorld world, SimHost host) {
+    host.replaceDisk(world.emptyDisk());
+    host.restart();
+  }
+
+  void happen(MembershipWorld world, SimHost host) {
+    // Releases up to 0.4.0 tell nothing of their directories.
+    if (!world.isUpgraded()
+        && (disks == Disks.LOST || this == NAMESAKE || this == LONGER_FOUNDER_LIST)) {
+      return;
+    }
+    world.hasLostDisks |= disks == Disks.LOST;
+    world.count(name());
+    world.note(this + " " + host.name);
+    action.accept(world, host);
+  }
+}

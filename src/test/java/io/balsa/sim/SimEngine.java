@@ -1,0 +1,257 @@
+package io.balsa.sim;
+
+import io.balsa.engine.DiskInput;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.Outbox;
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.ValueInput;
+import io.balsa.engine.consensus.RaftLoop;
+import io.balsa.engine.consensus.RaftLoopOptions;
+import io.balsa.engine.disk.DiskWriter;
+import io.balsa.engine.disk.ValueKeeper;
+import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.replica.EngineInsight;
+import io.balsa.engine.replica.Replica;
+import io.balsa.engine.replica.snapshot.AdvertisedUrls;
+import io.balsa.engine.replica.snapshot.MemberStart;
+import io.balsa.engine.replica.snapshot.Recovery;
+import io.balsa.engine.request.Answers;
+import io.balsa.engine.request.Call;
+import io.balsa.engine.request.Leadership;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.raft.RawNode;
+import io.balsa.storage.Identity;
+import io.balsa.storage.MemberStore;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.slf4j.helpers.NOPLogger;
+
+/** The shipped engine of a {@link SimProcess}. Its parts take turns, as the verticles do. */
+final class SimEngine implements Outbox {
+  private static final String CLIENT = "client";
+  private static final Reply.Surroundings SURROUNDINGS =
+      new Reply.Surroundings(1, 0, 0, "", "", List.of(), List.of(), "");
+
+  final Identity identity;
+  final MemberStore store;
+  final SimStreams streams;
+
+  private final SimProcess process;
+  private final MembershipWorld world;
+  private final MemberStart start;
+  private final DiskWriter disk;
+  private final ValueKeeper keeper;
+  private final Lane raftLane = new Lane(100);
+  private final Lane replicaLane = new Lane(100);
+  private final Lane diskLane = new Lane(3_000);
+  private final Lane valueLane = new Lane(1_000);
+  private final Lane peerLane = new Lane(100);
+  private final Map<Long, Consumer<Reply>> calls = new HashMap<>();
+  private long callCount;
+  private RaftLoop raft; // Null until the members are known.
+  private Replica replica;
+
+  /** The inputs of one part, in order. */
+  private final class Lane {
+    private final Deque<SimProcess.Action> inputs = new ArrayDeque<>();
+    private final int microsMax;
+
+    Lane(int microsMax) {
+      this.microsMax = microsMax;
+    }
+
+    void add(SimProcess.Action input) {
+      inputs.add(input);
+      if (inputs.size() == 1) {
+        plan();
+      }
+    }
+
+    private void plan() {
+      process.later(
+          world.random.nextInt(microsMax) * Timeline.MICROS,
+          () -> {
+            inputs.element().run();
+            inputs.remove();
+            if (!inputs.isEmpty()) {
+              plan();
+            }
+          });
+    }
+  }
+
+  SimEngine(SimProcess process, MemberStore store, MemberStart start) {
+    this.process = process;
+    this.world = process.host.world;
+    this.identity = store.identity();
+    this.store = store;
+    this.start = start;
+    this.disk = new DiskWriter(store, this);
+    this.keeper = new ValueKeeper(store, this);
+    this.streams = new SimStreams(process, this, start);
+  }
+
+  boolean isRunning() {
+    return raft != null && process.isAlive();
+  }
+
+  boolean isOnlyVoter() {
+    return raft().status().configuration().voters().equals(List.of(identity.memberId()));
+  }
+
+  RawNode raft() {
+    return EngineInsight.node(raft);
+  }
+
+  EngineInsight.State state() {
+    return EngineInsight.state(replica);
+  }
+
+  Reply.MemberStatus status() {
+    return EngineInsight.status(replica);
+  }
+
+  void introduce(ClusterDescription cluster) {
+    streams.members(cluster.introduction());
+    begin();
+  }
+
+  void begin() {
+    long id = identity.memberId();
+    Recovery recovery = start.recovery();
+    MemberInfo self =
+        new MemberInfo(id, identity.name(), List.of(process.url), List.of(process.url + "9"));
+    ReplicaOptions options =
+        ReplicaOptions.of(identity.clusterId(), self)
+            .configured(
+                1 << 30,
+                1 << 26,
+                128,
+                world.snapshotEntries,
+                1 << 26,
+                1_000,
+                ReplicaOptions.AutoCompaction.NONE)
+            .withPromotion(world.isDiscovered, world.votersMax, true)
+            .withPeerUrlsChanged(
+                AdvertisedUrls.haveChanged(store.directory(), recovery, id, self.peerUrls()));
+    options.release = process.release;
+    raft =
+        new RaftLoop(
+            new RaftLoopOptions(id, SimMember.ELECTION_TICKS, 10, 1 << 20, 20, 2_000, true),
+            recovery.recovered(),
+            recovery.replayed(),
+            world.random,
+            this,
+            NOPLogger.NOP_LOGGER);
+    long number = recovery.firstNumber(id, world.wallMillis(), world.random);
+    replica = new Replica(options, recovery, number, world.random, this, world.timeline.now());
+    toReplica(new ReplicaInput.Looked(SURROUNDINGS)); // A restored cluster waits for it.
+    tick();
+  }
+
+  private void tick() {
+    toRaft(new RaftInput.Tick());
+    toReplica(new ReplicaInput.Tick());
+    if (disk.wantsPreparation()) {
+      toDisk(disk.prepare());
+    }
+    peerLane.add(streams::dial);
+    process.later(SimMember.TICK_NANOS, this::tick);
+  }
+
+  /** Asks the replica; there is no answer if the process ends first. */
+  void call(Request request, long timeoutMillis, Consumer<Reply> answer) {
+    calls.put(++callCount, answer);
+    toReplica(new ReplicaInput.Calls(CLIENT, List.of(new Call(callCount, timeoutMillis, request))));
+  }
+
+  /** Does something once the disk has done all that it was given before. */
+  void afterDisk(SimProcess.Action action) {
+    diskLane.add(action);
+  }
+
+  /** Does something in order with the other inputs of the transport. */
+  void inPeerLane(SimProcess.Action action) {
+    peerLane.add(action);
+  }
+
+  @Override
+  public void toRaft(RaftInput input) {
+    if (raft == null) {
+      return;
+    }
+    raftLane.add(
+        () -> {
+          raft.handle(world.flaw.toRaft(input));
+          raft.flush();
+          if (raft.isHolding()) {
+            toRaft(new RaftInput.HoldEnded());
+          }
+        });
+  }
+
+  @Override
+  public void toReplica(ReplicaInput input) {
+    if (input instanceof ReplicaInput.Committed committed) {
+      committed.batch().entries().forEach(entry -> world.histories.committed(process, entry));
+    }
+    replicaLane.add(
+        () -> {
+          replica.handle(input, world.timeline.now());
+          flushReplica();
+        });
+  }
+
+  private void flushReplica() {
+    replica.flush();
+    world.histories.applied(process);
+    if (replica.hasMoreWork()) {
+      replicaLane.add(this::flushReplica);
+    }
+  }
+
+  @Override
+  public void toDisk(DiskInput input) {
+    diskLane.add(() -> world.flaw.disk(input, disk));
+  }
+
+  @Override
+  public void toValues(ValueInput input) {
+    valueLane.add(() -> keeper.handle(input));
+  }
+
+  @Override
+  public void toPeers(PeerInput input) {
+    peerLane.add(() -> streams.handle(input));
+  }
+
+  @Override
+  public void toClient(String address, Answers answers) {
+    for (Answers.Answer answer : answers.answers()) {
+      Consumer<Reply> caller = calls.remove(answer.number());
+      world.timeline.after(world.latency(), () -> caller.accept(answer.reply()));
+    }
+  }
+
+  @Override
+  public void leadership(Leadership leadership) {}
+
+  @Override
+  public void removed() {
+    peerLane.add(() -> process.host.ended("removed")); // After its last messages.
+  }
+
+  @Override
+  public String toString() {
+    return "cluster %x, %s, not ready: %s"
+        .formatted(identity.clusterId(), raft().status(), status().ready());
+  }
+}

@@ -1,0 +1,229 @@
+package io.balsa.sim;
+
+import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.JoinGrants;
+import io.balsa.engine.membership.JoinRequest;
+import io.balsa.engine.membership.JoinSettings;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.Joining;
+import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.membership.PeerAnswer.Cause;
+import io.balsa.engine.membership.PeerQuestion;
+import io.balsa.engine.membership.Reception;
+import io.balsa.engine.replica.snapshot.MemberStart;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.Identity;
+import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.StorageException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * One process of a {@link SimHost}, from its start on an empty or used directory. As {@code Member}
+ * does, it carries out the steps of the shipped {@link Joining}, and answers those of others.
+ */
+final class SimProcess {
+  private static final long CONNECT_NANOS = Timeline.SECONDS;
+
+  final SimHost host;
+  final SimDisk disk;
+  final String url;
+  final JoinSettings settings;
+  final int release;
+
+  /** Null until it is a member. */
+  SimEngine engine;
+
+  private final MembershipWorld world;
+  private DataDir directory;
+  private KeptGrants grants;
+  private JoinGrants.Callee granting; // Null unless it waits to be admitted.
+  private boolean isAlive = true;
+  private long pausedUntil;
+  private boolean sawWitness; // In the last round of descriptions.
+  private String waitingFor = "starting";
+
+  SimProcess(SimHost host) {
+    this.host = host;
+    this.world = host.world;
+    this.disk = host.disk;
+    this.url = host.url;
+    this.release = host.release;
+    this.settings = world.settings(host);
+  }
+
+  boolean isAlive() {
+    return isAlive;
+  }
+
+  boolean isPaused() {
+    return world.timeline.now() < pausedUntil;
+  }
+
+  void pause(long nanos) {
+    pausedUntil = Math.max(pausedUntil, world.timeline.now() + nanos);
+  }
+
+  void kill() {
+    isAlive = false;
+    disk.files.killProcess();
+  }
+
+  /** Something that may find the disk at fault. */
+  interface Action {
+    void run() throws StorageException;
+  }
+
+  /** Does something later, if this process lives and when it is not paused. */
+  void later(long nanos, Action action) {
+    world.timeline.after(
+        nanos,
+        () -> {
+          if (isAlive && isPaused()) {
+            later(pausedUntil - world.timeline.now(), action);
+          } else if (isAlive) {
+            run(action);
+          }
+        });
+  }
+
+  private void run(Action action) {
+    try {
+      action.run();
+    } catch (DamagedException e) {
+      Violation.unless(
+          e.file().equals(MembershipNotes.DISQUALIFIED), "%s finds damage: %s", host.name, e);
+      world.histories.disqualified(this, e.getMessage());
+      host.ended(e.getMessage());
+    } catch (StorageException e) {
+      throw new Violation(host.name + " failed by itself: " + e, e);
+    }
+  }
+
+  // ---- Joining
+
+  void start(long openNanos) {
+    later(
+        openNanos,
+        () -> {
+          directory = DataDir.open(disk.files, SimDisk.DIRECTORY);
+          grants = KeptGrants.open(directory);
+          Optional<Identity> stored = directory.identity();
+          if (stored.isPresent()) {
+            open(new JoinStep.Admitted(stored.get(), Optional.empty()));
+            return;
+          }
+          granting = JoinGrants.Callee.NOBODY;
+          MembershipNotes notes = new MembershipNotes(directory);
+          step(Joining.ofEmpty(settings, grants.nonce(world.random), notes.declined()), Map.of());
+        });
+  }
+
+  private void step(Joining joining, Map<String, PeerAnswer> answers) throws StorageException {
+    JoinStep step = joining.next(answers, world.sight(), world.timeline.now());
+    if (step instanceof JoinStep.Ask ask) {
+      granting = granting == null ? null : ask.granting();
+      waitingFor = ask.waitingFor().isEmpty() ? waitingFor : ask.waitingFor();
+      later((1 + ask.pauseMillis()) * Timeline.MILLIS, () -> askAll(joining, ask));
+    } else if (step instanceof JoinStep.Refused refused) {
+      world.count("refused to join");
+      host.ended(new MembershipNotes(directory).refuse(refused).getMessage());
+    } else if (engine != null) {
+      engine.introduce(((JoinStep.Admitted) step).cluster().orElseThrow());
+    } else {
+      JoinStep.Admitted admitted = (JoinStep.Admitted) step;
+      granting = null;
+      disk.foundedBlind = admitted.cluster().isEmpty() && !sawWitness;
+      world.histories.admitted(this, admitted.identity());
+      later(world.millis(100), () -> open(admitted));
+    }
+  }
+
+  private void askAll(Joining joining, JoinStep.Ask ask) throws StorageException {
+    boolean describes = ask.question() instanceof PeerQuestion.Describe;
+    sawWitness &= !describes;
+    Map<String, PeerAnswer> answers = new LinkedHashMap<>();
+    ask.urls().forEach(each -> answers.put(each, null));
+    if (answers.isEmpty()) {
+      step(joining, answers);
+    }
+    for (String asked : ask.urls()) {
+      Consumer<PeerAnswer> take =
+          answer ->
+              later(
+                  world.latency(),
+                  () -> {
+                    if (answers.get(asked) == null) {
+                      answers.put(asked, world.flaw.answer(answer));
+                      if (!answers.containsValue(null)) {
+                        step(joining, answers);
+                      }
+                    }
+                  });
+      SimProcess callee = world.processAt(asked);
+      PeerAnswer absent = new PeerAnswer.None(Cause.ABSENT, asked);
+      if (world.isCut(url, asked)) {
+        later(CONNECT_NANOS, () -> take.accept(absent));
+      } else if (callee == null) {
+        take.accept(absent);
+      } else {
+        sawWitness |= describes && callee.disk.history != null;
+        callee.later(world.latency(), () -> callee.answer(ask.question(), take));
+        later(
+            ask.timeoutMillis() * Timeline.MILLIS,
+            () -> take.accept(new PeerAnswer.None(Cause.SLOW, asked)));
+      }
+    }
+  }
+
+  private void answer(PeerQuestion question, Consumer<PeerAnswer> answer) throws StorageException {
+    if (engine == null && granting == null) {
+      return; // It has the port, and reads its directory.
+    }
+    Reception reception = engine == null ? null : engine.streams.gate.reception();
+    ClusterDescription cluster = reception == null ? null : reception.describe().orElse(null);
+    if (question instanceof JoinRequest request) {
+      JoinGrants.Callee self = reception == null ? granting : reception.callee();
+      answer.accept(grants.answer(request, self, cluster));
+    } else if (cluster == null) {
+      answer.accept(new PeerAnswer.None(engine == null ? Cause.EMPTY : Cause.SLOW, url));
+    } else if (question instanceof PeerQuestion.Enroll enroll) {
+      reception
+          .enroll(
+              enroll,
+              add ->
+                  engine.call(
+                      add,
+                      Reception.ENROLL_MILLIS,
+                      reply -> answer.accept(reception.enrolled(reply))))
+          .ifPresent(refusal -> answer.accept(new PeerAnswer.Enrolled(refusal)));
+    } else {
+      answer.accept(cluster);
+    }
+  }
+
+  private void open(JoinStep.Admitted admitted) throws StorageException {
+    MemberStore store = disk.open(directory, admitted.identity(), world.random);
+    MemberStart start = MemberStart.of(store, settings, ValueOptions.of(0), world.random);
+    world.histories.started(this, store);
+    engine = new SimEngine(this, store, start);
+    if (admitted.cluster().isPresent()) {
+      engine.introduce(admitted.cluster().get());
+    } else if (start.recovery().knowsMembers()) {
+      engine.begin();
+    } else {
+      step(Joining.ofAdmitted(settings, admitted.identity()), Map.of());
+    }
+  }
+
+  @Override
+  public String toString() {
+    return engine != null && engine.isRunning() ? engine.toString() : waitingFor;
+  }
+}

@@ -1,0 +1,342 @@
+package io.balsa.sim;
+
+import io.balsa.data.Bytes;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.DiskInput;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.SnapshotIo;
+import io.balsa.engine.disk.SnapshotCopy;
+import io.balsa.engine.membership.Acquaintances;
+import io.balsa.engine.membership.Greeting;
+import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.membership.PeerGate.Rival;
+import io.balsa.engine.membership.PeerGate.Ruling;
+import io.balsa.engine.membership.PeerGate.Verdict;
+import io.balsa.engine.membership.Provenance;
+import io.balsa.engine.replica.snapshot.MemberStart;
+import io.balsa.raft.message.Message;
+import io.balsa.storage.Identity;
+import io.balsa.storage.file.StorageException;
+import io.balsa.wire.Frame;
+import io.balsa.wire.Wire;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The peer transport of a {@link SimProcess}: streams to addresses, behind the shipped {@link
+ * PeerGate}. Whoever has an address gets the call.
+ */
+final class SimStreams {
+  private static final long REDIAL_NANOS = 300 * Timeline.MILLIS;
+
+  /** The way to one member. */
+  private static final class Link {
+    List<String> said = List.of();
+    int attempts;
+    long dueNanos;
+    Stream stream; // Null while there is none.
+  }
+
+  private static final class Stream {
+    final SimStreams from;
+    final SimStreams to;
+    Frame.Hello hello; // The last one sent.
+    long arrivalNanos;
+    boolean isOpen = true;
+
+    Stream(SimStreams from, SimStreams to, Frame.Hello hello) {
+      this.from = from;
+      this.to = to;
+      this.hello = hello;
+    }
+  }
+
+  final PeerGate gate;
+
+  private final SimProcess process;
+  private final SimEngine engine;
+  private final MembershipWorld world;
+  private final long self;
+  private final boolean hasProvenance;
+  private final Map<Long, Link> links = new TreeMap<>();
+  private final Map<Long, Stream> inbound = new TreeMap<>();
+  private final Map<Long, Runnable> imports = new TreeMap<>(); // By ticket.
+  private List<MemberInfo> members = List.of();
+  private long tickets;
+
+  SimStreams(SimProcess process, SimEngine engine, MemberStart start) {
+    this.process = process;
+    this.engine = engine;
+    this.world = process.host.world;
+    this.self = engine.identity.memberId();
+    this.hasProvenance = process.release >= ClusterVersion.DEMOTION;
+    this.gate =
+        hasProvenance
+            ? start.gate(engine::toDisk)
+            : new PeerGate(start.standing(), new Acquaintances(), engine::toDisk);
+  }
+
+  void handle(PeerInput input) {
+    if (input instanceof PeerInput.Send send && !gate.isDisqualified()) {
+      send.messages().forEach(this::send);
+    } else if (input instanceof PeerInput.Members now) {
+      members(now);
+    } else if (input instanceof PeerInput.SnapshotAnswer io) {
+      Runnable install = imports.remove(io.answer().ticket());
+      if (io.answer() instanceof SnapshotIo.Written) {
+        install.run();
+      }
+    }
+  }
+
+  void members(PeerInput.Members now) {
+    gate.members(now);
+    members = now.members();
+    members.forEach(member -> links.computeIfAbsent(member.id(), id -> new Link()));
+    links.remove(self);
+    links.keySet().removeAll(now.removed());
+    for (long removed : now.removed()) {
+      Stream stream = inbound.remove(removed);
+      if (stream != null) {
+        refuse(stream, PeerGate.removal(removed));
+      }
+    }
+  }
+
+  // ---- Calling
+
+  private Frame.Hello helloTo(long member) {
+    Provenance own = hasProvenance ? world.flaw.told(gate.provenance()) : Provenance.UNKNOWN;
+    Identity identity = engine.identity;
+    return new Frame.Hello(
+        Wire.VERSION,
+        identity.clusterId(),
+        self,
+        identity.name(),
+        member,
+        List.of(process.url),
+        true,
+        own,
+        "");
+  }
+
+  /** Opens the streams that are due, and tells on the others what has changed. */
+  void dial() {
+    links.forEach(
+        (member, link) -> {
+          if (link.stream != null) {
+            announce(link.stream);
+            if (!isWhole(link.stream)) {
+              lost(member, link);
+            }
+          } else if (world.timeline.now() >= link.dueNanos) {
+            dial(member, link);
+          }
+        });
+  }
+
+  private void dial(long member, Link link) {
+    link.dueNanos = world.timeline.now() + REDIAL_NANOS;
+    List<String> urls = new ArrayList<>(link.said);
+    for (MemberInfo known : members) {
+      if (known.id() == member) {
+        world.sight().peers().stream()
+            .filter(peer -> peer.name().equals(known.name()))
+            .forEach(peer -> urls.addAll(peer.peerUrls()));
+        urls.addAll(known.peerUrls());
+        urls.addAll(process.settings.listedPeers().getOrDefault(known.name(), List.of()));
+      }
+    }
+    if (urls.isEmpty()) {
+      return;
+    }
+    String url = urls.get(link.attempts++ % urls.size());
+    SimProcess callee = world.processAt(url);
+    if (callee != null && callee.engine != null && !world.isCut(process.url, url)) {
+      Stream stream = new Stream(this, callee.engine.streams, helloTo(member));
+      link.dueNanos += 5 * Timeline.SECONDS; // Unless the callee answers.
+      callee.later(world.latency(), () -> stream.to.called(stream, Rival.UNASKED));
+    }
+  }
+
+  private void answered(Stream stream, Frame.Hello callee, Ruling ruling) {
+    long member = stream.hello.to();
+    Link link = links.get(member);
+    if (link == null) {
+      return;
+    }
+    link.dueNanos = world.timeline.now() + REDIAL_NANOS;
+    boolean matches =
+        callee == null
+            || (gate.answered(callee.greeting(), world.timeline.now())
+                && stream.hello.mismatch(callee).isEmpty());
+    if (matches && ruling.verdict() == Verdict.HEARD) {
+      link.stream = stream;
+      link.attempts = 0;
+    } else if (matches) {
+      refused(ruling);
+    }
+  }
+
+  private void refused(Ruling ruling) {
+    if (ruling.verdict() == Verdict.DISQUALIFIED && hasProvenance) {
+      gate.disqualify(ruling.reason());
+    } else if (ruling.verdict() == Verdict.REMOVED) {
+      engine.toRaft(new RaftInput.Removed());
+    }
+  }
+
+  private boolean isWhole(Stream stream) {
+    return stream.isOpen
+        && stream.to.process.isAlive()
+        && !world.isCut(process.url, stream.to.process.url);
+  }
+
+  private void lost(long member, Link link) {
+    link.stream = null;
+    engine.toRaft(new RaftInput.Unreachable(member));
+  }
+
+  private void announce(Stream stream) {
+    Frame.Hello now = helloTo(stream.hello.to());
+    if (!now.equals(stream.hello) && stream.to.hasProvenance) {
+      stream.hello = now;
+      carry(stream, () -> stream.to.calledAgain(stream, now));
+    }
+  }
+
+  private void send(Message message) {
+    Link link = links.get(message.to());
+    Stream stream = link == null ? null : link.stream;
+    if (stream != null) {
+      announce(stream);
+    }
+    if (message instanceof Message.InstallSnapshot install) {
+      sendSnapshot(stream, install);
+    } else if (stream != null) {
+      carry(stream, () -> stream.to.received(message));
+    }
+  }
+
+  private void sendSnapshot(Stream stream, Message.InstallSnapshot install) {
+    // The transfer is over by then, one way or the other.
+    process.later(
+        Timeline.SECONDS, () -> engine.toRaft(new RaftInput.SnapshotSent(install.to(), false)));
+    if (stream == null) {
+      return;
+    }
+    try {
+      Bytes content = SnapshotCopy.content(engine.store, install.snapshot());
+      Histories.History history = process.disk.history;
+      carry(stream, () -> stream.to.received(install, content, history));
+    } catch (StorageException e) {
+      world.count("snapshot was gone");
+    }
+  }
+
+  /** Does something at the other end, in order, unless the stream breaks first. */
+  private void carry(Stream stream, Runnable arrival) {
+    stream.arrivalNanos = Math.max(stream.arrivalNanos + 1, world.timeline.now() + world.latency());
+    world.timeline.at(
+        stream.arrivalNanos,
+        () -> {
+          stream.isOpen &= isWhole(stream);
+          stream.to.engine.inPeerLane(
+              () -> {
+                if (stream.isOpen) {
+                  arrival.run();
+                }
+              });
+        });
+  }
+
+  // ---- Being called
+
+  private Greeting greeting(Frame.Hello hello) {
+    return hasProvenance
+        ? hello.greeting()
+        : new Greeting(hello.clusterId(), hello.from(), hello.name(), Provenance.UNKNOWN);
+  }
+
+  private void called(Stream stream, Rival ifAny) {
+    Frame.Hello hello = stream.hello;
+    SimProcess caller = stream.from.process;
+    if (!caller.isAlive()) {
+      return;
+    }
+    Frame.Hello own = helloTo(hello.from());
+    if (own.mismatch(hello).isPresent() && hello.clusterId() == own.clusterId()) {
+      reply(stream, own, new Ruling(Verdict.REFUSED, "receiver mismatch"));
+      return;
+    }
+    Stream older = inbound.get(hello.from());
+    boolean hasRival =
+        older != null
+            && older.from.process.isAlive()
+            && older.hello.provenance().isOtherRunThan(greeting(hello).provenance());
+    Ruling ruling =
+        gate.called(greeting(hello), hasRival ? ifAny : Rival.NONE, world.timeline.now());
+    boolean olderAnswers =
+        older != null
+            && older.from.process != caller
+            && older.from.process.isAlive()
+            && !older.from.process.isPaused()
+            && older.from.isWhole(older);
+    if (ruling.verdict() == Verdict.ASK_RIVAL) {
+      process.later(
+          olderAnswers ? world.latency() : PeerGate.RIVAL_MILLIS * Timeline.MILLIS,
+          () -> called(stream, olderAnswers ? Rival.ANSWERS : Rival.NONE));
+      return;
+    }
+    if (ruling.verdict() == Verdict.HEARD) {
+      world.histories.heard(process, caller, olderAnswers && ifAny == Rival.UNASKED);
+      if (older != null) {
+        older.isOpen = false;
+      }
+      inbound.put(hello.from(), stream);
+      Link back = links.computeIfAbsent(hello.from(), id -> new Link());
+      back.said = hello.peerUrls();
+    }
+    boolean isGone = ruling.verdict() == Verdict.REMOVED || ruling.verdict() == Verdict.REPLACED;
+    reply(stream, isGone ? null : helloTo(hello.from()), ruling);
+  }
+
+  private void reply(Stream stream, Frame.Hello own, Ruling ruling) {
+    stream.from.process.later(world.latency(), () -> stream.from.answered(stream, own, ruling));
+  }
+
+  private void calledAgain(Stream stream, Frame.Hello hello) {
+    Ruling ruling = gate.called(hello.greeting(), Rival.NONE, world.timeline.now());
+    if (ruling.verdict() != Verdict.HEARD) {
+      refuse(stream, ruling);
+    }
+  }
+
+  private void refuse(Stream stream, Ruling ruling) {
+    stream.isOpen = false;
+    if (!world.isCut(process.url, stream.from.process.url)) {
+      stream.from.process.later(world.latency(), () -> stream.from.refused(ruling));
+    }
+  }
+
+  private void received(Message message) {
+    if (!gate.isDisqualified()) {
+      engine.toRaft(new RaftInput.FromPeer(List.of(message)));
+    }
+  }
+
+  private void received(Message.InstallSnapshot install, Bytes content, Histories.History history) {
+    imports.put(
+        ++tickets,
+        () -> {
+          world.histories.installs(process, history);
+          received(install);
+        });
+    engine.toDisk(
+        new DiskInput.Import(tickets, install.from(), install.snapshot(), 0, content, true));
+  }
+}
