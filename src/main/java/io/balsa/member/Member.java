@@ -483,6 +483,7 @@ public final class Member {
                         config.hasPeerUrl() ? config.listenPeerUrl().toString() : "",
                         tls::ends,
                         verticles.peers()::stats,
+                        List::of,
                         discovery == null ? Optional::empty : discovery::failure)))
         .compose(
             done ->

@@ -3,12 +3,14 @@ package io.balsa.verticle;
 import io.balsa.bus.Addresses;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.request.Reply;
+import io.balsa.net.ForeignText;
 import io.balsa.verticle.peer.PeerStats;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ public final class SurroundingsVerticle extends VerticleBase {
   private final String peerUrl;
   private final Supplier<List<Reply.Certificate>> certificates;
   private final Supplier<List<PeerStats>> peers;
+  private final Supplier<List<Reply.Foreign>> foreign;
   private final Supplier<Optional<String>> discoveryTrouble;
   private final long startedMillis =
       ProcessHandle.current().info().startInstant().orElseGet(Instant::now).toEpochMilli();
@@ -42,8 +45,17 @@ public final class SurroundingsVerticle extends VerticleBase {
       String peerUrl,
       Supplier<List<Reply.Certificate>> certificates,
       Supplier<List<PeerStats>> peers,
+      Supplier<List<Reply.Foreign>> foreign,
       Supplier<Optional<String>> discoveryTrouble) {
-    this(addresses, dataDir, peerUrl, certificates, peers, discoveryTrouble, FIRST_CLOCKS_MILLIS);
+    this(
+        addresses,
+        dataDir,
+        peerUrl,
+        certificates,
+        peers,
+        foreign,
+        discoveryTrouble,
+        FIRST_CLOCKS_MILLIS);
   }
 
   /** The same with another time until the clocks are compared first. */
@@ -53,6 +65,7 @@ public final class SurroundingsVerticle extends VerticleBase {
       String peerUrl,
       Supplier<List<Reply.Certificate>> certificates,
       Supplier<List<PeerStats>> peers,
+      Supplier<List<Reply.Foreign>> foreign,
       Supplier<Optional<String>> discoveryTrouble,
       long firstClocksMillis) {
     this.addresses = addresses;
@@ -60,6 +73,7 @@ public final class SurroundingsVerticle extends VerticleBase {
     this.peerUrl = peerUrl;
     this.certificates = certificates;
     this.peers = peers;
+    this.foreign = foreign;
     this.discoveryTrouble = discoveryTrouble;
     this.firstClocksMillis = firstClocksMillis;
   }
@@ -98,7 +112,17 @@ public final class SurroundingsVerticle extends VerticleBase {
                 peerUrl,
                 certificates.get(),
                 links,
+                foreignMembers(),
                 discoveryTrouble.get().orElse(""))));
+  }
+
+  /** Sorted, so that all members word their warning alike. */
+  private List<Reply.Foreign> foreignMembers() {
+    return foreign.get().stream()
+        .map(member -> new Reply.Foreign(member.clusterId(), ForeignText.of(member.name())))
+        .sorted(
+            Comparator.comparing(Reply.Foreign::name).thenComparingLong(Reply.Foreign::clusterId))
+        .toList();
   }
 
   private long downSinceMillis(long member, long nowMillis) {

@@ -243,7 +243,8 @@ final class EngineCluster {
           long clockMillis = nowMillis + member.clockAheadMillis;
           member.toReplica(
               new ReplicaInput.Looked(
-                  new Reply.Surroundings(clockMillis, 0, 0, "", "", List.of(), List.of(), "")));
+                  new Reply.Surroundings(
+                      clockMillis, 0, 0, "", "", List.of(), List.of(), List.of(), "")));
         }
       }
     }

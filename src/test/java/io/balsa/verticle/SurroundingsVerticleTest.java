@@ -56,6 +56,7 @@ class SurroundingsVerticleTest {
                 "http://n1:2380",
                 () -> List.of(CERTIFICATE),
                 () -> PEERS,
+                () -> List.of(new Reply.Foreign(2, "y\n\033[2J"), new Reply.Foreign(3, "x")),
                 Optional::empty,
                 1))
         .await();
@@ -69,6 +70,8 @@ class SurroundingsVerticleTest {
     assertThat(first.heapBytes()).isPositive();
     assertThat(first.clockMillis()).isGreaterThan(first.startedMillis());
     assertThat(first.certificates()).containsExactly(CERTIFICATE);
+    assertThat(first.foreign())
+        .containsExactly(new Reply.Foreign(3, "x"), new Reply.Foreign(2, "y\\u000a\\u001b[2J"));
     assertThat(first.links())
         .containsExactly(
             new Reply.Link(0xa2, "http://n2:2380", true, "", 0, 0),

@@ -115,6 +115,7 @@ public final class Replica {
       parts.status.setWal(report.wal());
     } else if (input instanceof ReplicaInput.Looked looked) {
       state.setSurroundings(looked.surroundings());
+      parts.status.looked();
     } else if (input instanceof ReplicaInput.ClientGone gone) {
       parts.clientGone(gone.answerTo());
     } else if (input instanceof ReplicaInput.Stop) {

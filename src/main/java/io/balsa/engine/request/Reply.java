@@ -306,6 +306,7 @@ public sealed interface Reply {
       long stateHash,
       Agreement agreement,
       List<Progress> progress,
+      Tolerance tolerance,
       Wal wal,
       StoreSize store,
       Disk disk,
@@ -387,6 +388,30 @@ public sealed interface Reply {
   /** The replication progress of a member, as its leader sees it. */
   record Progress(
       long member, String state, long match, long next, boolean recentActive, boolean learner) {}
+
+  /**
+   * How many more failures the cluster tolerates, as one member sees it.
+   *
+   * @param failures the voters that may still fail without a loss of quorum; or {@link #NO_QUORUM}
+   * @param silent voters and learners
+   */
+  record Tolerance(int failures, List<Silent> silent) {
+    /** The voters that are not silent are no quorum. */
+    public static final int NO_QUORUM = -1;
+
+    public Tolerance {
+      silent = List.copyOf(silent);
+    }
+  }
+
+  /**
+   * A member that this one does not reach.
+   *
+   * @param name empty if it has none yet
+   * @param sinceMillis by this member's clock; never before this member's start, but 0 before its
+   *     first look at its surroundings
+   */
+  record Silent(long member, String name, boolean learner, long sinceMillis) {}
 
   /**
    * What the log writer did since start; times in microseconds.
@@ -500,6 +525,7 @@ public sealed interface Reply {
    * @param peerUrl where it listens for other members; may have a wildcard for the host
    * @param certificates of this member
    * @param links to the other members
+   * @param foreign with names that are safe to print
    * @param discoveryTrouble why discovery is down; empty if it works or is not used
    */
   record Surroundings(
@@ -510,14 +536,16 @@ public sealed interface Reply {
       String peerUrl,
       List<Certificate> certificates,
       List<Link> links,
+      List<Foreign> foreign,
       String discoveryTrouble) {
     /** Before the first look. */
     public static final Surroundings UNKNOWN =
-        new Surroundings(0, 0, 0, "", "", List.of(), List.of(), "");
+        new Surroundings(0, 0, 0, "", "", List.of(), List.of(), List.of(), "");
 
     public Surroundings {
       certificates = List.copyOf(certificates);
       links = List.copyOf(links);
+      foreign = List.copyOf(foreign);
     }
   }
 
@@ -564,6 +592,8 @@ public sealed interface Reply {
    */
   record Warning(String name, String detail) {
     public static final String DIVERGED = "diverged";
+    public static final String FOREIGN_CLUSTER = "foreign-cluster";
+    public static final String VOTER_SILENT = "voter-silent";
     public static final String DISK_FULL = "disk-full";
     public static final String OVER_QUOTA = "over-quota";
     public static final String NEAR_QUOTA = "near-quota";
@@ -585,6 +615,8 @@ public sealed interface Reply {
     public static final List<String> NAMES =
         List.of(
             DIVERGED,
+            FOREIGN_CLUSTER,
+            VOTER_SILENT,
             DISK_FULL,
             OVER_QUOTA,
             NEAR_QUOTA,

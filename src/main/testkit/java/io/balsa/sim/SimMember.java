@@ -492,7 +492,7 @@ final class SimMember implements Outbox {
             toReplica(
                 new ReplicaInput.Looked(
                     new Reply.Surroundings(
-                        clock.wallMillis(), 0, 0, "", "", List.of(), List.of(), "")));
+                        clock.wallMillis(), 0, 0, "", "", List.of(), List.of(), List.of(), "")));
           }
           toReplica(new ReplicaInput.Tick());
           tickKeeper();

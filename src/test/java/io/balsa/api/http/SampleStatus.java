@@ -36,6 +36,8 @@ public final class SampleStatus {
             0xabc,
             agreement,
             List.of(new Reply.Progress(0xa2, "replicate", 40, 41, true, false)),
+            new Reply.Tolerance(
+                -1, List.of(new Reply.Silent(0xa2, "n2", false, 1_750_000_000_000L))),
             new Reply.Wal(7, 40, 9_000, 120, 950, 4_000, 5_000, List.of(5L, 6L, 7L)),
             new Reply.StoreSize(1, 2, 700, 600, 3, quotaBytes, 0),
             new Reply.Disk(3_000, 200, 90_000, false),
@@ -71,6 +73,7 @@ public final class SampleStatus {
                         "connect failed",
                         1_500,
                         1_750_000_000_000L)),
+                List.of(new Reply.Foreign(0xc2, "x1")),
                 ""),
             List.of(new Reply.Warning("near-quota", "85% of the quota are used")),
             List.of(),

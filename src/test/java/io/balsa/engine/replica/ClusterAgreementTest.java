@@ -390,7 +390,8 @@ class ClusterAgreementTest {
     leader.commitAnyProposed();
     leader.give(
         new ReplicaInput.Looked(
-            new Reply.Surroundings(clockMillis, 0, 0, "", "", List.of(), List.of(), "")));
+            new Reply.Surroundings(
+                clockMillis, 0, 0, "", "", List.of(), List.of(), List.of(), "")));
     leader.ticks(1);
     leader.commitAnyProposed();
     return ((Reply.Done) leader.call(write("k", "v"))).revision();

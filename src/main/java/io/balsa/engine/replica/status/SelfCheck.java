@@ -21,6 +21,7 @@ final class SelfCheck {
   private static final long CLOCK_MILLIS_MAX = 5_000;
   private static final long QUOTA_PERCENT_MAX = 80;
   private static final long INDEX_PERCENT_MAX = 80; // Keys may take 87.
+  private static final int FOREIGN_NAMES_MAX = 5;
 
   private SelfCheck() {}
 
@@ -49,6 +50,31 @@ final class SelfCheck {
             noDiscovery(surroundings))
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /**
+   * The warning of members of other clusters.
+   *
+   * @param peerClusterId of this member
+   */
+  static Optional<Warning> foreignCluster(long peerClusterId, List<Reply.Foreign> foreign) {
+    int unnamed = foreign.size() - FOREIGN_NAMES_MAX;
+    return warning(
+        !foreign.isEmpty(),
+        Warning.FOREIGN_CLUSTER,
+        "another cluster is in contact with this one: %s%s; %s: see balsa doctor",
+        foreign.stream()
+            .limit(FOREIGN_NAMES_MAX)
+            .map(
+                each ->
+                    Text.format(
+                        "%s of cluster %x",
+                        each.name().isEmpty() ? "a member" : each.name(), each.clusterId()))
+            .collect(Collectors.joining(", ")),
+        unnamed > 0 ? Text.format(", and %d more", unnamed) : "",
+        foreign.stream().anyMatch(each -> each.clusterId() == peerClusterId)
+            ? "the same founders have founded twice, so there are two histories, whose members refuse each other"
+            : "the clusters share neither data nor locks");
   }
 
   private static Optional<Warning> diverged(Reply.Agreement agreement, LongFunction<String> names) {

@@ -7,6 +7,7 @@ import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.RaftView;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.membership.Membership;
+import io.balsa.engine.membership.Redundancy;
 import io.balsa.engine.replica.cluster.HashChecks;
 import io.balsa.engine.replica.lock.LockWaits;
 import io.balsa.engine.replica.machine.MachineDesk;
@@ -42,6 +43,7 @@ public final class StatusReport {
   private final HashChecks checks;
   private final SampleHistory history;
   private final StoredValues values;
+  private final Redundancy redundancy;
   private Reply.Wal wal = Reply.Wal.NONE;
 
   public StatusReport(
@@ -71,11 +73,17 @@ public final class StatusReport {
     this.checks = checks;
     this.history = history;
     this.values = values;
+    this.redundancy = new Redundancy(state.self());
   }
 
   /** The disk writer has reported its statistics. */
   public void setWal(Reply.Wal newer) {
     wal = newer;
+  }
+
+  /** The member has looked at its surroundings. */
+  public void looked() {
+    redundancy.observe(state.surroundings(), state.view().progress());
   }
 
   public Reply.MemberStatus of(boolean isInstalling, boolean isStopping) {
@@ -112,6 +120,12 @@ public final class StatusReport {
                 history.recentSyncMicros(),
                 state.surroundings(),
                 id -> name(membership, id)));
+    Reply.Tolerance tolerance =
+        redundancy.tolerance(
+            membership.confState(), membership.members(), state.surroundings(), view.progress());
+    SelfCheck.foreignCluster(state.options().clusterId, state.surroundings().foreign())
+        .ifPresent(warnings::add);
+    Redundancy.warning(tolerance, state.surroundings().clockMillis()).ifPresent(warnings::add);
     warnings.addAll(machines.warnings());
     return new Reply.MemberStatus(
         state.clusterId(),
@@ -127,6 +141,7 @@ public final class StatusReport {
         state.machine().stateHash(),
         agreement,
         view.progress(),
+        tolerance,
         wal,
         size,
         disk,

@@ -7,6 +7,7 @@ import io.balsa.engine.request.Reply.Surroundings;
 import io.balsa.engine.request.Reply.Warning;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,28 @@ class SelfCheckTest {
   private static final Reply.Disk DISK = new Reply.Disk(MIB, MIB, 900 * MIB, false);
   private static final Reply.Memory MEMORY = memory(79, 100, false);
   private static final Reply.Agreement AGREED = new Reply.Agreement(3, 9, List.of(), false);
+
+  @Test
+  void namesTheMembersOfForeignClusters() {
+    assertThat(SelfCheck.foreignCluster(0xc1, List.of())).isEmpty();
+    assertThat(foreign(new Reply.Foreign(0xc2, "n2"), new Reply.Foreign(0xc3, "")))
+        .isEqualTo(
+            "another cluster is in contact with this one: n2 of cluster c2, a member of cluster c3;"
+                + " the clusters share neither data nor locks: see balsa doctor");
+    assertThat(foreign(new Reply.Foreign(0xc1, "n2")))
+        .isEqualTo(
+            "another cluster is in contact with this one: n2 of cluster c1; the same founders have"
+                + " founded twice, so there are two histories, whose members refuse each other:"
+                + " see balsa doctor");
+  }
+
+  @Test
+  void namesOnlyTheFirstOfManyForeignMembers() {
+    Reply.Foreign[] many = new Reply.Foreign[40];
+    Arrays.setAll(many, i -> new Reply.Foreign(0xc2, "x" + i));
+
+    assertThat(foreign(many)).contains(" x4 of cluster c2, and 35 more;").doesNotContain("x5");
+  }
 
   @Test
   void aHealthyMemberHasNoWarning() {
@@ -110,7 +133,8 @@ class SelfCheckTest {
 
   @Test
   void warnsOfDiscoveryThatIsDown() {
-    Surroundings down = new Surroundings(0, 0, 0, "", "", List.of(), List.of(), "port in use");
+    Surroundings down =
+        new Surroundings(0, 0, 0, "", "", List.of(), List.of(), List.of(), "port in use");
 
     assertThat(SelfCheck.warnings(AGREED, store(1), DISK, MEMORY, 0, down, id -> "n" + id))
         .containsExactly(
@@ -145,6 +169,10 @@ class SelfCheckTest {
     return new Reply.Certificate(port, NOW.plus(in).toEpochMilli());
   }
 
+  private static String foreign(Reply.Foreign... members) {
+    return SelfCheck.foreignCluster(0xc1, List.of(members)).orElseThrow().detail();
+  }
+
   private static Reply.Link ahead(long millis) {
     return new Reply.Link(7, "http://n7:2380", true, "", millis, 0);
   }
@@ -155,6 +183,14 @@ class SelfCheckTest {
 
   private static Surroundings around(List<Reply.Certificate> certificates, List<Reply.Link> links) {
     return new Surroundings(
-        NOW.toEpochMilli(), 0, 1_000 * MIB, "/data", "http://n1:2380", certificates, links, "");
+        NOW.toEpochMilli(),
+        0,
+        1_000 * MIB,
+        "/data",
+        "http://n1:2380",
+        certificates,
+        links,
+        List.of(),
+        "");
   }
 }
