@@ -67,6 +67,8 @@ tests:
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="clocks-apart"}
         values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="foreign-cluster"}
+        values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="no-discovery"}
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="machine-stuck"}
@@ -179,6 +181,9 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaStoreNearQuota
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaForeignCluster
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaNoDiscovery
@@ -581,6 +586,26 @@ tests:
                 Certificates and signed tokens may be rejected, and log timestamps do not line up. Check
                 the NTP service on the hosts; balsa_clock_offset_seconds says how far each clock is
                 ahead.
+
+  # Two members are in contact with another cluster. In the other job, one was for half a minute.
+  - interval: 15s
+    input_series:
+      - series: balsa_warning{job="balsa",instance="n2",warning="foreign-cluster"}
+        values: 1x20
+      - series: balsa_warning{job="balsa",instance="n3",warning="foreign-cluster"}
+        values: 1x20
+      - series: balsa_warning{job="quiet",instance="q1",warning="foreign-cluster"}
+        values: 0x6 1x2 0x12
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: BalsaForeignCluster
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa}
+            exp_annotations:
+              summary: members of another cluster are in contact with this one
+              description: >-
+                The two share neither data nor locks, and clients may use both. "balsa doctor" prints the
+                steps.
 
   # One request in fifty fails; probes that say no do not count.
   - interval: 15s

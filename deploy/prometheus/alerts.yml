@@ -40,6 +40,15 @@ groups:
           description: >-
             It is down or disconnected; "balsa status" shows its name. Remove it from the cluster if it
             does not come back.
+      - alert: BalsaForeignCluster
+        expr: max by (job) (balsa_warning{warning="foreign-cluster"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: members of another cluster are in contact with this one
+          description: >-
+            The two share neither data nor locks, and clients may use both. "balsa doctor" prints the steps.
       - alert: BalsaMemberSilent
         expr: balsa_answers == 0
         for: 1m

@@ -41,6 +41,7 @@ public final class StatusJson {
       json.endObject();
     }
     json.endArray();
+    tolerance(json, status.tolerance());
     wal(json, status.wal());
     json.object("store");
     json.number("keys", status.store().keys());
@@ -105,6 +106,20 @@ public final class StatusJson {
     json.endObject();
   }
 
+  private static void tolerance(JsonWriter json, Reply.Tolerance tolerance) {
+    json.number("failuresTolerated", tolerance.failures());
+    json.array("silentMembers");
+    for (Reply.Silent silent : tolerance.silent()) {
+      json.object();
+      json.id("id", silent.member());
+      json.text("name", silent.name());
+      json.flag("learner", silent.learner());
+      json.number("sinceMillis", silent.sinceMillis());
+      json.endObject();
+    }
+    json.endArray();
+  }
+
   private static void budget(JsonWriter json, Reply.Memory memory) {
     json.number("budgetBytes", memory.budgetBytes());
     json.number("indexLimitBytes", memory.indexBytesMax());
@@ -140,6 +155,14 @@ public final class StatusJson {
       json.text("trouble", link.trouble());
       json.number("clockAheadMillis", link.clockAheadMillis());
       json.number("downSinceMillis", link.downSinceMillis());
+      json.endObject();
+    }
+    json.endArray();
+    json.array("foreignMembers");
+    for (Reply.Foreign foreign : surroundings.foreign()) {
+      json.object();
+      json.id("peerClusterId", foreign.clusterId());
+      json.text("name", foreign.name());
       json.endObject();
     }
     json.endArray();

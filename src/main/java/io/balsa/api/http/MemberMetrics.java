@@ -11,6 +11,7 @@ import io.balsa.engine.request.Reply.MemberStatus;
 import io.balsa.engine.request.Reply.Memory;
 import io.balsa.engine.request.Reply.Progress;
 import io.balsa.engine.request.Reply.Share;
+import io.balsa.engine.request.Reply.Silent;
 import io.balsa.engine.request.Reply.Wal;
 import io.balsa.engine.request.Reply.Warning;
 import io.balsa.port.ApiOptions;
@@ -49,6 +50,7 @@ final class MemberMetrics {
     page.gauge("balsa_answers", "Whether the replica responded to this scrape", status != null);
     if (status != null) {
       page.consensus(status, options.version());
+      page.redundancy(status);
       page.agreement(status);
       page.store(status);
       page.memory(status.memory());
@@ -128,6 +130,27 @@ final class MemberMetrics {
           status.progress(),
           member -> Math.max(0, status.commitIndex() - member.match()));
     }
+  }
+
+  private void redundancy(MemberStatus status) {
+    gauge(
+        "balsa_failures_tolerated",
+        "Voters that may still fail without a loss of quorum; -1 if this member reaches no quorum",
+        status.tolerance().failures());
+    List<Sample> silent = new ArrayList<>();
+    for (Silent member : status.tolerance().silent()) {
+      silent.add(
+          Sample.of(
+              member.sinceMillis() / MILLIS_PER_SECOND, "member", HexId.format(member.member())));
+    }
+    metrics.gauge(
+        "balsa_member_silent_since_seconds",
+        "Since when this member has not reached the member, in Unix time; only while it is silent",
+        silent);
+    gauge(
+        "balsa_foreign_members",
+        "Members of other clusters that were recently in contact with this member",
+        status.surroundings().foreign().size());
   }
 
   private void store(MemberStatus status) {

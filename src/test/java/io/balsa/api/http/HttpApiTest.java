@@ -143,6 +143,8 @@ class HttpApiTest {
                 + "\"hashes\":{\"agreedIndex\":38,\"diverged\":[],\"undecided\":false},"
                 + "\"members\":[{\"id\":\"a2\",\"state\":\"replicate\",\"match\":40,\"next\":41,"
                 + "\"recentActive\":true,\"learner\":false}],"
+                + "\"failuresTolerated\":-1,\"silentMembers\":[{\"id\":\"a2\",\"name\":\"n2\","
+                + "\"learner\":false,\"sinceMillis\":1750000000000}],"
                 + "\"wal\":{\"fsyncs\":7,\"entries\":40,\"bytes\":9000,"
                 + "\"fsyncMicros\":{\"p50\":120,\"p99\":950,\"max\":4000}},"
                 + "\"store\":{\"keys\":1,\"revisions\":2,\"bytes\":700,\"inUseBytes\":600,"
@@ -161,6 +163,7 @@ class HttpApiTest {
                 + "\"links\":[{\"id\":\"a2\",\"url\":\"http://n2:2380\",\"connected\":false,"
                 + "\"trouble\":\"connect failed\",\"clockAheadMillis\":1500,"
                 + "\"downSinceMillis\":1750000000000}],"
+                + "\"foreignMembers\":[{\"peerClusterId\":\"c2\",\"name\":\"x1\"}],"
                 + "\"warnings\":[{\"name\":\"near-quota\",\"detail\":\"85% of the quota are used\"}],"
                 + "\"version\":\"1.2.3\"}");
   }
@@ -345,6 +348,11 @@ class HttpApiTest {
             "balsa_certificate_expiry_seconds{port=\"client\"} 1.9E9\n",
             "balsa_clock_offset_seconds{member=\"a2\"} 1.5\n",
             "balsa_peer_connected{member=\"a2\"} 0.0\n",
+            "balsa_failures_tolerated -1.0\n",
+            "balsa_member_silent_since_seconds{member=\"a2\"} 1.75E9\n",
+            "balsa_foreign_members 1.0\n",
+            "balsa_warning{warning=\"voter-silent\"} 0.0\n",
+            "balsa_warning{warning=\"foreign-cluster\"} 0.0\n",
             "balsa_memory_index_bytes 50.0\n",
             "balsa_memory_value_bytes 60.0\n",
             "\netcd_mvcc_db_total_size_in_bytes 700.0\n",
