@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** The status that a member reports about itself. IDs are in lower-case hexadecimal. Immutable. */
 public final class MemberStatus {
@@ -46,6 +47,32 @@ public final class MemberStatus {
   /** Returns the member's Balsa version, such as {@code 0.2.0}. */
   public String version() {
     return json.getString("version");
+  }
+
+  /**
+   * Returns how many more voters may fail without a loss of quorum, as the member sees it: 0 if the
+   * next failure stops the cluster, and -1 if the member reaches no quorum. Empty if its release
+   * does not report this.
+   */
+  public OptionalInt failuresTolerated() {
+    Integer failures = json.getInteger("failuresTolerated");
+    return failures == null ? OptionalInt.empty() : OptionalInt.of(failures);
+  }
+
+  /**
+   * Returns the voters and learners that the member does not reach. Empty if its release does not
+   * report them.
+   */
+  public List<SilentMember> silentMembers() {
+    return JsonBytes.list(json, "silentMembers", SilentMember::of);
+  }
+
+  /**
+   * Returns the members of other clusters that were recently in contact with the member. Empty if
+   * its release does not report them.
+   */
+  public List<ForeignMember> foreignMembers() {
+    return JsonBytes.list(json, "foreignMembers", ForeignMember::of);
   }
 
   /** Returns descriptions of problems that need an operator. The member may still be serving. */

@@ -3,6 +3,7 @@ package io.balsa.jdk;
 import io.balsa.client.MemberStatus;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** The status of one member. IDs are in lower-case hexadecimal. Immutable. */
 public final class Status {
@@ -69,6 +70,35 @@ public final class Status {
   /** Returns the member's release of Balsa, such as {@code 0.3.0}. */
   public String version() {
     return status.version();
+  }
+
+  /**
+   * Returns how many more voters may fail without a loss of quorum, as the member sees it: 0 if the
+   * next failure stops the cluster, and -1 if the member reaches no quorum. Empty if its release
+   * does not report this.
+   */
+  public OptionalInt failuresTolerated() {
+    return status.failuresTolerated();
+  }
+
+  /**
+   * Returns the voters and learners that the member does not reach. Empty if its release does not
+   * report them.
+   */
+  public List<SilentMember> silentMembers() {
+    return status.silentMembers().stream()
+        .map(each -> new SilentMember(each.id(), each.name(), each.learner(), each.since()))
+        .toList();
+  }
+
+  /**
+   * Returns the members of other clusters that were recently in contact with the member. Empty if
+   * its release does not report them.
+   */
+  public List<ForeignMember> foreignMembers() {
+    return status.foreignMembers().stream()
+        .map(each -> new ForeignMember(each.peerClusterId(), each.name()))
+        .toList();
   }
 
   /** Returns problems that need an operator. The member may still serve. */

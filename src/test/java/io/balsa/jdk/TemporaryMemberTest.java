@@ -34,6 +34,7 @@ class TemporaryMemberTest {
       assertThat(other.machine(Tally.TYPE).submit(2L)).isEqualTo(2);
       assertThat(one.clientPorts()).isEmpty();
       assertThat(one.status().warnings()).isEmpty();
+      assertThat(one.status().failuresTolerated()).hasValue(0);
       assertThat(one.members().list())
           .singleElement()
           .satisfies(self -> assertThat(self.peerUrls()).isEmpty());
