@@ -3,6 +3,8 @@ package io.balsa.spring;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RefusedException;
 import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.ForeignMember;
+import io.balsa.jdk.SilentMember;
 import io.balsa.jdk.Status;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -55,9 +57,35 @@ final class QuorumProbe {
     details.put("leader", status.isLeader());
     details.put("revision", status.revision());
     details.put("version", status.version());
+    status.failuresTolerated().ifPresent(failures -> details.put("failuresTolerated", failures));
+    if (!status.silentMembers().isEmpty()) {
+      details.put(
+          "silentMembers", status.silentMembers().stream().map(QuorumProbe::describe).toList());
+    }
+    if (!status.foreignMembers().isEmpty()) {
+      details.put(
+          "foreignMembers", status.foreignMembers().stream().map(QuorumProbe::describe).toList());
+    }
     if (!status.warnings().isEmpty()) {
       details.put("warnings", status.warnings());
     }
+  }
+
+  /** As plain values, which any JSON mapper of the application can write. */
+  private static Map<String, Object> describe(SilentMember member) {
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("id", member.id());
+    details.put("name", member.name());
+    details.put("learner", member.learner());
+    details.put("since", member.since().toString());
+    return details;
+  }
+
+  private static Map<String, Object> describe(ForeignMember member) {
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("peerClusterId", member.peerClusterId());
+    details.put("name", member.name());
+    return details;
   }
 
   private static void awaitQuorum(CompletableFuture<?> read, long deadline)

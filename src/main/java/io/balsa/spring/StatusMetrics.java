@@ -6,6 +6,7 @@ import io.balsa.jdk.Status;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +52,21 @@ final class StatusMetrics implements MeterBinder, AutoCloseable {
         "balsa.quota.usage",
         "Live data as a fraction of the quota",
         s -> (double) s.liveBytes() / s.quotaBytes());
+    gauge(
+        registry,
+        "balsa.failures.tolerated",
+        "Voters that may still fail without a loss of quorum; -1 if the member reaches no quorum",
+        s -> s.failuresTolerated().stream().asDoubleStream().findFirst().orElse(Double.NaN));
+    gauge(
+        registry,
+        "balsa.silent.members",
+        "Voters and learners that the member does not reach",
+        s -> count(s, s.silentMembers()));
+    gauge(
+        registry,
+        "balsa.foreign.members",
+        "Members of other clusters that were recently in contact with the member",
+        s -> count(s, s.foreignMembers()));
     gauge(registry, "balsa.warnings", "Problems that need an operator", s -> s.warnings().size());
     if (!isSampling.getAndSet(true)) { // An application may have several registries, or none.
       long interval = isMember ? MEMBER_INTERVAL_SECONDS : CLIENT_INTERVAL_SECONDS;
@@ -63,6 +79,11 @@ final class StatusMetrics implements MeterBinder, AutoCloseable {
     Gauge.builder(name, this, metrics -> metrics.read(value))
         .description(description)
         .register(registry);
+  }
+
+  /** NaN for a member whose release reports no redundancy: 0 would look healthy. */
+  private static double count(Status status, List<?> members) {
+    return status.failuresTolerated().isPresent() ? members.size() : Double.NaN;
   }
 
   private double read(ToDoubleFunction<Status> value) {

@@ -91,6 +91,29 @@ class AdaptersTest {
   }
 
   @Test
+  void lostRedundancyShowsInDetailsAndGaugesAndLeavesHealthUp() {
+    List<BalsaOptions> three = TestMember.cluster(3, directory, TestMember::small);
+    List<TestMember> members = TestMember.start(server.vertx(), three);
+    Contexts.client(members.get(0).url())
+        .run(
+            context -> {
+              until(() -> isUpAndTolerates(context, 1));
+              assertThat(health(context).getDetails()).doesNotContainKey("silentMembers");
+
+              members.get(2).stop();
+
+              until(() -> isUpAndTolerates(context, 0));
+              MeterRegistry registry = metrics(context);
+              until(() -> gauge(registry, "balsa.failures.tolerated") == 0);
+              assertThat(gauge(registry, "balsa.silent.members")).isEqualTo(1);
+              assertThat(gauge(registry, "balsa.foreign.members")).isZero();
+              assertThat(health(context).getDetails().get("silentMembers"))
+                  .asString()
+                  .matches("\\[\\{id=\\w+, name=n3, learner=false, since=20.+Z}]");
+            });
+  }
+
+  @Test
   void removedMemberReportsWhyAndItsListenerMayCloseTheContext() {
     learner()
         .withBean(Closer.class)
@@ -286,6 +309,12 @@ class AdaptersTest {
     void revoked() {
       events.add(REVOKED);
     }
+  }
+
+  private static boolean isUpAndTolerates(ApplicationContext context, Integer failures) {
+    Health health = health(context);
+    return health.getStatus().equals(Status.UP)
+        && failures.equals(health.getDetails().get("failuresTolerated"));
   }
 
   private static Health health(ApplicationContext context) {
