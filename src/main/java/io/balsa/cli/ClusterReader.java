@@ -2,14 +2,17 @@ package io.balsa.cli;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
+import io.balsa.client.MemberStatus;
 import io.balsa.data.Endpoint;
 import io.balsa.doctor.ClusterFacts;
+import io.balsa.doctor.ClusterFacts.Foreign;
 import io.balsa.doctor.ClusterFacts.Hashes;
 import io.balsa.doctor.ClusterFacts.Link;
 import io.balsa.doctor.ClusterFacts.Member;
 import io.balsa.doctor.ClusterFacts.Progress;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.ClusterFacts.Silence;
+import io.balsa.doctor.ClusterFacts.Silent;
 import io.balsa.doctor.ClusterFacts.Warning;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -49,8 +52,9 @@ final class ClusterReader {
    */
   ClusterFacts read() throws CommandException, InterruptedException {
     askAll(cluster.endpoints().stream().map(Endpoint::toString).toList());
-    askAll(members().stream().flatMap(member -> member.clientUrls().stream()).toList());
-    List<Member> members = members().stream().sorted(Comparator.comparing(Member::name)).toList();
+    askAll(clientUrlsOfEachCluster());
+    List<Member> members =
+        members(answers.values()).stream().sorted(Comparator.comparing(Member::name)).toList();
     // One process may answer at several URLs. Two may have started in the same hundredth of a
     // second.
     Map<List<Object>, Report> processes = new LinkedHashMap<>();
@@ -76,9 +80,22 @@ final class ClusterReader {
             .toList());
   }
 
+  private List<String> clientUrlsOfEachCluster() {
+    Map<String, List<Answer>> clusters = new LinkedHashMap<>();
+    for (Answer answer : answers.values()) {
+      clusters
+          .computeIfAbsent(answer.report().peerClusterId(), id -> new ArrayList<>())
+          .add(answer);
+    }
+    return clusters.values().stream()
+        .flatMap(ofOne -> members(ofOne).stream())
+        .flatMap(member -> member.clientUrls().stream())
+        .toList();
+  }
+
   /** As the member knows them that has applied most. */
-  private List<Member> members() {
-    return answers.values().stream()
+  private static List<Member> members(Collection<Answer> answers) {
+    return answers.stream()
         .max(Comparator.comparingLong(answer -> answer.report().appliedIndex()))
         .map(Answer::members)
         .orElse(List.of());
@@ -177,6 +194,7 @@ final class ClusterReader {
         leader == null ? "" : leader.getString("id"),
         status.getLong("commitIndex"),
         status.getLong("appliedIndex"),
+        status.getLong("revision", 0L),
         status.getJsonObject("store").getLong("quotaBytes", 0L),
         list(
             status,
@@ -189,6 +207,15 @@ final class ClusterReader {
             "links",
             each ->
                 new Link(each.getString("id"), each.getString("url"), each.getString("trouble"))),
+        new MemberStatus(status).failuresTolerated(),
+        list(
+            status,
+            "silentMembers",
+            each -> new Silent(each.getString("id"), each.getLong("sinceMillis"))),
+        list(
+            status,
+            "foreignMembers",
+            each -> new Foreign(each.getString("peerClusterId"), each.getString("name"))),
         hashes(status.getJsonObject("hashes")),
         list(
             status,

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -69,7 +70,10 @@ final class DoctorCommand implements Callable<Integer> {
     if (directory == null) {
       findings = ClusterDoctor.judge(cluster, commands);
       int members = cluster.members().size();
-      print(findings, Text.format("healthy: %d member%s", members, members == 1 ? "" : "s"));
+      print(
+          findings,
+          cluster.failuresTolerated(),
+          Text.format("healthy: %d member%s", members, members == 1 ? "" : "s"));
     } else if (Files.isDirectory(directory)) {
       DirectoryReader reader = new DirectoryReader(directory);
       Optional<String> foreign = reader.foreignFile();
@@ -84,6 +88,7 @@ final class DoctorCommand implements Callable<Integer> {
       findings = DirectoryDoctor.judge(facts, cluster, commands);
       print(
           findings,
+          OptionalInt.empty(),
           facts
               .identity()
               .map(own -> Text.format("healthy: %s can start with %s", own.name(), directory))
@@ -117,14 +122,17 @@ final class DoctorCommand implements Callable<Integer> {
     };
   }
 
-  private void print(List<Finding> findings, String healthy) {
+  private void print(List<Finding> findings, OptionalInt failuresTolerated, String healthy) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(toJson(findings).encodePrettily());
+      JsonObject document = toJson(findings);
+      failuresTolerated.ifPresent(failures -> document.put("failuresTolerated", failures));
+      out.println(document.encodePrettily());
     } else if (findings.isEmpty()) {
       out.println(healthy);
     } else {
       findings.forEach(finding -> print(out, finding));
+      failuresTolerated.ifPresent(failures -> out.println(StatusCommand.tolerance(failures)));
     }
     out.flush();
   }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -169,7 +170,8 @@ final class StatusCommand implements Callable<Integer> {
     var out = spec.commandLine().getOut();
     out.println("cluster " + cluster.getString("clusterId"));
     table.lines().forEach(out::println);
-    troubles.forEach(out::println);
+    troubles.forEach(trouble -> out.println(UsageText.oneLine(trouble)));
+    failuresTolerated(members, leader).ifPresent(failures -> out.println(tolerance(failures)));
     JsonArray machines = machines(members, leader);
     if (!machines.isEmpty()) {
       out.println();
@@ -177,6 +179,36 @@ final class StatusCommand implements Callable<Integer> {
     }
     nodes.lines().forEach(out::println);
     out.flush();
+  }
+
+  /** The leader's figure, or else the best one; empty while no member is silent. */
+  private static OptionalInt failuresTolerated(List<JsonObject> members, String leader) {
+    List<MemberStatus> reports =
+        members.stream()
+            .filter(member -> member.containsKey("status"))
+            .map(member -> new MemberStatus(member.getJsonObject("status")))
+            .toList();
+    if (reports.stream().allMatch(report -> report.silentMembers().isEmpty())) {
+      return OptionalInt.empty();
+    }
+    return reports.stream()
+        .filter(report -> report.id().equals(leader))
+        .map(MemberStatus::failuresTolerated)
+        .filter(OptionalInt::isPresent)
+        .findFirst()
+        .orElseGet(
+            () -> reports.stream().flatMapToInt(each -> each.failuresTolerated().stream()).max());
+  }
+
+  /** The failures that a cluster tolerates, in words. */
+  static String tolerance(int failures) {
+    if (failures < 0) {
+      return "no member that responds reaches a quorum";
+    }
+    return failures == 0
+        ? "one more failure loses the quorum"
+        : Text.format(
+            "the cluster tolerates %d more failure%s", failures, failures == 1 ? "" : "s");
   }
 
   /**

@@ -15,12 +15,14 @@ public final class ClusterDoctor {
           SilenceChecks::nobodyAnswers,
           IdentityChecks::twoProcesses,
           IdentityChecks::otherCluster,
+          ForeignChecks::foreignCluster,
           SilenceChecks::expiredCertificates,
           PeerChecks::expiredCertificates,
           MajorityCheck::lostMajority,
           PeerChecks::unreachable,
           DivergenceCheck::diverged,
           SilenceChecks::silentMembers,
+          PeerChecks::unheardVoters,
           ConditionChecks::warnings,
           ConditionChecks::clocks,
           ConditionChecks::behind,
@@ -33,7 +35,13 @@ public final class ClusterDoctor {
 
   /** The problems, the worst first; none if the cluster is healthy. */
   public static List<Finding> judge(ClusterFacts facts, Commands commands) {
-    List<Finding> findings = run(CAUSES, facts, commands);
+    List<Finding> findings = new ArrayList<>();
+    // The other checks compare members with each other, and would give wrong advice.
+    ForeignChecks.twoClusters(facts, commands).ifPresent(findings::add);
+    findings.addAll(
+        findings.isEmpty()
+            ? run(CAUSES, facts, commands)
+            : ConditionChecks.warnings(facts, commands));
     if (findings.stream().allMatch(finding -> finding.severity() == Severity.NOTICE)) {
       findings.addAll(run(EFFECTS, facts, commands));
     }

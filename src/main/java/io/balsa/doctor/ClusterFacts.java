@@ -3,6 +3,7 @@ package io.balsa.doctor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * What was seen of a cluster at one moment.
@@ -43,6 +44,7 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
    * @param startedMillis when the process started; 0 if unknown
    * @param clockAheadMillis how far its clock is ahead of ours; empty if unknown
    * @param leader the id of the leader that it follows; empty for none
+   * @param failuresTolerated -1 if it reaches no quorum
    * @param notReady why it should get no traffic
    */
   public record Report(
@@ -59,15 +61,21 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
       String leader,
       long commitIndex,
       long appliedIndex,
+      long revision,
       long quotaBytes,
       List<Progress> progress,
       List<Link> links,
+      OptionalInt failuresTolerated,
+      List<Silent> silent,
+      List<Foreign> foreign,
       Hashes hashes,
       List<Warning> warnings,
       List<String> notReady) {
     public Report {
       progress = List.copyOf(progress);
       links = List.copyOf(links);
+      silent = List.copyOf(silent);
+      foreign = List.copyOf(foreign);
       warnings = List.copyOf(warnings);
       notReady = List.copyOf(notReady);
     }
@@ -82,6 +90,12 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
    * @param trouble why it is not connected; empty if it is
    */
   public record Link(String id, String url, String trouble) {}
+
+  /** A member that the reporting one does not reach, and since when by the latter's clock. */
+  public record Silent(String id, long sinceMillis) {}
+
+  /** A member of another cluster that was recently in contact with the reporting one. */
+  public record Foreign(String peerClusterId, String name) {}
 
   /**
    * What a member knows from the comparison of state hashes.
@@ -105,6 +119,21 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
   public record Silence(String url, String reason) {
     /** The reason if a member gives no report, but its readiness probe says this. */
     public static final String STUCK = "a machine's command does not return";
+  }
+
+  /**
+   * How many more voters may fail; -1 without a quorum. It is the leader's figure, or else the best
+   * one. Empty if no member reports one, or if those that answer are not of one cluster.
+   */
+  public OptionalInt failuresTolerated() {
+    if (ForeignChecks.clusters(reports).size() > 1) {
+      return OptionalInt.empty();
+    }
+    return leader()
+        .map(Report::failuresTolerated)
+        .filter(OptionalInt::isPresent)
+        .orElseGet(
+            () -> reports.stream().flatMapToInt(each -> each.failuresTolerated().stream()).max());
   }
 
   /** What the member says of itself, if it answers. */

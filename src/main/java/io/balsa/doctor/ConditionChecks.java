@@ -78,6 +78,8 @@ final class ConditionChecks {
       case "heap-full" -> finding(failed, warning, names, MORE_HEAP);
       case "heap-small" -> finding(NOTICE, warning, names, MORE_HEAP);
       case "diverged" -> Optional.empty(); // DivergenceCheck has the steps.
+      case ForeignChecks.NAME -> Optional.empty();
+      case PeerChecks.VOTER_SILENT -> Optional.empty(); // Each voter has a finding with the cause.
       case MachineChecks.NAME -> Optional.empty();
       case "machine-missing" -> Optional.of(MachineChecks.missing(warning, names));
       case "machine-newer" ->

@@ -36,7 +36,8 @@ final class MajorityCheck {
 
   private static boolean isDown(ClusterFacts facts, Member member) {
     return facts.report(member).isEmpty()
-        && Trouble.of(facts.silence(member)) != Trouble.CERTIFICATE;
+        && Trouble.of(facts.silence(member)) != Trouble.CERTIFICATE
+        && !ForeignChecks.isDisplaced(facts, member);
   }
 
   private static List<Step> steps(

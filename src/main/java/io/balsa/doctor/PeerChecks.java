@@ -11,15 +11,18 @@ import io.balsa.doctor.Finding.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Of members that run, and that the others cannot reach. */
 final class PeerChecks {
+  static final String VOTER_SILENT = "voter-silent";
+
   private PeerChecks() {}
 
   static List<Finding> expiredCertificates(ClusterFacts facts, Commands commands) {
     List<Finding> findings = new ArrayList<>();
     for (Member member : facts.members()) {
-      trouble(facts, member)
+      trouble(facts, member.id())
           .filter(link -> Trouble.of(link.trouble()) == Trouble.CERTIFICATE)
           .ifPresent(
               link ->
@@ -34,9 +37,10 @@ final class PeerChecks {
     List<Finding> findings = new ArrayList<>();
     for (Member member : facts.members()) {
       Optional<Report> report = facts.report(member);
-      Optional<Link> link = trouble(facts, member);
+      Optional<Link> link = trouble(facts, member.id());
       if (report.isPresent()
           && link.isPresent()
+          && !ForeignChecks.isDisplaced(facts, member)
           && Trouble.of(link.get().trouble()) != Trouble.CERTIFICATE) {
         findings.add(unreachable(facts, member, report.get(), link.get()));
       }
@@ -77,12 +81,53 @@ final class PeerChecks {
                         + link.url())));
   }
 
+  /** Voters that some member is connected to, and that another one warns of all the same. */
+  static List<Finding> unheardVoters(ClusterFacts facts, Commands commands) {
+    List<Finding> findings = new ArrayList<>();
+    for (Member member : facts.members()) {
+      // One that does not answer at its client URL has a finding of SilenceChecks.
+      boolean isRunning = facts.report(member).isPresent() || member.clientUrls().isEmpty();
+      List<Report> warners =
+          facts.reports().stream().filter(report -> warnsOf(facts, report, member)).toList();
+      if (isRunning && SilenceChecks.isConnected(facts, member) && !warners.isEmpty()) {
+        findings.add(unheard(facts, member, warners));
+      }
+    }
+    return findings;
+  }
+
+  /** A member that is cut off warns of all others, and has a finding of its own. */
+  private static boolean warnsOf(ClusterFacts facts, Report report, Member member) {
+    return !member.learner()
+        && report.warnings().stream().anyMatch(warning -> warning.name().equals(VOTER_SILENT))
+        && report.silent().stream().anyMatch(silent -> silent.id().equals(member.id()))
+        && trouble(facts, report.id()).isEmpty();
+  }
+
+  private static Finding unheard(ClusterFacts facts, Member member, List<Report> warners) {
+    String names = warners.stream().map(Report::name).collect(Collectors.joining(" and "));
+    return new Finding(
+        SilenceChecks.severity(facts),
+        LIKELY,
+        VOTER_SILENT,
+        Text.format(
+            "%s is running, but %s cannot exchange messages with it%s",
+            member.label(), names, SilenceChecks.since(warners, member)),
+        List.of(
+            Step.todo(
+                Text.format(
+                    "Check the network between %s and %s, in both directions",
+                    member.label(), names)),
+            Step.todo(
+                Text.format("If it works, read the log of %s, and restart it", member.label()))));
+  }
+
   /** Why none of the others is connected to this member; empty if one is, or if none has tried. */
-  private static Optional<Link> trouble(ClusterFacts facts, Member member) {
+  private static Optional<Link> trouble(ClusterFacts facts, String id) {
     List<Link> links =
         facts.reports().stream()
             .flatMap(report -> report.links().stream())
-            .filter(link -> link.id().equals(member.id()))
+            .filter(link -> link.id().equals(id))
             .toList();
     return links.stream().allMatch(link -> !link.trouble().isEmpty())
         ? links.stream().findFirst()

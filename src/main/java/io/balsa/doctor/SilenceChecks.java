@@ -7,10 +7,13 @@ import static io.balsa.doctor.Finding.Severity.WARNING;
 
 import io.balsa.data.Text;
 import io.balsa.doctor.ClusterFacts.Member;
+import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.ClusterFacts.Silence;
 import io.balsa.doctor.Finding.Severity;
 import io.balsa.doctor.Finding.Step;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -64,6 +67,7 @@ final class SilenceChecks {
     return facts.silent().stream()
         .filter(member -> trouble(facts, member) != Trouble.CERTIFICATE)
         .filter(member -> trouble(facts, member) != Trouble.STUCK)
+        .filter(member -> !ForeignChecks.isDisplaced(facts, member))
         // One that has just started for the first time has not told its client URLs yet.
         .filter(member -> !member.clientUrls().isEmpty() || !isConnected(facts, member))
         // One that waits to join cannot find members whose discovery is down.
@@ -100,7 +104,9 @@ final class SilenceChecks {
           severity(facts),
           LIKELY,
           "member-hangs",
-          Text.format("%s hangs: it accepts connections, but does not respond", name),
+          Text.format(
+              "%s hangs: it accepts connections, but does not respond%s",
+              name, since(facts.reports(), member)),
           List.of(
               Step.todo("Kill " + name + " (kill -9 if it does not exit)"),
               Step.todo("Start " + name)));
@@ -123,7 +129,9 @@ final class SilenceChecks {
         severity(facts),
         CERTAIN,
         "member-down",
-        Text.format("%s is down: %s %s", name, String.join(", ", member.clientUrls()), reason),
+        Text.format(
+            "%s is down: %s %s%s",
+            name, String.join(", ", member.clientUrls()), reason, since(facts.reports(), member)),
         List.of(
             Step.todo("Start " + name),
             Step.todo(
@@ -132,8 +140,21 @@ final class SilenceChecks {
                     + " doctor DATA-DIR")));
   }
 
+  /**
+   * The end of a finding's text. A member that has restarted knows less, so the earliest counts.
+   */
+  static String since(List<Report> reports, Member member) {
+    return reports.stream()
+        .flatMap(report -> report.silent().stream())
+        .filter(silent -> silent.id().equals(member.id()) && silent.sinceMillis() > 0)
+        .map(silent -> Instant.ofEpochSecond(silent.sinceMillis() / 1_000))
+        .min(Comparator.naturalOrder())
+        .map(since -> "; silent since " + since)
+        .orElse("");
+  }
+
   /** Whether another member is connected to this one. */
-  private static boolean isConnected(ClusterFacts facts, Member member) {
+  static boolean isConnected(ClusterFacts facts, Member member) {
     return facts.reports().stream()
         .flatMap(report -> report.links().stream())
         .anyMatch(link -> link.id().equals(member.id()) && link.trouble().isEmpty());

@@ -12,11 +12,16 @@ enum Trouble {
   HANGS,
   /** A machine's command holds up the member, and the login with it. */
   STUCK,
+  /** The process belongs to another cluster. */
+  FOREIGN,
   OTHER;
 
   static Trouble of(String reason) {
     if (reason.equals(ClusterFacts.Silence.STUCK)) {
       return STUCK;
+    }
+    if (reason.contains("cluster id mismatch")) {
+      return FOREIGN;
     }
     if (reason.contains("certificate has expired") || reason.contains("certificate_expired")) {
       return CERTIFICATE;

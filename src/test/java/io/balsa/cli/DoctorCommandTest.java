@@ -64,6 +64,67 @@ class DoctorCommandTest {
   }
 
   @Test
+  void saysSinceWhenAVoterIsSilentAndHowManyFailuresAreLeft() {
+    answers.put(
+        "/v1/members", members(member("a1", "n1", url), member("b2", "n2", closed)).encode());
+    answers.put(
+        "/v1/status",
+        status()
+            .put("failuresTolerated", 0)
+            .put("silentMembers", JsonArray.of(JsonObject.of("id", "b2", "sinceMillis", 61_500)))
+            .encode());
+
+    assertThat(Console.run("doctor", "--endpoints", url).out())
+        .contains("cannot connect; silent since 1970-01-01T00:01:01Z (certain)\n")
+        .endsWith("\none more failure loses the quorum\n");
+    assertThat(Console.run("doctor", "--json", "--endpoints", url).out())
+        .contains("\"failuresTolerated\" : 0");
+  }
+
+  @Test
+  void isNotHealthyBesideAForeignCluster() {
+    JsonObject foreign = JsonObject.of("peerClusterId", "c2", "name", "n2\u001b[2J");
+    answers.put("/v1/status", status().put("foreignMembers", JsonArray.of(foreign)).encode());
+
+    Console console = Console.run("doctor", "--endpoints", url);
+
+    assertThat(console.exitCode()).isEqualTo(4);
+    assertThat(console.out())
+        .startsWith("warning: Another cluster is running")
+        .contains(" of cluster c2 ")
+        .doesNotContain("\u001b");
+  }
+
+  @Test
+  void asksTheMembersOfEachCluster() {
+    JsonObject foreign = JsonObject.of("peerClusterId", "c2", "name", "n2");
+    answers.put("/v1/status", status().put("foreignMembers", JsonArray.of(foreign)).encode());
+    String third = otherCluster("n3", members());
+    String second = otherCluster("n2", members(member("n3", "n3", third)));
+
+    Console console = Console.run("doctor", "--endpoints", url + "," + second);
+
+    assertThat(console.exitCode()).isEqualTo(5);
+    assertThat(console.out())
+        .contains("cluster c2 at revision 7, with n2 (" + second + ") and n3 (" + third + ")");
+  }
+
+  /** Serves a member of the cluster c2, which has applied less than c1. */
+  private String otherCluster(String name, JsonObject members) {
+    JsonObject status =
+        status()
+            .put("clusterId", "c2")
+            .put("self", JsonObject.of("id", name, "name", name))
+            .put("appliedIndex", 9)
+            .put("revision", 7);
+    Map<String, JsonObject> pages = Map.of("/v1/status", status, "/v1/members", members);
+    JsonObject ready = JsonObject.of("reasons", new JsonArray());
+    return StandIn.serve(
+        vertx,
+        request -> request.response().end(pages.getOrDefault(request.path(), ready).encode()));
+  }
+
+  @Test
   void findsAStuckCommandWithoutALogin() {
     String stuck =
         StandIn.serve(

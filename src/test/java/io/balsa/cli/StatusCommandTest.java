@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StatusCommandTest {
   @TempVertx private Vertx vertx;
@@ -94,6 +96,25 @@ class StatusCommandTest {
         .containsPattern("\nn1 .* leader .* 4.3 MiB  1.0 KiB .*\nn2 .* unreachable .*\nn3 .* down ")
         .contains("\nn2: " + closed + " does not respond")
         .containsPattern("\nn3: down since [-0-9]{10} [:0-9]{8} \\(5 min\\): " + closed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, the cluster tolerates 2 more failures",
+    "1, the cluster tolerates 1 more failure",
+    "0, one more failure loses the quorum",
+    "-1, no member that responds reaches a quorum"
+  })
+  void saysHowManyFailuresAreLeftWhileAMemberIsSilent(int failures, String line) {
+    JsonObject silent = JsonObject.of("id", "b2", "name", "n2", "learner", false, "sinceMillis", 5);
+    answers.put(
+        "/v1/status",
+        status("a1")
+            .put("failuresTolerated", failures)
+            .put("silentMembers", JsonArray.of(silent))
+            .encode());
+
+    assertThat(Console.run("status", "--endpoints", url).out().lines()).endsWith(line);
   }
 
   @Test

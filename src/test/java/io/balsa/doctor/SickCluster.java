@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** Facts of a cluster of three that n1 leads: healthy until a test changes them. */
@@ -44,6 +45,9 @@ final class SickCluster {
     Optional<Long> clockAheadMillis = Optional.of(-300L);
     List<Progress> progress = List.of();
     List<Link> links = List.of();
+    OptionalInt failuresTolerated = OptionalInt.empty();
+    List<ClusterFacts.Silent> silent = List.of();
+    List<ClusterFacts.Foreign> foreign = List.of();
     ClusterFacts.Hashes hashes = ClusterFacts.Hashes.EQUAL;
     List<Warning> warnings = List.of();
     List<String> notReady = List.of();
@@ -69,9 +73,13 @@ final class SickCluster {
           leader,
           500,
           appliedIndex,
+          42,
           1 << 20,
           progress,
           links,
+          failuresTolerated,
+          silent,
+          foreign,
           hashes,
           warnings,
           notReady);

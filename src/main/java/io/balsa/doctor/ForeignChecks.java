@@ -1,0 +1,192 @@
+package io.balsa.doctor;
+
+import static io.balsa.doctor.Finding.Certainty.CERTAIN;
+import static io.balsa.doctor.Finding.Severity.CRITICAL;
+
+import io.balsa.data.Text;
+import io.balsa.doctor.ClusterFacts.Foreign;
+import io.balsa.doctor.ClusterFacts.Link;
+import io.balsa.doctor.ClusterFacts.Member;
+import io.balsa.doctor.ClusterFacts.Report;
+import io.balsa.doctor.Finding.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Of clusters whose members call each other, and are refused. */
+final class ForeignChecks {
+  static final String NAME = "foreign-cluster";
+
+  private static final String FOUNDED_TWICE =
+      ". The same founders have founded twice: there are two histories, whose members refuse each other";
+
+  private ForeignChecks() {}
+
+  /** Members of both clusters have answered. Clusters that have no contact are no finding here. */
+  static Optional<Finding> twoClusters(ClusterFacts facts, Commands commands) {
+    List<List<Report>> all = clusters(facts.reports());
+    List<List<Report>> clusters =
+        all.stream()
+            .filter(one -> all.stream().anyMatch(other -> areInContact(one, other)))
+            .toList();
+    if (clusters.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isFoundedTwice =
+        clusters.stream().map(cluster -> cluster.get(0).peerClusterId()).distinct().count()
+            < clusters.size();
+    return Optional.of(
+        new Finding(
+            CRITICAL,
+            CERTAIN,
+            "two-clusters",
+            Text.format(
+                "%d clusters are running, which share neither data nor locks: %s%s",
+                clusters.size(),
+                clusters.stream().map(ForeignChecks::describe).collect(Collectors.joining("; ")),
+                isFoundedTwice ? FOUNDED_TWICE : ""),
+            cure(commands, isFoundedTwice)));
+  }
+
+  /** Only one of the clusters has answered. */
+  static List<Finding> foreignCluster(ClusterFacts facts, Commands commands) {
+    List<Foreign> foreign =
+        facts.reports().stream().flatMap(report -> report.foreign().stream()).distinct().toList();
+    List<String> evidence = new ArrayList<>();
+    for (Member member : facts.members()) {
+      if (isDisplaced(facts, member)) {
+        evidence.add(Text.format("the address of %s answers for another cluster", member.label()));
+      }
+    }
+    for (Foreign member : foreign) {
+      evidence.add(
+          Text.format(
+              "%s of cluster %s was in contact with this one in the last 30 s",
+              member.name().isEmpty() ? "a member" : member.name(), member.peerClusterId()));
+    }
+    if (evidence.isEmpty()) {
+      return List.of();
+    }
+    String own = facts.reports().get(0).peerClusterId();
+    boolean isFoundedTwice = foreign.stream().anyMatch(each -> each.peerClusterId().equals(own));
+    List<Step> steps = new ArrayList<>();
+    steps.add(
+        Step.todo(
+            "If you have just stopped it, check again in 30 s. Otherwise compare the clusters: run this command with members of both in --endpoints"));
+    steps.addAll(cure(commands, isFoundedTwice));
+    return List.of(
+        new Finding(
+            isFoundedTwice ? CRITICAL : SilenceChecks.severity(facts),
+            CERTAIN,
+            NAME,
+            Text.format(
+                "Another cluster is running, which shares neither data nor locks with this one: %s%s",
+                String.join("; ", evidence), isFoundedTwice ? FOUNDED_TWICE : ""),
+            steps));
+  }
+
+  /** Whether a process of another cluster runs in the place of this member. */
+  static boolean isDisplaced(ClusterFacts facts, Member member) {
+    if (SilenceChecks.isConnected(facts, member)) {
+      return false;
+    }
+    return facts.reports().stream()
+        .anyMatch(
+            report ->
+                links(report, member.id()).anyMatch(ForeignChecks::isRefused)
+                    || (facts.report(member).isEmpty()
+                        && report.foreign().stream()
+                            .anyMatch(foreign -> foreign.name().equals(member.label()))));
+  }
+
+  /** No step is a command: only a person knows which writes may be lost. */
+  private static List<Step> cure(Commands commands, boolean isFoundedTwice) {
+    List<Step> steps = new ArrayList<>();
+    if (!isFoundedTwice) {
+      steps.add(
+          Step.todo(
+              "If the clusters are meant to be separate, correct the peer URLs that lead from one to the other. No other step is needed then"));
+    }
+    Stream.of(
+            "Choose the cluster to keep. Writes to any other are lost, so first copy the keys that you need",
+            "Stop the members of the other clusters",
+            "Move their data directories aside",
+            Text.format(
+                "If the cluster that you keep has no quorum without them, stop it, run %s recover DATA-DIR for its newest member, and start that one",
+                commands.balsa()),
+            Text.format(
+                "Add each stopped member as a new one: %1$s member remove NAME if it is listed, then %1$s member add NAME PEER-URL",
+                commands.balsa()),
+            Text.format(
+                "Start it with --initial-cluster-state existing, and run %s member promote --wait NAME",
+                commands.balsa()))
+        .map(Step::todo)
+        .forEach(steps::add);
+    return steps;
+  }
+
+  private static String describe(List<Report> cluster) {
+    return Text.format(
+        "cluster %s at revision %d%s, with %s",
+        cluster.get(0).clusterId(),
+        cluster.stream().mapToLong(Report::revision).max().orElseThrow(),
+        cluster.stream().allMatch(report -> report.leader().isEmpty()) ? " without a leader" : "",
+        cluster.stream()
+            .map(report -> Text.format("%s (%s)", report.name(), report.url()))
+            .collect(Collectors.joining(" and ")));
+  }
+
+  /** Groups the reports. IDs alone do not tell two foundings by the same founders apart. */
+  static List<List<Report>> clusters(List<Report> reports) {
+    List<List<Report>> clusters = new ArrayList<>();
+    for (Report report : reports) {
+      clusters.stream()
+          .filter(cluster -> cluster.stream().noneMatch(other -> areApart(report, other)))
+          .findFirst()
+          .ifPresentOrElse(
+              cluster -> cluster.add(report), () -> clusters.add(new ArrayList<>(List.of(report))));
+    }
+    return clusters;
+  }
+
+  private static boolean areApart(Report one, Report other) {
+    if (!one.peerClusterId().equals(other.peerClusterId())) {
+      return true;
+    }
+    // After a cure, a new member has the name of a foreign one that is still reported.
+    boolean areConnected = isConnected(one, other) || isConnected(other, one);
+    return !areConnected && (hasMet(one, other) || hasMet(other, one));
+  }
+
+  private static boolean areInContact(List<Report> one, List<Report> other) {
+    return !one.equals(other)
+        && one.stream()
+            .anyMatch(
+                first ->
+                    other.stream()
+                        .anyMatch(second -> hasMet(first, second) || hasMet(second, first)));
+  }
+
+  /** Members of earlier releases report no foreign members, only the refusals that they get. */
+  private static boolean hasMet(Report report, Report stranger) {
+    return report.foreign().contains(new Foreign(stranger.peerClusterId(), stranger.name()))
+        || (!report.peerClusterId().equals(stranger.peerClusterId())
+            && report.links().stream()
+                .anyMatch(
+                    link -> isRefused(link) && link.trouble().contains(stranger.peerClusterId())));
+  }
+
+  private static boolean isConnected(Report from, Report to) {
+    return links(from, to.id()).anyMatch(link -> link.trouble().isEmpty());
+  }
+
+  private static boolean isRefused(Link link) {
+    return Trouble.of(link.trouble()) == Trouble.FOREIGN;
+  }
+
+  private static Stream<Link> links(Report from, String id) {
+    return from.links().stream().filter(link -> link.id().equals(id));
+  }
+}
