@@ -63,8 +63,10 @@ class LivePageTest {
     browser.await("All 3 members are up");
     browser.await(leader.name() + " is the leader");
     assertThat(browser.text()).contains("The last ten minutes on " + follower.name());
+    browser.await("Failures tolerated\n1");
     assertThat(browser.texts(".figures > div"))
         .satisfiesExactly(
+            failures -> assertThat(failures).isEqualTo("Failures tolerated 1"),
             keys -> assertThat(keys).matches("Keys [\\d,]+"),
             quota -> assertThat(quota).matches("Quota used .+B of .+ GiB"),
             disk -> assertThat(disk).matches("Least free disk \\(n.\\) .+iB"),
@@ -81,6 +83,7 @@ class LivePageTest {
         .asString()
         .matches("down since [\\d:]{8} \\(\\d+ s\\)");
     assertThat(browser.text()).contains("Start " + leader.name(), "Only 2 of 3 voters are up");
+    browser.await("Failures tolerated\n0");
 
     browser.script("location.reload()");
     browser.await(down + " since ");
@@ -93,6 +96,39 @@ class LivePageTest {
     browser.await("All 3 members are up");
     assertThat(browser.texts("ol li")).anyMatch(line -> line.endsWith(leader.name() + " is up"));
     assertThat(browser.script("return document.title")).isEqualTo("Balsa");
+  }
+
+  /** The statuses are changed on their way into the page: n3 has founded a cluster of its own. */
+  @Test
+  void showsAForeignClusterAndASilentVoterOnlyOnce() {
+    browser.go(cluster.members().get(0).endpoint().base() + "/#/keys");
+    browser.script(
+        """
+    const members = fetch("/v1/members").then(answer => answer.json());
+    const real = fetch;
+    window.fetch = async (path, options) => {
+      const answer = await real(path, options);
+      if (!path.startsWith("/v1/status")) return answer;
+      const status = await answer.json();
+      if (status.self.name === "n3") throw new TypeError("no answer");
+      const { id } = (await members).members.find(each => each.name === "n3");
+      status.links = [{ id, connected: false, trouble: "refused", downSinceMillis: 1000 }];
+      status.silentMembers = [{ id, name: "n3", learner: false, sinceMillis: 1000 }];
+      status.foreignMembers = [{ peerClusterId: "c2", name: "n3" }];
+      status.warnings = [
+        { name: "foreign-cluster", detail: "<b>n3</b> of cluster c2" },
+        { name: "voter-silent", detail: "voter n3 has been silent" }];
+      return Response.json(status);
+    };
+    """);
+    browser.click("Cluster");
+
+    browser.await("Another cluster is running · n3 is down · 1 warning");
+    assertThat(browser.texts(".findings li"))
+        .satisfiesExactly(
+            member -> assertThat(member).startsWith("n3 runs in another cluster Choose"),
+            quorum -> assertThat(quorum).startsWith("Only 2 of 3 voters are up"),
+            warning -> assertThat(warning).endsWith("from n1 and n2 <b>n3</b> of cluster c2"));
   }
 
   /** No member diverges on request, so the statuses are changed on their way into the page. */
@@ -372,6 +408,7 @@ class LivePageTest {
     assertThat(browser.texts("[role=status]")).singleElement().asString().contains("leader");
     browser.click("Cluster");
     browser.await("No quorum: " + member.name() + " reaches 1 of 3 voters");
+    browser.await("Failures tolerated\nno quorum");
     others.forEach(LivePageTest::launch);
     others.forEach(ServerProcess::awaitReady);
     browser.await("All 3 members are up");

@@ -2,7 +2,7 @@ import { ask, NO_ANSWER } from "./api.js";
 import { Changes } from "./changes.js";
 import { Charts } from "./charts.js";
 import { bytes, element, gauge, moment, number, repeat, table } from "./elements.js";
-import { findings, readCluster, stateOf, troubles } from "./health.js";
+import { findings, readCluster, stateOf, tolerance, troubles } from "./health.js";
 import { nodesCard } from "./nodes.js";
 
 const POLL_MILLIS = 1000;
@@ -104,11 +104,13 @@ function silence({ cluster, date }) {
 }
 
 /** Figures of the whole cluster. Members of earlier releases do not report all of them. */
-function totals({ own, members, reports }) {
+function totals(cluster) {
+  const { own, members, reports } = cluster;
   const sum = (name) => number(reports.reduce((total, status) => total + (status[name] ?? 0), 0));
   const [fullest] = members.filter((member) => freeBytes(member) !== null)
     .sort((one, other) => freeBytes(one) - freeBytes(other));
   return Object.entries({
+    "Failures tolerated": tolerance(cluster) ?? "–",
     Keys: number(own.store.keys),
     "Quota used": gauge("Quota used", own.store.liveBytes, own.store.quotaBytes),
     [fullest && members.length > 1 ? `Least free disk (${fullest.name})` : "Free disk"]: fullest ? bytes(freeBytes(fullest)) : "–",

@@ -59,6 +59,7 @@ export function troubles(cluster) {
   };
   const warned = warnings(cluster).length;
   return [
+    ...(cluster.reports.some((status) => status.foreignMembers?.length > 0) ? ["Another cluster is running"] : []),
     ...(cluster.leader ? [] : ["No leader"]),
     ...these((member) => member.down, "is down", "are down"),
     ...these((member) => !member.status && !member.down, "does not respond", "do not respond"),
@@ -71,7 +72,13 @@ export function troubles(cluster) {
 /** What an operator should know and do: a title and a text for each finding. */
 export function findings(cluster) {
   const toStart = cluster.members.filter((member) => member.down && !member.hasDiverged); // A start cures no divergence.
-  return [...toStart.map(downFinding), ...majority(cluster), ...warnings(cluster)];
+  return [...toStart.map((member) => downFinding(member, cluster)), ...majority(cluster), ...warnings(cluster)];
+}
+
+/** How many more voters may fail, in words; the leader knows best. Null from earlier releases. */
+export function tolerance({ leader, own }) {
+  const failures = leader?.status?.failuresTolerated ?? own.failuresTolerated;
+  return failures === undefined ? null : failures < 0 ? "no quorum" : String(failures);
 }
 
 function majority({ members, own }) {
@@ -90,7 +97,13 @@ function majority({ members, own }) {
   }] : [];
 }
 
-function downFinding({ name, down, clientUrls }) {
+function downFinding({ name, down, clientUrls }, { reports }) {
+  if (reports.some((status) => status.foreignMembers?.some((foreign) => foreign.name === name))) {
+    return {
+      title: `${name} runs in another cluster`,
+      text: "Choose the cluster to keep before you start or remove any member. For the steps, run: balsa doctor",
+    };
+  }
   return clientUrls.length === 0 ? {
     title: `${name} has never started`,
     text: `Start it with --initial-cluster-state existing, or remove it: balsa member remove ${name}`,
@@ -101,12 +114,18 @@ function downFinding({ name, down, clientUrls }) {
   };
 }
 
-/** What the members warn of, under the names that metrics and "balsa doctor" use too; each text once. */
+/**
+ * What the members warn of, under the names that metrics and "balsa doctor" use too; each text once.
+ * A voter that is down has a finding of its own.
+ */
 function warnings({ members }) {
   const byText = new Map();
+  const isShownDown = ({ id, learner }) => learner || members.some((member) => member.id === id && member.down);
   for (const member of members) {
     for (const { name, detail } of member.status?.warnings ?? []) {
-      byText.set(detail, { name, warners: [...byText.get(detail)?.warners ?? [], member] });
+      if (name !== "voter-silent" || !member.status.silentMembers.every(isShownDown)) {
+        byText.set(detail, { name, warners: [...byText.get(detail)?.warners ?? [], member] });
+      }
     }
   }
   return [...byText].map(([text, { name, warners }]) => ({ title: `Warning ${name}, from ${namesOf(warners)}`, text }));
