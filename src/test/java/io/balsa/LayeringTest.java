@@ -16,8 +16,15 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.balsa.client.BalsaException;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.membership.Decision;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.JoinTally;
+import io.balsa.engine.membership.PeerGate;
+import io.balsa.engine.request.Request;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
@@ -120,19 +127,41 @@ class LayeringTest {
           entry(
               "engine.legacy",
               List.of("data", "machine", "mvcc..", "engine.MachineEntry", "engine.machine")),
-          entry("engine.membership", List.of("data", "storage..", "engine")),
+          entry(
+              "engine.membership",
+              List.of(
+                  "data",
+                  "raft..",
+                  "mvcc.command.Result",
+                  "storage.Identity",
+                  "engine",
+                  "engine.request")),
           entry(
               "engine.consensus",
-              List.of("data", "raft..", "mvcc.command", "storage", "engine", "engine.request")),
+              List.of(
+                  "data",
+                  "raft..",
+                  "mvcc.command",
+                  "storage",
+                  "engine",
+                  "engine.membership",
+                  "engine.request")),
           entry(
               "engine.disk",
-              List.of("data", "raft.message", "mvcc", "storage..", "engine", "engine.request")),
+              List.of(
+                  "data",
+                  "raft.message",
+                  "mvcc",
+                  "storage..",
+                  "engine",
+                  "engine.membership",
+                  "engine.request")),
           entry(
               "engine.backup",
               List.of("data", "raft.message", "mvcc..", "storage.bolt", "storage.file")),
           entry(
               "engine.replica.replication",
-              List.of("data", "raft.message", "raft.confchange", "engine", "engine.request")),
+              List.of("data", "raft.message", "engine", "engine.request")),
           entry("engine.replica.state", replica("replication")),
           entry("engine.replica.cluster", replica("replication", "state")),
           entry("engine.replica.store", replica("replication", "state", "cluster")),
@@ -156,7 +185,16 @@ class LayeringTest {
                   "snapshot",
                   "status")),
           entry("protocol", List.of("data", "engine.request", "mvcc.command")),
-          entry("wire..", List.of("data", "raft.message", "engine.PeerSignal", "wire..")),
+          entry(
+              "wire..",
+              List.of(
+                  "data",
+                  "raft.message",
+                  "engine.PeerSignal",
+                  "engine.MemberInfo",
+                  "engine.membership.Greeting",
+                  "engine.membership.Provenance",
+                  "wire..")),
           entry(
               "bus",
               List.of(
@@ -258,6 +296,7 @@ class LayeringTest {
                   "engine.MemberInfo",
                   "engine.backup.Progress",
                   "engine.ReplicaOptions",
+                  "engine.disk.MembershipNotes",
                   "engine.disk.ValueInspector",
                   "engine.machine.MachineCode",
                   "mvcc.command.MachineKeys",
@@ -293,6 +332,7 @@ class LayeringTest {
           "java.lang.invoke", // What the compiler makes of lambdas and records.
           "java.lang.runtime",
           "java.nio", // Buffers; files and channels are packages of their own.
+          "java.time.Instant", // Only as a value.
           "java.util",
           "java.util.function",
           "java.util.random",
@@ -312,6 +352,7 @@ class LayeringTest {
           entry("EventBusLinkTest", "a second event bus"),
           entry("FailingCluster", "intercepts the event bus of each of five clusters"),
           entry("MemberTest", "closes it"),
+          entry("OneClusterTest", "one Vert.x refuses a clone by itself"),
           entry("OwnershipTest", "closes it"),
           entry("PeerPortTest", "one thread of each kind"),
           entry("PeerVerticleTest", "one event loop"),
@@ -319,7 +360,9 @@ class LayeringTest {
           entry("TraceExportTest", "traced"),
           entry("Twins", "closes it to end members that are still starting"));
 
-  private static final String[] PURE = {"io.balsa.data", "io.balsa.raft..", "io.balsa.mvcc.."};
+  private static final String[] PURE = {
+    "io.balsa.data", "io.balsa.raft..", "io.balsa.mvcc..", "io.balsa.engine.membership"
+  };
 
   @Test
   void importsFollowTheArrows() {
@@ -336,7 +379,10 @@ class LayeringTest {
   void thePurePackagesUseNothingButPlainJava() {
     assertThat(
             BALSA.stream()
-                .filter(type -> matches(type, "raft..") || matches(type, "mvcc.."))
+                .filter(
+                    type ->
+                        Stream.of("raft..", "mvcc..", "engine.membership")
+                            .anyMatch(pure -> matches(type, pure)))
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                 .filter(arrow -> !target(arrow).isPrimitive())
                 .filter(arrow -> !target(arrow).getName().startsWith(ROOT))
@@ -354,6 +400,8 @@ class LayeringTest {
         .callMethod(System.class, "nanoTime")
         .orShould()
         .callMethod(System.class, "currentTimeMillis")
+        .orShould()
+        .callMethod(Instant.class, "now")
         .orShould()
         .callMethod(Math.class, "random")
         .orShould()
@@ -410,6 +458,45 @@ class LayeringTest {
                 .filter(call -> call.getTargetOwner().isAssignableTo(BalsaException.class))
                 .map(call -> call.getOriginOwner().getSimpleName()))
         .containsOnly("ClientErrors");
+  }
+
+  @Test
+  void onePackageDecidesWhoIsAMember() {
+    List<Class<?>> decisions =
+        List.of(
+            Envelope.Change.class,
+            Decision.class,
+            PeerGate.Ruling.class,
+            JoinStep.Ask.class,
+            JoinStep.Refused.class);
+    assertThat(
+            BALSA.stream()
+                .filter(
+                    type ->
+                        !matches(type, "engine.membership") && !matches(type, "engine.Envelope"))
+                .flatMap(type -> type.getConstructorCallsFromSelf().stream())
+                .filter(call -> decisions.stream().anyMatch(call.getTargetOwner()::isAssignableTo))
+                .map(call -> call.getDescription()))
+        .isEmpty();
+  }
+
+  @Test
+  void verticlesTransportAndMemberLackTheFactsForARuleOfMembership() {
+    Set<String> facts =
+        Set.of(
+            "hasStarted", "isVoter", "confState", "voters", "learners", "hasHistory", "founders");
+    assertThat(
+            BALSA.stream()
+                .filter(type -> matches(type, "verticle..") || matches(type, "member"))
+                .filter(type -> !matches(type, "verticle.peer.Descriptions")) // It only encodes.
+                .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                .filter(
+                    call ->
+                        facts.contains(call.getName())
+                            || call.getTargetOwner().isEquivalentTo(Request.MemberAdd.class)
+                            || call.getTargetOwner().isEquivalentTo(JoinTally.class))
+                .map(call -> call.getDescription()))
+        .isEmpty();
   }
 
   @Test
@@ -616,6 +703,7 @@ class LayeringTest {
             "engine.disk",
             "engine.legacy",
             "engine.machine",
+            "engine.membership",
             "machine",
             "engine.request");
     return Stream.concat(below, Stream.of(folders).map(name -> "engine.replica." + name)).toList();

@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.doctor.DirectoryFacts;
 import io.balsa.doctor.DirectoryFacts.Unfinished;
+import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.disk.ValueInspector;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
@@ -43,6 +44,7 @@ final class DirectoryReader {
           "entry",
           "addresses",
           "advertised",
+          "declined",
           DataDir.NEXT,
           DataDir.RESTORING,
           DataDir.RECOVERING);
@@ -96,6 +98,7 @@ final class DirectoryReader {
         WalInspector.Report report = ValueInspector.inspect(files, directory);
         damage.addAll(report.damage());
         lastIndex = OptionalLong.of(report.log().last().index());
+        MembershipNotes.checkQualified(files, directory);
       } catch (DamagedException e) {
         damage.add(e.getMessage());
       } catch (OtherFormatException e) {

@@ -483,7 +483,7 @@ public final class Member {
                         config.hasPeerUrl() ? config.listenPeerUrl().toString() : "",
                         tls::ends,
                         verticles.peers()::stats,
-                        List::of,
+                        () -> gate.foreign(System.nanoTime()),
                         discovery == null ? Optional::empty : discovery::failure)))
         .compose(
             done ->

@@ -187,6 +187,11 @@ public final class DataDir implements AutoCloseable {
 
   /** A small file that goes with the member's data, when those are moved or replaced. */
   public NoteFile memberNote(String name) {
+    return memberNote(files, root, name);
+  }
+
+  /** The same for a directory that is not open. */
+  public static NoteFile memberNote(FileSystem files, Path root, String name) {
     return new NoteFile(files, root.resolve("member").resolve(name));
   }
 
@@ -199,7 +204,7 @@ public final class DataDir implements AutoCloseable {
   public void checkPresent() throws StorageException {
     try {
       files.size(root.resolve("member").resolve("identity"));
-      if (files.list(wal()).stream().noneMatch(name -> name.matches(SEGMENT))) {
+      if (files.list(wal()).stream().noneMatch(name -> name.endsWith(".wal"))) {
         throw new NoSuchFileException(wal().resolve("*.wal").toString());
       }
     } catch (NoSuchFileException e) {

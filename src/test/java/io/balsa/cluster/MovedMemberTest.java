@@ -43,6 +43,20 @@ class MovedMemberTest {
     awaitReady("m1", one, "127.0.0.2");
   }
 
+  @Test
+  void isFoundAtItsNewAddressWhileItsNameStillHasTheOldOne() throws IOException {
+    hosts("127.0.0.3");
+    Process one = start("m1", "127.0.0.2");
+    Process two = start("m2", "127.0.0.3");
+    awaitReady("m1", one, "127.0.0.2");
+    Signals.send(two, "TERM");
+    Signals.awaitExit(two, LIMIT);
+
+    Process moved = start("m2", "127.0.0.4");
+
+    awaitReady("m2", moved, "127.0.0.4");
+  }
+
   /** The hosts file of all members, as it is from now on. */
   private void hosts(String two) throws IOException {
     Files.createDirectories(servers.directory());

@@ -246,8 +246,22 @@ class DiscoveredJoiningTest {
     start("n2", "emptied", seen()).awaitStarted();
   }
 
-  /** Saves another cluster, and restores it as a cluster of this one member. */
+  @Test
+  void theOtherFoundersJoinTheOnlyOneThatWasRestored() {
+    restore("n1", "--founders", founders);
+
+    List<Process> all = formed();
+
+    until("there is a leader", () -> isVoter(all.get(2), "n1"));
+    assertThat(describe(all.get(2)).clusterId()).isNotEqualTo(CLUSTER);
+  }
+
   private void restore(String name) {
+    restore(name, "--initial-advertise-peer-urls", Ports.freeUrl());
+  }
+
+  /** Saves another cluster, and restores it for one member of the founders that a flag names. */
+  private void restore(String name, String flag, String value) {
     String backup = directory.resolve("backup").toString();
     TestMember saved = TestMember.start(asker, TestMember.small(directory.resolve("saved")));
     run("snapshot", "save", backup, "--endpoints", saved.url());
@@ -260,8 +274,8 @@ class DiscoveredJoiningTest {
         name,
         "--data-dir",
         directory.resolve(name).toString(),
-        "--initial-advertise-peer-urls",
-        Ports.freeUrl());
+        flag,
+        value);
   }
 
   private static void run(String... arguments) {

@@ -107,7 +107,8 @@ final class Administrator {
     withMembers(
         (asked, members) -> {
           Reply.Member one = world.any(members);
-          Reply.Member other = world.any(members);
+          Reply.Member other =
+              members.stream().filter(Reply.Member::learner).findFirst().orElse(one);
           change(
               asked,
               switch (world.random.nextInt(world.isDiscovered ? 3 : 4)) {

@@ -99,8 +99,9 @@ final class Histories {
     world.count(process.settings.founds(identity.memberId()) ? "founded" : "joined");
     SimDisk before = admitted.put(Seat.of(identity), process.disk);
     // Only grants keep namesakes apart before they meet anybody, and only while disks are kept.
+    boolean needsGrants = world.isDiscovered && world.founderCount() > 1;
     Violation.unless(
-        before == null || before == process.disk || !world.isDiscovered || world.hasLostDisks,
+        before == null || before == process.disk || !needsGrants || world.hasLostDisks,
         "two processes were admitted as member %s",
         identity.name());
   }
@@ -125,7 +126,9 @@ final class Histories {
         "%s is disqualified without cause: %s",
         process.host.name,
         reason);
-    world.count("disqualified");
+    if (!process.disk.isCondemned) {
+      world.count("disqualified");
+    }
     process.disk.isCondemned = true;
   }
 

@@ -96,7 +96,7 @@ final class MembershipWorld {
       boolean isLate = random.nextInt(5) == 0;
       host.restart(millis(isLate ? 60_000 : 1_000), millis(300));
     }
-    for (int spares = votersMax > 0 ? random.nextInt(3) : 0; spares > 0; spares--) {
+    for (int spares = random.nextInt(3); spares > 0; spares--) {
       addHost();
     }
     administrator.begin();
@@ -304,7 +304,7 @@ final class MembershipWorld {
     if (histories.living().isEmpty()) {
       return; // It would change the ids of the founders.
     }
-    hasRivals |= moved.stream().anyMatch(host -> host.disk.history == null);
+    hasRivals |= wanted().stream().anyMatch(host -> host.disk.history == null);
     List<String> urls = moved.stream().map(host -> isRotated ? host.url : newUrl()).toList();
     for (int i = 0; i < moved.size(); i++) {
       SimHost host = moved.get(i);

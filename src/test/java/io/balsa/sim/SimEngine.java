@@ -38,7 +38,7 @@ import org.slf4j.helpers.NOPLogger;
 final class SimEngine implements Outbox {
   private static final String CLIENT = "client";
   private static final Reply.Surroundings SURROUNDINGS =
-      new Reply.Surroundings(1, 0, 0, "", "", List.of(), List.of(), "");
+      new Reply.Surroundings(1, 0, 0, "", "", List.of(), List.of(), List.of(), "");
 
   final Identity identity;
   final MemberStore store;

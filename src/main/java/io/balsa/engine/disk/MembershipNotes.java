@@ -8,8 +8,11 @@ import io.balsa.engine.membership.Joining;
 import io.balsa.engine.membership.NoteLine;
 import io.balsa.engine.membership.Standing;
 import io.balsa.storage.DataDir;
+import io.balsa.storage.NoteFile;
 import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.FileSystem;
 import io.balsa.storage.file.StorageException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,9 +31,9 @@ public record MembershipNotes(DataDir directory) {
 
   private static final Logger LOG = LoggerFactory.getLogger(MembershipNotes.class);
   private static final String PEERS = "peers";
-  private static final String DECLINED = "member";
+  private static final String DECLINED = "id";
 
-  /** The ids that this directory must never take. */
+  /** The ids that this directory must never take, and of clusters that it must never found. */
   public Set<Long> declined() throws StorageException {
     Set<Long> ids = new TreeSet<>();
     try {
@@ -68,7 +71,7 @@ public record MembershipNotes(DataDir directory) {
     } catch (StorageException e) {
       LOG.warn("cannot mark the data directory: do not start it again reason={}", e.getMessage());
     }
-    return disqualified(line);
+    return disqualified(directory.root(), line);
   }
 
   /**
@@ -77,17 +80,26 @@ public record MembershipNotes(DataDir directory) {
    * @throws DamagedException if an earlier run has found its data to be incomplete
    */
   public void checkQualified() throws StorageException {
-    Optional<List<String>> mark = directory.memberNote(DISQUALIFIED).read();
+    checkQualified(directory.memberNote(DISQUALIFIED), directory.root());
+  }
+
+  /** The same for a directory that is not open. */
+  public static void checkQualified(FileSystem files, Path root) throws StorageException {
+    checkQualified(DataDir.memberNote(files, root, DISQUALIFIED), root);
+  }
+
+  private static void checkQualified(NoteFile note, Path root) throws StorageException {
+    Optional<List<String>> mark = note.read();
     if (mark.isPresent()) {
-      throw disqualified(String.join(" ", mark.get()));
+      throw disqualified(root, String.join(" ", mark.get()));
     }
   }
 
-  private DamagedException disqualified(String reason) {
+  private static DamagedException disqualified(Path root, String reason) {
     return new DamagedException(
         Text.format(
             "storage: data directory %s must never vote again: %s; start the member with its newer directory if there is one",
-            directory.root(), reason),
+            root, reason),
         DISQUALIFIED,
         0);
   }

@@ -5,6 +5,7 @@ import io.balsa.engine.MemberInfo;
 import io.balsa.engine.membership.PeerAnswer.Cause;
 import io.balsa.storage.Identity;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +32,10 @@ final class DiscoveredJoining implements Joining {
   private final Set<Long> declined;
   private final Survey survey;
   private final Deque<String> sponsors = new ArrayDeque<>(); // Not yet asked to add this process.
+  private List<String> grantedAt = List.of(); // URLs, in the last round of grants.
   private PeerQuestion asked; // Null before the first round, and while discovery is down.
   private JoinGrants.Callee granting = JoinGrants.Callee.NOBODY;
-  private boolean mayFound; // Until it is known that the cluster has gone on without this founder.
+  private boolean mayFound; // Until it is known that the cluster exists.
   private Claim claim; // Null while it seeks no grants.
 
   /**
@@ -74,7 +76,13 @@ final class DiscoveredJoining implements Joining {
     List<ClusterDescription> ours = all.stream().filter(this::isOurs).toList();
     if (mayFound) {
       long self = settings.founder(settings.name()).orElseThrow().id();
-      mayFound = ours.stream().noneMatch(cluster -> cluster.removed().contains(self));
+      // A founder that comes late joins like any member: other founders may be gone by now.
+      mayFound =
+          ours.stream()
+              .noneMatch(
+                  cluster ->
+                      cluster.removed().contains(self)
+                          || ClusterDescription.hasHistory(cluster.members()));
       if (mayFound) {
         return found(self, all, others);
       }
@@ -118,10 +126,10 @@ final class DiscoveredJoining implements Joining {
             Text.format(
                 "founding would start a second cluster beside cluster %x, which has a member with the name of a founder: token and founders must be the same on all",
                 cluster.clusterId()),
-            self);
+            settings.clusterId());
       }
     }
-    if (declined.contains(self)) {
+    if (declined.contains(self) || declined.contains(settings.clusterId())) {
       return survey.declinedEarlier(self);
     }
     if (claim == null) {
@@ -130,7 +138,15 @@ final class DiscoveredJoining implements Joining {
       claim = new Claim(identity, Optional.empty(), JoinTally.ofFounder(rest));
       granting = new JoinGrants.Callee(settings.clusterId(), self, settings.founderIds());
     }
-    if (!claim.tally().isEnough()) {
+    // The only founder needs no grant, except from a process that waits under the same name.
+    boolean hasNamesake =
+        others.stream()
+            .filter(peer -> peer.name().equals(settings.name()))
+            .anyMatch(
+                peer ->
+                    survey.isEmpty(peer.peerUrls())
+                        && Collections.disjoint(peer.peerUrls(), grantedAt));
+    if (!claim.tally().isEnough() || hasNamesake) {
       return seekGrants(
           others.stream().filter(peer -> settings.founder(peer.name()).isPresent()).toList());
     }
@@ -138,7 +154,8 @@ final class DiscoveredJoining implements Joining {
     for (Sight.Peer peer : others) {
       Optional<PeerAnswer.None> doubt =
           survey.doubt(peer.peerUrls()).filter(none -> none.cause() != Cause.UNTRUSTED);
-      if (doubt.isPresent() && settings.founder(peer.name()).isEmpty()) {
+      if (doubt.isPresent()
+          && (settings.founder(peer.name()).isEmpty() || peer.name().equals(settings.name()))) {
         String line = "waiting for member=%s, which may have data reason=\"%s\"";
         return describe(PAUSE_MILLIS, others, Text.format(line, peer.name(), doubt.get().detail()));
       }
@@ -213,7 +230,11 @@ final class DiscoveredJoining implements Joining {
 
   private JoinStep afterGrants(List<Sight.Peer> others) {
     JoinTally tally = claim.tally();
-    survey.answers(JoinAnswer.class).forEach(tally::take);
+    List<JoinAnswer> answers = survey.answers(JoinAnswer.class);
+    answers.forEach(tally::take);
+    grantedAt =
+        survey.urlsOf(
+            answers.stream().filter(each -> each.verdict() == JoinAnswer.Verdict.GRANTED).toList());
     if (tally.refusal().isPresent()) {
       return refused(tally.refusal().get(), 0);
     }
@@ -225,7 +246,7 @@ final class DiscoveredJoining implements Joining {
     }
     if (tally.isEnough()) {
       return mayFound
-          ? describe(0, others, "")
+          ? describe(grantedAt.size() == answers.size() ? 0 : PAUSE_MILLIS, others, "")
           : new JoinStep.Admitted(claim.identity(), claim.cluster());
     }
     return describe(

@@ -31,8 +31,9 @@ public sealed interface JoinStep {
   /**
    * The process must not start.
    *
-   * @param declined an id that this data directory must never take, which the caller stores before
-   *     it ends: the witness may be down at the next start. 0 for none.
+   * @param declined the id of a member that this data directory must never be, or of a cluster that
+   *     it must never found, which the caller stores before it ends: the witness may be down at the
+   *     next start. 0 for none.
    */
   record Refused(String reason, long declined) implements JoinStep {
     Refused(String reason) {

@@ -2,11 +2,11 @@ package io.balsa.engine.membership;
 
 import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
+import io.balsa.data.Fnv1a;
 import io.balsa.data.InvariantException;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Names;
 import io.balsa.data.Refusal;
-import io.balsa.data.Sha256;
 import io.balsa.data.Text;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
@@ -15,7 +15,6 @@ import io.balsa.raft.confchange.Configurations;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.ConfChange.Operation;
 import io.balsa.raft.message.ConfState;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -72,7 +71,7 @@ public final class Membership {
       writer.varint(ids.size());
       ids.stream().sorted().forEach(writer::fixed64);
     }
-    return ByteBuffer.wrap(Sha256.digest().digest(writer.toArray())).getLong() | 1;
+    return Fnv1a.extend(Fnv1a.EMPTY, writer.toArray()) | 1;
   }
 
   /**

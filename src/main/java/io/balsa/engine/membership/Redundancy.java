@@ -127,7 +127,7 @@ public final class Redundancy {
   /** The voters beyond a majority that are not silent; negative without a majority. */
   private static int spareVoters(List<Long> voters, List<Silent> silent) {
     int lost = (int) silent.stream().filter(each -> voters.contains(each.member())).count();
-    return voters.size() - lost - (voters.size() / 2 + 1);
+    return voters.size() - lost - Health.quorum(voters.size());
   }
 
   private static String describe(Silent voter) {

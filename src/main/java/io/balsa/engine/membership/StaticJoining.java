@@ -52,13 +52,13 @@ final class StaticJoining implements Joining {
     for (ClusterDescription cluster : clusters) {
       // A recovered cluster has another id, and has removed the members of the old one.
       if (cluster.clusterId() != settings.clusterId() && !cluster.removed().contains(id)) {
-        return beside(cluster, id);
+        return beside(cluster);
       }
       if (cluster.member(id).isEmpty() || cluster.hasRun(id)) {
         return emptied(id, cluster.member(id).isEmpty());
       }
     }
-    if (declined.contains(id)) {
+    if (declined.contains(id) || declined.contains(settings.clusterId())) {
       return survey.declinedEarlier(id);
     }
     Identity identity = new Identity(settings.clusterId(), id, settings.name());
@@ -144,7 +144,7 @@ final class StaticJoining implements Joining {
         .findFirst();
   }
 
-  private JoinStep beside(ClusterDescription cluster, long id) {
+  private JoinStep beside(ClusterDescription cluster) {
     String peer = cluster.member(cluster.memberId()).map(MemberInfo::name).orElse("");
     Optional<MemberInfo> listed = self(cluster);
     String cure =
@@ -162,7 +162,7 @@ final class StaticJoining implements Joining {
             "data directory %s is empty, and founding would start a second cluster: founder %s is a member of cluster %x, but the settings name cluster %x; to join that cluster, %s",
             settings.dataDir(), peer, cluster.clusterId(), settings.clusterId(), cure),
         // One without a history may only have a mistake in its settings.
-        ClusterDescription.hasHistory(cluster.members()) ? id : 0);
+        ClusterDescription.hasHistory(cluster.members()) ? settings.clusterId() : 0);
   }
 
   private JoinStep emptied(long id, boolean removed) {

@@ -95,6 +95,13 @@ final class Survey {
     return Optional.empty();
   }
 
+  /** Whether a peer with these URLs has said that it waits without data. */
+  boolean isEmpty(List<String> urls) {
+    return urls.stream()
+        .anyMatch(
+            url -> answers.get(url) instanceof PeerAnswer.None none && none.cause() == Cause.EMPTY);
+  }
+
   /** Whether several rounds have failed at this URL for the same cause. */
   boolean isRepeated(String url) {
     return misses.containsKey(url) && misses.get(url).inRow() >= MISSES_MIN;
