@@ -156,6 +156,9 @@ public final class ErrorKinds {
   /** The endpoint is not a Balsa member. */
   public static final String FOREIGN_SERVER = "foreign-server";
 
+  /** The client's endpoints belong to different live clusters. */
+  public static final String CLUSTER_MISMATCH = "cluster-mismatch";
+
   /** The cluster rejected the user name or password. */
   public static final String LOGIN_REFUSED = "login-refused";
 

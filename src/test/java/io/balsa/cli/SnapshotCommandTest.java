@@ -76,7 +76,9 @@ class SnapshotCommandTest {
     return serve(
         status,
         request -> {
-          asked.add(name + " hasleader=" + request.getHeader("Grpc-Metadata-hasleader"));
+          if (request.path().endsWith("/snapshot")) {
+            asked.add(name + " hasleader=" + request.getHeader("Grpc-Metadata-hasleader"));
+          }
           request.response().setStatusCode(500).end("{\"message\":\"refused\"}");
         });
   }

@@ -272,6 +272,12 @@ final class ClientLink extends FailoverLink<ClientLink.Connection> {
     }
   }
 
+  /** All endpoints lead to one cluster at a time, so there is nothing to compare. */
+  @Override
+  protected Future<String> askClusterId(Endpoint endpoint) {
+    return Future.succeededFuture("simulated");
+  }
+
   @Override
   protected void retire(Connection connection) {
     if (inUse.remove(connection.endpoint, connection)) {

@@ -7,21 +7,25 @@ import io.balsa.protocol.RequestKind;
 import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * A link with connections to several endpoints. It decides which endpoint is asked, when that is
- * left, and when a connection is replaced. A subclass only transports: it starts attempts, runs a
- * {@link ConnectionCheck} on each connection, and reports what members say about their leadership.
+ * left, and when a connection is replaced. It refuses calls while the endpoints belong to different
+ * clusters. A subclass only transports: it starts attempts, runs a {@link ConnectionCheck} on each
+ * connection, and reports what members say about their leadership and their cluster.
  *
  * @param <C> the transport's type of connection
  */
 public abstract class FailoverLink<C> extends RemoteLink {
   private static final long REPLACEMENT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1); // Between two.
+  private static final int HOLD_DIVISOR = 4; // Most of a call's time is left for its attempts.
 
   protected final Endpoints endpoints;
   private final boolean renewsToken;
   private final LeaderPreference leader;
+  private final ClusterGate clusters;
   private final AtomicLong replacedNanos;
 
   /** Starts an attempt at an endpoint. */
@@ -46,6 +50,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
     this.renewsToken = renewsToken;
     long now = callers.get().nanos();
     this.leader = new LeaderPreference(now);
+    this.clusters = new ClusterGate(endpoints.all(), this::askClusterId);
     this.replacedNanos = new AtomicLong(now);
   }
 
@@ -58,17 +63,25 @@ public abstract class FailoverLink<C> extends RemoteLink {
   /** Asks the member at an endpoint whether it is the leader, and runs the action if it is. */
   protected abstract void askIfLeader(Endpoint endpoint, Runnable ifLeader);
 
+  /**
+   * Asks the member at an endpoint for its cluster ID by a linearizable read, so that the answer
+   * proves a quorum and is not from before a restore. Completes or fails within a few seconds.
+   */
+  protected abstract Future<String> askClusterId(Endpoint endpoint);
+
   // ---- Calls
 
   /** Makes attempts at a call. */
   protected final <T> Future<T> repeat(LinkCall<?> call, Asking<T, C> asking) {
     Supplier<Endpoint> choice = isAboutKeys(call.kind()) ? this::preferred : endpoints::current;
-    return repeat(call.effect(), call.machine(), call.deadline(), choice, asking);
+    // A late renewal loses its lease, and one that reaches another cluster renews nothing.
+    BooleanSupplier mayWait = () -> call.effect() != Effect.RENEWAL && call.needsQuorum();
+    return repeat(call.effect(), call.machine(), call.deadline(), choice, mayWait, asking);
   }
 
   /** Makes attempts at a request that gains nothing from the leader. */
-  protected final <T> Future<T> repeat(Effect effect, Asking<T, C> asking) {
-    return repeat(effect, null, Deadline.NEVER, endpoints::current, asking);
+  protected final <T> Future<T> repeat(Effect effect, boolean needsQuorum, Asking<T, C> asking) {
+    return repeat(effect, null, Deadline.NEVER, endpoints::current, () -> needsQuorum, asking);
   }
 
   private <T> Future<T> repeat(
@@ -76,6 +89,7 @@ public abstract class FailoverLink<C> extends RemoteLink {
       String machine,
       Deadline deadline,
       Supplier<Endpoint> choice,
+      BooleanSupplier mayWait,
       Asking<T, C> asking) {
     return repeat(
         effect,
@@ -83,6 +97,8 @@ public abstract class FailoverLink<C> extends RemoteLink {
         deadline,
         endpoints.count(),
         renewsToken,
+        (scheduler, restMillis) ->
+            clusters.pass(scheduler, choice, mayWait, restMillis / HOLD_DIVISOR),
         limitMillis -> {
           Endpoint endpoint = choice.get();
           ConnectedAttempt<T, C> attempt = asking.start(endpoint, limitMillis);
@@ -101,7 +117,17 @@ public abstract class FailoverLink<C> extends RemoteLink {
 
   /** Makes attempts at opening a watch. */
   protected final Future<OpenWatch> repeatWatch(Asking<OpenWatch, C> asking) {
-    return repeat(Effect.READ, null, Deadline.NEVER, this::preferred, asking);
+    return repeat(Effect.READ, null, Deadline.NEVER, this::preferred, () -> true, asking);
+  }
+
+  /**
+   * Completes when a request that is not repeated may be sent to an endpoint. Is refused if the
+   * endpoints belong to different clusters. Must be called on the caller's scheduler.
+   */
+  protected final Future<Void> checkCluster(Endpoint endpoint, boolean needsQuorum) {
+    return clusters
+        .pass(caller(), () -> endpoint, () -> needsQuorum, requestTimeoutMillis / HOLD_DIVISOR)
+        .recover(cause -> Future.failedFuture(((FaultException) cause).fault().asRefused()));
   }
 
   /** Whether calls of this kind go to the leader while that is preferred. */
@@ -124,10 +150,15 @@ public abstract class FailoverLink<C> extends RemoteLink {
     if (leader.answered(endpoint, isLeader, nanos())) {
       for (Endpoint other : endpoints.all()) {
         if (!other.equals(endpoint)) {
-          askIfLeader(other, () -> leader.found(other, nanos()));
+          askIfLeader(other, () -> foundLeader(other));
         }
       }
     }
+  }
+
+  private void foundLeader(Endpoint endpoint) {
+    clusters.doubt(); // It may lead another cluster.
+    leader.found(endpoint, nanos());
   }
 
   // ---- Failover
@@ -140,8 +171,17 @@ public abstract class FailoverLink<C> extends RemoteLink {
 
   /** Sends later attempts to another endpoint, unless they go there already. */
   protected final void leave(Endpoint endpoint) {
+    disconnected(endpoint);
     leader.left(endpoint, nanos());
     endpoints.leave(endpoint);
+  }
+
+  /** A connection to an endpoint has ended. The next one may lead to another cluster. */
+  protected final void disconnected(Endpoint endpoint) {
+    // Not for the others: checks open connections to them, whose end would cause the next check.
+    if (endpoint.equals(endpoints.current())) {
+      clusters.doubt();
+    }
   }
 
   private void failed(Endpoint endpoint, C connection, Fault fault) {

@@ -134,6 +134,17 @@ public record Fault(
     return new Fault(Certainty.NOT_SENT, TIMEOUT, ErrorKinds.TIMEOUT, detail);
   }
 
+  /** Its status marks it as temporary: leases and streams outlast a short mismatch. */
+  static Fault clusterMismatch(String clusters) {
+    return new Fault(
+        Certainty.NOT_SENT,
+        UNAVAILABLE,
+        ErrorKinds.CLUSTER_MISMATCH,
+        "the endpoints belong to different clusters: "
+            + clusters
+            + ": list the endpoints of one cluster, or stop the other");
+  }
+
   /** There is no room for one more request in this client. */
   static Fault tooMany(String detail) {
     return new Fault(Certainty.NOT_SENT, TOO_MANY_REQUESTS, ErrorKinds.TOO_MANY_REQUESTS, detail);

@@ -30,6 +30,14 @@ public record LinkCall<T>(
   /** The form for a member in this process, which is never JSON or base64. */
   public record Local<T>(Supplier<Fields> fields, Function<Reply, T> result) {}
 
+  /** Whether a member without a leader cannot answer it. May encode the call. */
+  boolean needsQuorum() {
+    if (kind == RequestKind.GET || kind == RequestKind.RANGE) {
+      return !"serializable".equals(remote.document().get().getString("consistency"));
+    }
+    return kind != RequestKind.STATUS && kind != RequestKind.MEMBERS;
+  }
+
   /** The same write with an idempotency key, so that a link may repeat it; null changes nothing. */
   public LinkCall<T> once(OnceKey key) {
     return key == null || effect == Effect.READ

@@ -60,6 +60,7 @@ public abstract class RemoteLink implements Link {
       Deadline deadline,
       int endpoints,
       boolean renewsToken,
+      RepeatedCall.Gate gate,
       RepeatedCall.Starter<T> starter) {
     Scheduler scheduler = callers.get();
     Flight flight = flight(new Lane(effect == Effect.READ, machine));
@@ -70,6 +71,7 @@ public abstract class RemoteLink implements Link {
             scheduler,
             new Repetition(effect, endpoints, renewsToken, deadlineNanos),
             flight::latencyMillis,
+            gate,
             starter);
     Flight.Place place = new Flight.Place(deadlineNanos, () -> begin(call), call::expire);
     Long number = numbers.incrementAndGet();
@@ -141,8 +143,12 @@ public abstract class RemoteLink implements Link {
     return List.copyOf(new TreeMap<>(calls).values());
   }
 
+  final Scheduler caller() {
+    return callers.get();
+  }
+
   final long nanos() {
-    return callers.get().nanos();
+    return caller().nanos();
   }
 
   @Override

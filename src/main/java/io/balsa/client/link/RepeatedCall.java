@@ -15,6 +15,7 @@ public final class RepeatedCall<T> {
   private final Scheduler scheduler;
   private final Repetition repetition;
   private final LongSupplier latencyMillis;
+  private final Gate gate;
   private final Starter<T> starter;
   private final Promise<T> outcome = Promise.promise();
   private Attempted<T> attempt; // Null between two of them.
@@ -23,6 +24,19 @@ public final class RepeatedCall<T> {
   private boolean isAnswered;
   private boolean closed;
   private boolean done;
+
+  /** Delays or prevents an attempt. */
+  public interface Gate {
+    /** Lets every attempt pass at once. */
+    Gate OPEN = (scheduler, restMillis) -> Future.succeededFuture();
+
+    /**
+     * Completes on the scheduler. A failure is a {@link FaultException}, and ends the call.
+     *
+     * @param restMillis until the call's deadline
+     */
+    Future<Void> pass(Scheduler scheduler, long restMillis);
+  }
 
   /** Starts an attempt on the context of the call. */
   public interface Starter<T> {
@@ -44,7 +58,12 @@ public final class RepeatedCall<T> {
    * @param latencyMillis how long the link's answers take now; 0 if that is not known
    */
   RepeatedCall(
-      Scheduler scheduler, Repetition repetition, LongSupplier latencyMillis, Starter<T> starter) {
+      Scheduler scheduler,
+      Repetition repetition,
+      LongSupplier latencyMillis,
+      Gate gate,
+      Starter<T> starter) {
+    this.gate = gate;
     this.latencyMillis = latencyMillis;
     this.scheduler = scheduler;
     this.repetition = repetition;
@@ -78,11 +97,7 @@ public final class RepeatedCall<T> {
 
   /** Makes the first attempt, a little later: so many that fail at once stand behind each other. */
   void begin() {
-    scheduler.later(
-        () -> {
-          expiry.cancel();
-          attempt();
-        });
+    scheduler.later(this::attempt);
   }
 
   /** Fails the call if it is not done. */
@@ -126,6 +141,20 @@ public final class RepeatedCall<T> {
     if (done) {
       return;
     }
+    Future<Void> passed = gate.pass(scheduler, repetition.restMillis(scheduler.nanos()));
+    if (passed.succeeded()) {
+      send();
+    } else {
+      passed.onComplete(
+          none -> send(), cause -> fail(repetition.giveUp(((FaultException) cause).fault())));
+    }
+  }
+
+  private void send() {
+    if (done) {
+      return;
+    }
+    expiry.cancel();
     repetition.expect(latencyMillis.getAsLong());
     long limitMillis = repetition.limitMillis(scheduler.nanos());
     if (limitMillis <= 0) {

@@ -8,7 +8,8 @@
  * attempts, as {@code Repetition} decides by the {@code Fault} of each. {@code Flight} and {@code
  * Window} decide when a call is sent. A {@link io.balsa.client.link.FailoverLink} also chooses the
  * endpoint, with {@code LeaderPreference}, and replaces the connections that {@code
- * ConnectionCheck} finds silent.
+ * ConnectionCheck} finds silent. Each of its attempts first passes the {@code ClusterGate}, which
+ * refuses it if {@code ClusterCheck} finds that the endpoints belong to different clusters.
  *
  * <p>Nothing here has a socket or a clock of its own, so the simulator runs it.
  */

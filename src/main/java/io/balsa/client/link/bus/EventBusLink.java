@@ -8,6 +8,7 @@ import io.balsa.client.link.Effect;
 import io.balsa.client.link.Fault;
 import io.balsa.client.link.LinkCall;
 import io.balsa.client.link.RemoteLink;
+import io.balsa.client.link.RepeatedCall;
 import io.balsa.protocol.EventBusNames;
 import io.balsa.protocol.JsonField;
 import io.balsa.protocol.RequestKind;
@@ -53,6 +54,7 @@ public final class EventBusLink extends RemoteLink {
             call.deadline(),
             MEMBERS,
             false,
+            RepeatedCall.Gate.OPEN,
             limitMillis ->
                 new BusAttempt(
                     vertx, EventBusNames.KV, kind.busName(), body, call.once(), limitMillis))
@@ -68,6 +70,7 @@ public final class EventBusLink extends RemoteLink {
         Deadline.NEVER,
         MEMBERS,
         false,
+        RepeatedCall.Gate.OPEN,
         limitMillis -> {
           BusWatch watch =
               new BusWatch(

@@ -1,6 +1,7 @@
 package io.balsa.client.link.http;
 
 import io.balsa.client.BalsaClientOptions;
+import io.balsa.client.Consistency;
 import io.balsa.client.ErrorKinds;
 import io.balsa.client.RangeOptions;
 import io.balsa.client.RangeResult;
@@ -128,7 +129,8 @@ public final class CommandLink extends HttpLink {
     return send(
         EtcdGateway.range(key, end, page),
         Effect.READ,
-        true,
+        /* needsQuorum= */ page.getConsistency() != Consistency.SERIALIZABLE,
+        /* isPage= */ true,
         reply -> EtcdGateway.page(EtcdGateway.result(reply), page));
   }
 }

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,6 +84,7 @@ final class Connections {
   private final int connectMillis;
   private final long requestTimeoutMillis;
   private final BiConsumer<Endpoint, HttpConnection> onSilence;
+  private final Consumer<Endpoint> onClose;
   private volatile ClientSSLOptions renewedTls; // Null until the certificates were read.
   private volatile boolean isClosed;
 
@@ -92,14 +94,17 @@ final class Connections {
    * @param base the version of HTTP, the longest wait for a connection, and certificates that are
    *     no files
    * @param onSilence takes a connection whose peer is silent, and must {@link #retire} it
+   * @param onClose takes the endpoint of an HTTP/2 connection that has ended
    * @throws IllegalArgumentException naming the option that breaks a rule
    */
   Connections(
       Vertx vertx,
       BalsaClientOptions options,
       HttpClientOptions base,
-      BiConsumer<Endpoint, HttpConnection> onSilence) {
+      BiConsumer<Endpoint, HttpConnection> onSilence,
+      Consumer<Endpoint> onClose) {
     this.onSilence = onSilence;
+    this.onClose = onClose;
     this.vertx = vertx;
     owner = (ContextInternal) vertx.getOrCreateContext();
     requestTimeoutMillis = options.getRequestTimeoutMillis();
@@ -185,7 +190,11 @@ final class Connections {
             () -> connection.ping(Buffer.buffer(new byte[Long.BYTES])),
             () -> closeSilent(key, connection, channel, scheduler));
     channel.onBytes(check::received);
-    connection.closeHandler(none -> check.stop());
+    connection.closeHandler(
+        none -> {
+          check.stop();
+          onClose.accept(key.endpoint);
+        });
   }
 
   /** Writes in flight may take their time. Watches resume elsewhere at once. */

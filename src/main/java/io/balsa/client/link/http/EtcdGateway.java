@@ -72,6 +72,17 @@ final class EtcdGateway {
     return message.endsWith("user name is empty") ? Refusal.NO_CREDENTIALS : Refusal.INVALID;
   }
 
+  /** A linearizable read that every user may make, and that every release answers. */
+  static Ask listMembers() {
+    return ask("cluster/member/list", new JsonObject().put("linearizable", true));
+  }
+
+  /** The ID of the cluster that has sent a result. */
+  static String clusterId(JsonObject result) {
+    return HexId.format(
+        Long.parseUnsignedLong(result.getJsonObject("header").getString("cluster_id")));
+  }
+
   static Ask updateMember(String id, List<String> peerUrls) {
     return ask(
         "cluster/member/update",

@@ -42,6 +42,7 @@ import java.util.function.Supplier;
  */
 public sealed class HttpLink extends FailoverLink<HttpConnection> permits CommandLink {
   private static final long BACKUP_IDLE_MILLIS = 30_000;
+  private static final long CLUSTER_ID_MILLIS = 2_000;
 
   final Vertx vertx;
   final Connections connections;
@@ -85,7 +86,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
       throw new IllegalArgumentException(
           "requestTimeoutMillis: found " + requestTimeoutMillis + ", expected 1 or more");
     }
-    connections = new Connections(vertx, options, base, this::onSilence);
+    connections = new Connections(vertx, options, base, this::onSilence, this::disconnected);
     login = Login.of(vertx, connections, options);
     batches =
         usesBatches
@@ -160,9 +161,11 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
   }
 
   /** Sends a request, with retries and failover. */
-  <T> Future<T> send(Ask ask, Effect effect, boolean isPage, AnswerAttempt.Reader<T> reader) {
+  <T> Future<T> send(
+      Ask ask, Effect effect, boolean needsQuorum, boolean isPage, AnswerAttempt.Reader<T> reader) {
     return repeat(
         effect,
+        needsQuorum,
         (endpoint, limitMillis) ->
             notingToken(start(Traffic.REQUEST, endpoint, ask, limitMillis, isPage, reader)));
   }
@@ -200,7 +203,8 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     return send(
         EtcdGateway.updateMember(id, peerUrls),
         Effect.WRITE,
-        false,
+        /* needsQuorum= */ true,
+        /* isPage= */ false,
         reply -> EtcdGateway.updated(EtcdGateway.result(reply), before, id));
   }
 
@@ -221,6 +225,11 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
    * @param idleMillis the longest silence of the member
    */
   public Future<Backup> backup(Endpoint member, boolean needsLeader, long idleMillis) {
+    return checkCluster(member, needsLeader)
+        .compose(none -> openBackup(member, needsLeader, idleMillis));
+  }
+
+  private Future<Backup> openBackup(Endpoint member, boolean needsLeader, long idleMillis) {
     Ask ask =
         EtcdGateway.ask("maintenance/snapshot", new JsonObject())
             .header("Grpc-Metadata-hasleader", Boolean.toString(needsLeader));
@@ -294,6 +303,38 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     return Boolean.parseBoolean(headers.get(BatchJson.LEADER_HEADER));
   }
 
+  @Override
+  protected final Future<String> askClusterId(Endpoint endpoint) {
+    if (login == null) {
+      return askClusterId(endpoint, Future.succeededFuture());
+    }
+    // The calls' login may wait for a silent endpoint, which must not delay the others' answers.
+    if (!login.hasToken() && !endpoint.equals(endpoints.current())) {
+      return askClusterId(endpoint, login.separateToken(endpoint, CLUSTER_ID_MILLIS));
+    }
+    long loginMillis = Repetition.limitMillis(requestTimeoutMillis, endpoints.count());
+    return askClusterId(endpoint, login.token(endpoint, loginMillis))
+        .recover(
+            cause ->
+                ((FaultException) cause).fault().isOfToken() // As in another cluster.
+                    ? askClusterId(endpoint, login.separateToken(endpoint, CLUSTER_ID_MILLIS))
+                    : Future.failedFuture(cause));
+  }
+
+  private Future<String> askClusterId(Endpoint endpoint, Future<String> token) {
+    Ask ask = EtcdGateway.listMembers();
+    AnswerAttempt.Reader<String> reader = reply -> EtcdGateway.clusterId(EtcdGateway.result(reply));
+    return new AnswerAttempt<>(vertx, endpoint, CLUSTER_ID_MILLIS, false, reader)
+        .start(
+            withToken(
+                token,
+                () ->
+                    connections.request(
+                        Traffic.REQUEST, endpoint, ask, ask.target(), CLUSTER_ID_MILLIS)),
+            ask.body())
+        .outcome();
+  }
+
   // ---- Tokens
 
   /** A token that the attempt finds refused is forgotten before the call makes the next one. */
@@ -312,16 +353,21 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
     if (login == null) {
       return connections.request(traffic, endpoint, ask, target, limitMillis);
     }
-    return login
-        .token(endpoint, Repetition.limitMillis(limitMillis, endpoints.count()))
-        .compose(
-            token ->
-                connections
-                    .request(traffic, endpoint, ask, target, limitMillis)
-                    .map(
-                        request ->
-                            token == null
-                                ? request
-                                : request.putHeader(HttpHeaders.AUTHORIZATION, token)));
+    return withToken(
+        login.token(endpoint, Repetition.limitMillis(limitMillis, endpoints.count())),
+        () -> connections.request(traffic, endpoint, ask, target, limitMillis));
+  }
+
+  /** Opens the request when the token is there, which is null if none is needed. */
+  private static Future<HttpClientRequest> withToken(
+      Future<String> issued, Supplier<Future<HttpClientRequest>> open) {
+    return issued.compose(
+        token ->
+            open.get()
+                .map(
+                    request ->
+                        token == null
+                            ? request
+                            : request.putHeader(HttpHeaders.AUTHORIZATION, token)));
   }
 }

@@ -77,17 +77,32 @@ final class Login {
     return here.future();
   }
 
+  /** Whether {@link #token} needs no login. */
+  synchronized boolean hasToken() {
+    return token != null && token.succeeded();
+  }
+
+  /**
+   * Logs in at an endpoint that may belong to another cluster, so the token is not kept. Runs on
+   * the context of the caller.
+   */
+  Future<String> separateToken(Endpoint endpoint, long limitMillis) {
+    return start(endpoint, limitMillis).outcome();
+  }
+
+  private Attempt<String> start(Endpoint endpoint, long limitMillis) {
+    return new AnswerAttempt<>(vertx, endpoint, limitMillis, false, reply -> read(endpoint, reply))
+        .start(
+            connections.request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
+            ask.body());
+  }
+
   private Future<String> get(Endpoint endpoint, long limitMillis) {
     Promise<String> promise = Promise.promise();
     home.runOnContext(
         none -> {
-          attempt =
-              new AnswerAttempt<>(
-                  vertx, endpoint, limitMillis, false, reply -> read(endpoint, reply));
+          attempt = start(endpoint, limitMillis);
           attempt
-              .start(
-                  connections.request(Traffic.REQUEST, endpoint, ask, ask.target(), limitMillis),
-                  ask.body())
               .outcome()
               .onFailure(
                   cause -> {

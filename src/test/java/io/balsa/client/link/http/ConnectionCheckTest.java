@@ -46,7 +46,8 @@ class ConnectionCheckTest {
             new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false),
-            (endpoint, silent) -> silences.incrementAndGet());
+            (endpoint, silent) -> silences.incrementAndGet(),
+            endpoint -> {});
     Endpoint endpoint = Endpoint.parse(relay.url()).orElseThrow();
     List<Future<Integer>> statuses =
         Stream.generate(

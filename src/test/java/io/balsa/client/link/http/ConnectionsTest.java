@@ -32,7 +32,8 @@ class ConnectionsTest {
             neverConfirming(Vertx.class, vertx),
             new BalsaClientOptions(),
             new HttpClientOptions(),
-            (endpoint, silent) -> {});
+            (endpoint, silent) -> {},
+            endpoint -> {});
     Endpoint nobody = Endpoint.parse(Ports.freeUrl()).orElseThrow();
     for (Traffic traffic : Traffic.values()) { // Each has a client of its own.
       failure(connections.request(traffic, nobody, new Ask(HttpMethod.GET, "/"), "/", 1_000));

@@ -272,7 +272,8 @@ class HttpLinkUserTest {
                   .setRequestTimeoutMillis(4_000));
 
       assertThat(await(client.put("k", VALUE)).revision()).isEqualTo(12);
-      assertThat(tokens(good)).containsExactly("t1");
+      // The cluster check logs in there too, before or after the call.
+      assertThat(tokens(good)).singleElement().asString().startsWith("t");
     }
   }
 

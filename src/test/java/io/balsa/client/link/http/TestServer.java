@@ -41,12 +41,17 @@ public final class TestServer implements AutoCloseable {
               .putHeader("balsa-create-revision", "10")
               .end("found");
 
+  static final String CLUSTER_CHECK_PATH = "/v3/cluster/member/list";
+
   final List<HttpServerRequest> requests = new CopyOnWriteArrayList<>();
   final Map<HttpServerRequest, String> bodies = new ConcurrentHashMap<>();
   private final HttpServer server;
 
   /** Whether batches get the test's answers too. If not, they are refused and not recorded. */
   volatile boolean takesBatches;
+
+  /** The same for the requests by which a client compares the clusters of its endpoints. */
+  volatile boolean takesClusterChecks;
 
   @SafeVarargs
   TestServer(Vertx vertx, Handler<HttpServerRequest>... answers) {
@@ -55,7 +60,8 @@ public final class TestServer implements AutoCloseable {
             .createHttpServer()
             .requestHandler(
                 request -> {
-                  if (!takesBatches && request.path().equals(BatchJson.PATH)) {
+                  if ((!takesClusterChecks && request.path().equals(CLUSTER_CHECK_PATH))
+                      || (!takesBatches && request.path().equals(BatchJson.PATH))) {
                     request.response().setStatusCode(404).end();
                     return;
                   }

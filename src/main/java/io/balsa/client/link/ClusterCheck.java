@@ -1,0 +1,149 @@
+package io.balsa.client.link;
+
+import io.balsa.data.Endpoint;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Decides whether the endpoints of a client belong to different live clusters, when to find that
+ * out, and how long a call waits for it. Has no clock: times are those of {@link System#nanoTime}.
+ * Not thread-safe.
+ *
+ * <p>A round asks all endpoints at once for their cluster ID, which a member tells only with a
+ * quorum. Only the answers of one round are compared, because a restore changes the ID. Calls start
+ * the rounds, so an idle client sends nothing.
+ */
+final class ClusterCheck {
+  /** The longest wait for an endpoint after another one has told its cluster. */
+  private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  // From the end of a round to the next one.
+  private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+  private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+  private final List<Endpoint> endpoints;
+  private final Map<Endpoint, String> answers = new HashMap<>(); // Null for no live cluster.
+  private boolean isAsking;
+  private boolean holdsCalls; // The present round does not only look for missing endpoints.
+  private Long firstIdNanos; // Of the present round; null before.
+  private Long endedNanos; // Null until a round has ended.
+  private long pauseNanos = PAUSE_NANOS_MIN; // Until missing endpoints are asked again.
+  private boolean isInDoubt = true;
+  private String clusterId;
+  private String mismatch;
+
+  ClusterCheck(List<Endpoint> endpoints) {
+    this.endpoints = endpoints;
+  }
+
+  /** The next call may reach another member than the last one did. */
+  void doubt() {
+    isInDoubt = true;
+  }
+
+  /**
+   * A call is about to be sent.
+   *
+   * @return whether a round begins: each endpoint must then be asked, and be {@link #answered} once
+   */
+  boolean beginRound(long nowNanos) {
+    if (isAsking || endpoints.size() == 1 || !isDue(nowNanos)) {
+      return false;
+    }
+    holdsCalls = isInDoubt || mismatch != null;
+    pauseNanos = holdsCalls ? PAUSE_NANOS_MIN : Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+    isAsking = true;
+    isInDoubt = false;
+    firstIdNanos = null;
+    answers.clear();
+    return true;
+  }
+
+  private boolean isDue(long nowNanos) {
+    if (endedNanos == null) {
+      return true;
+    }
+    if (isInDoubt || mismatch != null) {
+      return nowNanos - endedNanos >= PAUSE_NANOS_MIN;
+    }
+    // A member that was missing may return in another cluster.
+    return nowNanos - endedNanos >= pauseNanos && answers.containsValue(null);
+  }
+
+  /**
+   * Takes the outcome of the present round at one endpoint.
+   *
+   * @param id null if it has not answered for a live cluster
+   */
+  void answered(Endpoint endpoint, String id, long nowNanos) {
+    answers.put(endpoint, id);
+    if (id != null && firstIdNanos == null) {
+      firstIdNanos = nowNanos;
+    }
+    Map<String, List<Endpoint>> clusters = clusters();
+    if (clusters.size() > 1) {
+      mismatch = describe(clusters);
+      holdsCalls = false;
+    }
+    if (answers.size() == endpoints.size()) {
+      isAsking = false;
+      endedNanos = nowNanos;
+      // Not before the end: the other cluster may only be slow.
+      if (clusters.size() == 1) {
+        mismatch = null;
+        clusterId = clusters.keySet().iterator().next();
+      }
+    }
+  }
+
+  /**
+   * How long a call to this endpoint waits for further answers: 0 for not at all, and {@link
+   * Long#MAX_VALUE} while no endpoint has told its cluster.
+   */
+  long holdNanos(Endpoint target, long nowNanos) {
+    if (!isAsking || !holdsCalls || cannotChangeCluster(target)) {
+      return 0;
+    }
+    return firstIdNanos == null
+        ? Long.MAX_VALUE
+        : Math.max(0, GRACE_NANOS - (nowNanos - firstIdNanos));
+  }
+
+  /** Whether the endpoint is of the cluster in use, or has failed, as the call most likely will. */
+  private boolean cannotChangeCluster(Endpoint target) {
+    String id = answers.get(target);
+    return mismatch == null && answers.containsKey(target) && (id == null || id.equals(clusterId));
+  }
+
+  /** The live clusters with their endpoints, for people; null unless there are several. */
+  String mismatch() {
+    return mismatch;
+  }
+
+  /** The ID of the last round that found exactly one cluster; null before. */
+  String clusterId() {
+    return clusterId;
+  }
+
+  private Map<String, List<Endpoint>> clusters() {
+    Map<String, List<Endpoint>> clusters = new LinkedHashMap<>();
+    for (Endpoint endpoint : endpoints) {
+      String id = answers.get(endpoint);
+      if (id != null) {
+        clusters.computeIfAbsent(id, first -> new ArrayList<>()).add(endpoint);
+      }
+    }
+    return clusters;
+  }
+
+  private static String describe(Map<String, List<Endpoint>> clusters) {
+    return clusters.entrySet().stream()
+        .map(cluster -> "cluster " + cluster.getKey() + " at " + cluster.getValue())
+        .collect(Collectors.joining(", "));
+  }
+}

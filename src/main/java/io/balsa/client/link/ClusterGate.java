@@ -1,0 +1,117 @@
+package io.balsa.client.link;
+
+import io.balsa.client.core.Scheduler;
+import io.balsa.data.Endpoint;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the endpoints, and holds or refuses calls, as a {@link ClusterCheck} decides. Any thread.
+ */
+final class ClusterGate {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterGate.class);
+
+  private final List<Endpoint> endpoints;
+  private final Function<Endpoint, Future<String>> askClusterId;
+  private final ClusterCheck check; // Guarded by this, as is the next.
+  private Promise<Void> nextAnswer = Promise.promise();
+
+  ClusterGate(List<Endpoint> endpoints, Function<Endpoint, Future<String>> askClusterId) {
+    this.endpoints = endpoints;
+    this.askClusterId = askClusterId;
+    this.check = new ClusterCheck(endpoints);
+  }
+
+  /** The next call may reach another member than the last one did. */
+  synchronized void doubt() {
+    check.doubt();
+  }
+
+  /**
+   * Completes on the scheduler when a call may be sent, or fails with a {@link FaultException}.
+   * Must be called on the scheduler.
+   *
+   * @param target gives the endpoint that the call would go to now
+   * @param mayWait whether the call waits for a round in progress
+   */
+  Future<Void> pass(
+      Scheduler scheduler, Supplier<Endpoint> target, BooleanSupplier mayWait, long millisMax) {
+    long now = scheduler.nanos();
+    if (beginRound(now)) {
+      for (Endpoint endpoint : endpoints) {
+        askClusterId
+            .apply(endpoint)
+            .onComplete(id -> answered(endpoint, id.result(), scheduler.nanos()));
+      }
+    }
+    return await(scheduler, target, mayWait, now + TimeUnit.MILLISECONDS.toNanos(millisMax));
+  }
+
+  private synchronized boolean beginRound(long nowNanos) {
+    return check.beginRound(nowNanos);
+  }
+
+  private Future<Void> await(
+      Scheduler scheduler, Supplier<Endpoint> target, BooleanSupplier mayWait, long untilNanos) {
+    Endpoint endpoint = target.get();
+    long now = scheduler.nanos();
+    long holdNanos;
+    String mismatch;
+    Future<Void> answer;
+    synchronized (this) {
+      holdNanos = Math.min(check.holdNanos(endpoint, now), untilNanos - now);
+      mismatch = check.mismatch();
+      answer = nextAnswer.future();
+    }
+    if (holdNanos <= 0 || !mayWait.getAsBoolean()) {
+      return mismatch == null
+          ? Future.succeededFuture()
+          : Future.failedFuture(new FaultException(Fault.clusterMismatch(mismatch)));
+    }
+    Promise<Void> woken = Promise.promise();
+    Scheduler.Pending timer =
+        scheduler.after(TimeUnit.NANOSECONDS.toMillis(holdNanos) + 1, woken::tryComplete);
+    answer.onSuccess(none -> scheduler.later(woken::tryComplete));
+    return woken
+        .future()
+        .compose(
+            none -> {
+              timer.cancel();
+              return await(scheduler, target, mayWait, untilNanos);
+            });
+  }
+
+  private void answered(Endpoint endpoint, String id, long nowNanos) {
+    Promise<Void> waiting;
+    synchronized (this) {
+      boolean wasMismatch = check.mismatch() != null;
+      String idBefore = check.clusterId();
+      check.answered(endpoint, id, nowNanos);
+      logChange(wasMismatch, idBefore);
+      waiting = nextAnswer;
+      nextAnswer = Promise.promise();
+    }
+    waiting.complete();
+  }
+
+  private void logChange(boolean wasMismatch, String idBefore) {
+    if (!wasMismatch && check.mismatch() != null) {
+      LOG.warn(
+          "endpoints belong to different clusters, refusing calls found=\"{}\"", check.mismatch());
+    } else if (wasMismatch && check.mismatch() == null) {
+      LOG.info("only one cluster answers, sending calls again cluster={}", check.clusterId());
+    } else if (idBefore != null && !idBefore.equals(check.clusterId())) {
+      LOG.warn(
+          "endpoints answer for another cluster, as after a restore before={} cluster={}",
+          idBefore,
+          check.clusterId());
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.balsa.client.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.data.Endpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class ClusterCheckTest {
+  private static final Endpoint A = Endpoint.parse("http://a:1").orElseThrow();
+  private static final Endpoint B = Endpoint.parse("http://b:1").orElseThrow();
+  private static final Endpoint C = Endpoint.parse("http://c:1").orElseThrow();
+  private static final long START_NANOS = Long.MAX_VALUE - 1_000; // As nanoTime, it overflows.
+
+  private final ClusterCheck check = new ClusterCheck(List.of(A, B, C));
+
+  private static long at(long millis) {
+    return START_NANOS + TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+
+  private void begin(long millis) {
+    assertThat(check.beginRound(at(millis))).isTrue();
+  }
+
+  private void round(long millis, String ofA, String ofB, String ofC) {
+    begin(millis);
+    check.answered(A, ofA, at(millis));
+    check.answered(B, ofB, at(millis));
+    check.answered(C, ofC, at(millis));
+  }
+
+  private long holdMillis(Endpoint target, long millis) {
+    return TimeUnit.NANOSECONDS.toMillis(check.holdNanos(target, at(millis)));
+  }
+
+  @Test
+  void namesEachClusterWithItsEndpoints() {
+    round(0, "1a", "2b", "2b");
+
+    assertThat(check.mismatch())
+        .isEqualTo("cluster 1a at [http://a:1], cluster 2b at [http://b:1, http://c:1]");
+  }
+
+  @Test
+  void aMismatchDoesNotWaitForTheRemainingEndpoints() {
+    begin(0);
+    check.answered(A, "1a", at(1));
+    check.answered(B, "2b", at(2));
+
+    assertThat(check.mismatch()).isNotNull();
+    assertThat(holdMillis(A, 2)).isZero();
+  }
+
+  @Test
+  void aSingleEndpointIsNeverAsked() {
+    ClusterCheck single = new ClusterCheck(List.of(A));
+
+    assertThat(single.beginRound(at(0))).isFalse();
+    assertThat(single.holdNanos(A, at(0))).isZero();
+  }
+
+  @Test
+  void endpointsThatAgreeAreNotAskedAgain() {
+    round(0, "1a", "1a", "1a");
+
+    assertThat(check.mismatch()).isNull();
+    assertThat(check.beginRound(at(3_600_000))).isFalse();
+  }
+
+  @Test
+  void theFirstCallWaitsForSlowEndpointsOnlyBrieflyAfterTheFirstId() {
+    begin(0);
+    check.answered(C, null, at(1));
+    assertThat(check.holdNanos(A, at(400))).isEqualTo(Long.MAX_VALUE);
+
+    check.answered(A, "1a", at(500));
+
+    assertThat(holdMillis(A, 600)).isEqualTo(150);
+    assertThat(holdMillis(A, 750)).isZero();
+    assertThat(holdMillis(B, 750)).isZero();
+  }
+
+  @Test
+  void aCallToAnEndpointThatHasFailedDoesNotWait() {
+    begin(0);
+    check.answered(A, null, at(1));
+
+    assertThat(holdMillis(A, 1)).isZero();
+    assertThat(holdMillis(B, 1)).isPositive();
+  }
+
+  @Test
+  void aFailoverWaitsForTheOthersOnlyIfItWouldChangeTheCluster() {
+    round(0, "1a", "1a", "1a");
+    check.doubt();
+    begin(5_000);
+
+    assertThat(holdMillis(B, 5_000)).isPositive();
+    check.answered(B, "1a", at(5_001));
+    assertThat(holdMillis(B, 5_001)).isZero();
+
+    check.answered(A, null, at(5_002));
+    check.answered(C, null, at(5_002));
+    check.doubt();
+    begin(9_000);
+    check.answered(B, "2b", at(9_001));
+    assertThat(holdMillis(B, 9_001)).isEqualTo(250);
+  }
+
+  @Test
+  void aDoubtDuringARoundIsKeptForTheNextOneASecondLater() {
+    begin(0);
+    check.doubt();
+    assertThat(check.beginRound(at(1_500))).isFalse();
+    List.of(A, B, C).forEach(endpoint -> check.answered(endpoint, "1a", at(2_000)));
+
+    assertThat(check.beginRound(at(2_999))).isFalse();
+    assertThat(check.beginRound(at(3_000))).isTrue();
+  }
+
+  @Test
+  void aRestoreOfOneMemberAfterTheOtherIsNoMismatch() {
+    round(0, "1a", "1a", "1a");
+    check.doubt();
+    round(1_000, null, "1a", "1a");
+    check.doubt();
+    begin(2_000);
+    check.answered(A, "2b", at(2_000));
+
+    assertThat(check.mismatch()).isNull();
+    check.answered(B, "2b", at(2_000));
+    check.answered(C, null, at(2_000));
+    assertThat(check.mismatch()).isNull();
+    assertThat(check.clusterId()).isEqualTo("2b");
+  }
+
+  @Test
+  void aMissingEndpointIsAskedLessAndLessOftenAndDelaysNoCall() {
+    round(0, "1a", "1a", null);
+    List<Long> seconds = new ArrayList<>();
+    for (long second = 1; second < 100; second++) {
+      long now = at(second * 1_000);
+      if (check.beginRound(now)) {
+        seconds.add(second);
+        assertThat(check.holdNanos(A, now)).isZero();
+        check.answered(A, "1a", now);
+        check.answered(B, "1a", now);
+        check.answered(C, null, now);
+      }
+    }
+
+    assertThat(seconds).containsExactly(1L, 3L, 7L, 15L, 31L, 61L, 91L);
+  }
+
+  @Test
+  void aMismatchEndsOnlyWhenAWholeRoundFindsOneCluster() {
+    round(0, "1a", "2b", "2b");
+    assertThat(check.beginRound(at(999))).isFalse();
+    round(1_000, null, null, null);
+    assertThat(check.mismatch()).isNotNull();
+
+    begin(2_000);
+    check.answered(B, "2b", at(2_000));
+    check.answered(C, "2b", at(2_000));
+    assertThat(check.mismatch()).isNotNull();
+    assertThat(holdMillis(B, 2_000)).isEqualTo(250);
+
+    check.answered(A, null, at(4_000));
+    assertThat(check.mismatch()).isNull();
+  }
+}
