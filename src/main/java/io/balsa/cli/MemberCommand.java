@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code balsa member}. */
-@Command(name = "member", description = "List, add, promote, update and remove members.")
+@Command(name = "member", description = "List, add, promote, demote, update and remove members.")
 final class MemberCommand {
 
   private static final String MEMBER = "MEMBER";
@@ -102,6 +102,33 @@ final class MemberCommand {
         }
       }
     }
+  }
+
+  @Command(
+      description = "Demote a voter to a learner. It keeps running and replicating.",
+      footer = {"", Outcomes.HELP})
+  int demote(
+      @Parameters(paramLabel = MEMBER, description = MEMBER_HELP) String member,
+      @Option(
+              names = "--successor",
+              paramLabel = "LEARNER",
+              description = "Promote this learner in the same change.")
+          String successor,
+      @Option(names = JSON, description = JSON_HELP) boolean json)
+      throws Exception {
+    Membership members =
+        change(
+            admin ->
+                successor == null
+                    ? admin.demoteMember(member)
+                    : admin.swapMembers(member, successor));
+    String promoted = successor == null ? "" : ", and " + SafeText.line(successor) + " votes";
+    Outcomes.print(
+        spec,
+        json,
+        members.toJson(),
+        "member " + SafeText.line(member) + " is a learner" + promoted);
+    return BalsaCommand.OK;
   }
 
   @Command(

@@ -9,10 +9,10 @@ import java.util.List;
 
 /**
  * Cluster administration: membership, leadership, state machines and backups. It is available in
- * the embedded client and over HTTP, also against 0.2.0 except for the methods on machines. An
- * event bus client refuses all calls but {@link #machines} as {@code not-on-event-bus} (403). If
- * authentication is enabled, changes and backups require the root role, and are otherwise refused
- * as {@code permission-denied}.
+ * the embedded client and over HTTP, also against 0.2.0 except for demotions and the methods on
+ * machines. An event bus client refuses all calls but {@link #machines} as {@code not-on-event-bus}
+ * (403). If authentication is enabled, changes and backups require the root role, and are otherwise
+ * refused as {@code permission-denied}.
  *
  * <p>A member is identified by its name or ID; an unknown one is refused as {@code
  * member-not-found}. A change that is currently unsafe, such as one that would lose the quorum, is
@@ -43,6 +43,24 @@ public interface Admin {
   /** Promotes a learner to a voter. Refused as {@code conflict} until it has caught up. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)
   Future<Membership> promoteMember(String member);
+
+  /**
+   * Demotes a voter to a learner, which keeps its data. Refused as {@code conflict} if the cluster
+   * would lose the quorum, and before cluster version 5.
+   */
+  @GenIgnore(GenIgnore.PERMITTED_TYPE)
+  default Future<Membership> demoteMember(String member) {
+    return Future.failedFuture(new UnsupportedOperationException("demoteMember"));
+  }
+
+  /**
+   * Demotes a voter and promotes a learner in one change, so the number of voters stays the same.
+   * Refused as {@code conflict} until the learner has caught up, and as {@link #demoteMember} is.
+   */
+  @GenIgnore(GenIgnore.PERMITTED_TYPE)
+  default Future<Membership> swapMembers(String voter, String learner) {
+    return Future.failedFuture(new UnsupportedOperationException("swapMembers"));
+  }
 
   /** Replaces a member's peer URLs. */
   @GenIgnore(GenIgnore.PERMITTED_TYPE)

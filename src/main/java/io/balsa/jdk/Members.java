@@ -57,6 +57,32 @@ public class Members {
     return change(() -> admin.promoteMember(member)).stage();
   }
 
+  /**
+   * Demotes a voter to a learner, which keeps its data. Refused as {@code conflict} if the cluster
+   * would lose the quorum, and before cluster version 5.
+   */
+  public List<ClusterMember> demote(String member) {
+    return change(() -> admin.demoteMember(member)).get();
+  }
+
+  /** Asynchronous variant of {@link #demote}. */
+  public CompletionStage<List<ClusterMember>> demoteAsync(String member) {
+    return change(() -> admin.demoteMember(member)).stage();
+  }
+
+  /**
+   * Demotes a voter and promotes a learner in one change, so the number of voters stays the same.
+   * Refused as {@code conflict} until the learner has caught up, and as {@link #demote} is.
+   */
+  public List<ClusterMember> swap(String voter, String learner) {
+    return change(() -> admin.swapMembers(voter, learner)).get();
+  }
+
+  /** Asynchronous variant of {@link #swap}. */
+  public CompletionStage<List<ClusterMember>> swapAsync(String voter, String learner) {
+    return change(() -> admin.swapMembers(voter, learner)).stage();
+  }
+
   /** Changes the URL at which the other members reach a member. */
   public List<ClusterMember> updatePeerUrl(String member, String peerUrl) {
     return change(() -> admin.updateMember(member, List.of(peerUrl))).get();

@@ -71,6 +71,15 @@ public class Fields {
     return new Fields(path, fields);
   }
 
+  /** Adds a field that a request has outside of its body, where it is therefore unknown. */
+  public Fields withText(String name, String text) {
+    if (has(name)) {
+      throw unknown(name);
+    }
+    put(name, text);
+    return this;
+  }
+
   /** Where the object stands, for refusals. */
   public String path() {
     return path;
@@ -243,9 +252,12 @@ public class Fields {
   /** Refuses what was not read. */
   public void end() {
     if (!unread.isEmpty()) {
-      String name = unread.keySet().iterator().next();
-      throw ProblemException.invalid("unknown field " + Problem.quote(path(name)));
+      throw unknown(unread.keySet().iterator().next());
     }
+  }
+
+  private ProblemException unknown(String name) {
+    return ProblemException.invalid("unknown field " + Problem.quote(path(name)));
   }
 
   private List<?> list(String name, int sizeMax) {

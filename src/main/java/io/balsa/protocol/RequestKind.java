@@ -39,6 +39,7 @@ public enum RequestKind {
   MEMBERS(null, "GET", "/v1/members", Body.NONE),
   MEMBER_ADD(null, "POST", "/v1/members", Body.DOCUMENT),
   MEMBER_PROMOTE(null, "POST", "/v1/members/{id}/promote", Body.NONE),
+  MEMBER_DEMOTE(null, "POST", "/v1/members/{id}/demote", Body.OPTIONS),
   MEMBER_REMOVE(null, "DELETE", "/v1/members/{id}", Body.NONE),
   MOVE_LEADER(null, "POST", "/v1/leader", Body.DOCUMENT),
   STATUS(null, "GET", "/v1/status", Body.NONE);
@@ -51,7 +52,9 @@ public enum RequestKind {
     /** The field {@code command} or {@code query}, as it is. So is the result in the response. */
     ENCODED,
     /** All fields, as a JSON object. */
-    DOCUMENT
+    DOCUMENT,
+    /** The fields beside the {@code id} in the path, as a JSON object. It may be left out. */
+    OPTIONS
   }
 
   private static final Map<String, RequestKind> BY_BUS_NAME =

@@ -143,6 +143,12 @@ public final class Requests {
               ReplyJson::members);
       case MEMBER_PROMOTE ->
           new Asked(new Request.MemberPromote(member(fields, "id")), ReplyJson::members);
+      case MEMBER_DEMOTE ->
+          new Asked(
+              new Request.MemberDemote(
+                  member(fields, "id"),
+                  fields.has("successor") ? name(fields.text("successor"), "successor") : ""),
+              ReplyJson::members);
       case MEMBER_REMOVE ->
           new Asked(
               new Request.MemberRemove(member(fields, "id"), fields.flag("force", false)),

@@ -56,6 +56,7 @@ final class V1Loads {
       case MEMBER_ADD ->
           JsonObject.of("name", "default", "peerUrls", JsonArray.of("http://127.0.0.1:1"));
       case MEMBER_PROMOTE, MEMBER_REMOVE -> JsonObject.of("id", "nobody");
+      case MEMBER_DEMOTE -> JsonObject.of("id", "nobody", "successor", "other");
       case MOVE_LEADER -> JsonObject.of("member", "nobody");
       case LEASES, WHO_AM_I, MACHINES, MEMBERS, STATUS -> new JsonObject();
     };
@@ -78,6 +79,8 @@ final class V1Loads {
         path = path.replace("{" + name + "}", value);
       } else if (kind.body() == RequestKind.Body.NONE) {
         query.add(name + "=" + value);
+      } else if (kind.body() == RequestKind.Body.OPTIONS) {
+        body = JsonObject.of(name, value).encode();
       } else {
         body = value;
       }

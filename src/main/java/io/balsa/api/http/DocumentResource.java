@@ -12,6 +12,7 @@ import io.balsa.protocol.JsonText;
 import io.balsa.protocol.RequestKind;
 import io.balsa.protocol.Requests;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Function;
 
 /** Every {@link RequestKind} whose answer is a JSON document. */
 final class DocumentResource {
@@ -22,6 +23,7 @@ final class DocumentResource {
       new Request.InParts(LongAnswer.WHOLE_READ_BYTES, JsonInParts::itemBytes);
   private static final Request.InParts SHORT_WRITE =
       new Request.InParts(LongAnswer.BYTES_MIN, JsonInParts::itemBytes);
+  private static final Bytes NO_OPTIONS = Bytes.utf8("{}");
   private static final int BODY_BYTES_MAX = 64 << 10;
   // Beside the values of a transaction: keys, names of fields, conditions.
   private static final int TXN_FRAME_BYTES_MAX = 512 << 10;
@@ -46,20 +48,33 @@ final class DocumentResource {
   /** Serves a request, of which {@code query} has what stands in the path and the headers. */
   void serve(Exchange exchange, RequestKind kind, Query query) {
     if (kind.body() == RequestKind.Body.DOCUMENT) {
-      long timeoutMillis = end(query);
-      exchange.body(
-          bodyBytesMax(kind),
-          "a JSON document",
-          body -> {
-            Fields fields = Fields.of(body, options.request().maxTxnOps() * VALUES_PER_OP);
-            Requests.Asked asked = read(kind, fields, exchange.once());
-            fields.end();
-            call(exchange, kind, asked, timeoutMillis);
-          });
+      int valuesMax = options.request().maxTxnOps() * VALUES_PER_OP;
+      serveBody(exchange, kind, end(query), body -> Fields.of(body, valuesMax));
+    } else if (kind.body() == RequestKind.Body.OPTIONS) {
+      String id = query.text("id");
+      serveBody(
+          exchange,
+          kind,
+          end(query),
+          body -> Fields.of(body.isEmpty() ? NO_OPTIONS : body).withText("id", id));
     } else {
       Requests.Asked asked = read(kind, query, exchange.once());
       call(exchange, kind, asked, end(query));
     }
+  }
+
+  private void serveBody(
+      Exchange exchange, RequestKind kind, long timeoutMillis, Function<Bytes, Fields> parse) {
+    exchange.body(
+        bodyBytesMax(kind),
+        "a JSON document",
+        /* isOptional= */ kind.body() == RequestKind.Body.OPTIONS,
+        body -> {
+          Fields fields = parse.apply(body);
+          Requests.Asked asked = read(kind, fields, exchange.once());
+          fields.end();
+          call(exchange, kind, asked, timeoutMillis);
+        });
   }
 
   private int bodyBytesMax(RequestKind kind) {

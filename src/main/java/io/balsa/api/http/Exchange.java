@@ -177,6 +177,11 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
    * @param what names the body in a refusal
    */
   void body(int bytesMax, String what, Consumer<Bytes> then) {
+    body(bytesMax, what, /* isOptional= */ false, then);
+  }
+
+  /** The same, but an optional body that is missing counts as empty. */
+  void body(int bytesMax, String what, boolean isOptional, Consumer<Bytes> then) {
     String declared = request.getHeader(HttpHeaders.CONTENT_LENGTH);
     long length =
         declared == null ? 0 : Fields.wholeNumber("Content-Length", declared, 0, Long.MAX_VALUE);
@@ -188,7 +193,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
       inviteBody();
     }
     startReceiving(startNanos);
-    Body body = new Body(bytesMax, what, declared == null ? -1 : length, then);
+    Body body = new Body(bytesMax, what, declared == null ? -1 : length, isOptional, then);
     request.handler(body::add);
     request.exceptionHandler(failure -> settle(CLIENT_GONE));
     request.endHandler(none -> body.end());
@@ -458,12 +463,14 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     private final int bytesMax;
     private final String what;
     private final long declared; // -1: the request has no Content-Length.
+    private final boolean isOptional;
     private final Consumer<Bytes> then;
 
-    Body(int bytesMax, String what, long declared, Consumer<Bytes> then) {
+    Body(int bytesMax, String what, long declared, boolean isOptional, Consumer<Bytes> then) {
       this.bytesMax = bytesMax;
       this.what = what;
       this.declared = declared;
+      this.isOptional = isOptional;
       this.then = then;
     }
 
@@ -491,7 +498,7 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
       run(
           () -> {
             requestComplete();
-            if (unreadBytes() == 0 && declared < 0 && !endsByItself()) {
+            if (unreadBytes() == 0 && declared < 0 && !isOptional && !endsByItself()) {
               throw ProblemException.invalid("body: missing, expected " + what);
             }
             then.accept(Bytes.wrap(read(unreadBytes())));

@@ -84,6 +84,7 @@ public final class HttpApi implements Handler<HttpServerRequest> {
     router.route(POST, Route.MEMBERS, document(RequestKind.MEMBER_ADD));
     router.route(DELETE, Route.MEMBER, document(RequestKind.MEMBER_REMOVE));
     router.route(POST, Route.MEMBER_PROMOTE, document(RequestKind.MEMBER_PROMOTE));
+    router.route(POST, Route.MEMBER_DEMOTE, document(RequestKind.MEMBER_DEMOTE));
     router.route(POST, Route.LEADER, document(RequestKind.MOVE_LEADER));
   }
 

@@ -32,6 +32,7 @@ enum Route {
   MEMBERS(RequestKind.MEMBERS),
   MEMBER(RequestKind.MEMBER_REMOVE),
   MEMBER_PROMOTE(RequestKind.MEMBER_PROMOTE),
+  MEMBER_DEMOTE(RequestKind.MEMBER_DEMOTE),
   LEADER(RequestKind.MOVE_LEADER),
   LOGGERS("/v1/loggers"),
   LOGGER("/v1/loggers/{id}"),
@@ -90,7 +91,7 @@ enum Route {
   boolean isAdmitted() {
     return switch (this) {
       case KEY, KEYS, TXN, ADD, COMPACT, LEASES, LEASE, LEASE_KEEPALIVE, WHO_AM_I -> true;
-      case BATCH, LOCK_WAIT, MEMBERS, MEMBER, MEMBER_PROMOTE, LEADER -> true;
+      case BATCH, LOCK_WAIT, MEMBERS, MEMBER, MEMBER_PROMOTE, MEMBER_DEMOTE, LEADER -> true;
       case COMMANDS, QUERIES, MACHINES, MACHINE, PARKED, PARKED_RETRY -> true;
       case LIVEZ, LIVEZ_CHECK, READYZ, READYZ_CHECK, HEALTH -> false;
       case WATCH, LOGGERS, LOGGER, STATUS, HISTORY, METRICS, VERSION -> false;

@@ -39,6 +39,16 @@ record StandardAdmin(Channel channel) implements Admin {
   }
 
   @Override
+  public Future<Membership> demoteMember(String member) {
+    return change(RequestKind.MEMBER_DEMOTE, JsonObject.of("id", member));
+  }
+
+  @Override
+  public Future<Membership> swapMembers(String voter, String learner) {
+    return change(RequestKind.MEMBER_DEMOTE, JsonObject.of("id", voter, "successor", learner));
+  }
+
+  @Override
   public Future<Membership> updateMember(String member, List<String> peerUrls) {
     return channel
         .context()

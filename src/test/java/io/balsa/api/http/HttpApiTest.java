@@ -95,6 +95,9 @@ class HttpApiTest {
         .isEqualTo("a2");
     post("/v1/members", "{\"name\":\"n3\",\"peerUrls\":[\"https://h:1\"],\"learner\":false}");
     post("/v1/members/a2/promote", null);
+    post("/v1/members/a2/demote", null);
+    post("/v1/members/n%32/demote", "{}");
+    post("/v1/members/n2/demote", "{\"successor\":\"n4\"}");
     client.send("DELETE", "/v1/members/n%32");
     client.send("DELETE", "/v1/members/a2?force=true");
     post("/v1/leader", "{\"member\":\"n1\"}");
@@ -105,9 +108,37 @@ class HttpApiTest {
             new Request.MemberAdd("n2", List.of("http://[::1]:2380"), true),
             new Request.MemberAdd("n3", List.of("https://h:1"), false),
             new Request.MemberPromote("a2"),
+            new Request.MemberDemote("a2", ""),
+            new Request.MemberDemote("n2", ""),
+            new Request.MemberDemote("n2", "n4"),
             new Request.MemberRemove("n2", false),
             new Request.MemberRemove("a2", true),
             new Request.TransferLeader("n1"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "n1/demote              | {\"successor\":\"\"}    | successor",
+        "n1/demote              | {\"successor\":null}    | successor",
+        "n1/demote              | {\"successor\":4}       | successor",
+        "n1/demote              | {\"successor\":\"a b\"} | successor",
+        "n1/demote              | {\"sucessor\":\"n4\"}   | unknown field",
+        "n1/demote              | {\"id\":\"n2\"}         | unknown field",
+        "n1/demote              | [\"n4\"]                | an object",
+        "n1/demote              | successor=n4            | body",
+        "n1/demote?successor=n4 | {}                      | unknown parameter",
+        "n1/demote?id=n2        | {}                      | unknown parameter",
+        "n%201/demote           | {}                      | member",
+      })
+  void aMalformedSwapIsNoPlainDemotion(String target, String body, String detail) {
+    var answer =
+        client.send("POST", "/v1/members/" + target, body.getBytes(StandardCharsets.UTF_8));
+
+    assertThat(answer.status()).isEqualTo(400);
+    assertThat(answer.text()).contains(detail);
+    assertThat(server.replica.requests).isEmpty();
   }
 
   @Test
@@ -457,6 +488,7 @@ class HttpApiTest {
     "DELETE, /v1/members, 'GET, HEAD, POST'",
     "GET, /v1/members/1, DELETE",
     "GET, /v1/members/1/promote, POST",
+    "GET, /v1/members/1/demote, POST",
     "GET, /v1/leader, POST",
     "POST, /v1/status, 'GET, HEAD'",
     "POST, /v1/history, 'GET, HEAD'",

@@ -181,6 +181,7 @@ class IdempotencyKeyTest {
     "POST,   /v1/members",
     "DELETE, /v1/members/n1",
     "POST,   /v1/members/n1/promote",
+    "POST,   /v1/members/n1/demote",
     "POST,   /v1/leader",
     "GET,    /v1/status",
     "GET,    /livez",

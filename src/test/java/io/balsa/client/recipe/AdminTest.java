@@ -50,6 +50,12 @@ class AdminTest {
         .contains(new MemberInfo(id, "n2", List.of("http://127.0.0.1:2"), List.of(), true));
     assertThat(await(admin.members()).members()).isEqualTo(moved.members());
     assertRefused(admin.promoteMember(id), "conflict");
+    assertRefused(admin.demoteMember(id), "conflict");
+    assertRefused(admin.demoteMember("default"), "conflict");
+    assertRefused(admin.swapMembers("default", id), "conflict");
+    assertRefused(admin.swapMembers("default", ""), "invalid");
+    assertRefused(admin.swapMembers("default", null), "invalid");
+    assertRefused(admin.demoteMember("default/demote?"), "invalid");
     assertRefused(admin.updateMember("n2", List.of("no URL")), "invalid");
     assertThat(await(admin.removeMember("n2", false)).members()).hasSize(1);
     assertRefused(admin.updateMember("n2", List.of("http://127.0.0.1:3")), "member-not-found");
@@ -87,6 +93,8 @@ class AdminTest {
     Admin admin = BalsaClient.onEventBus(member.vertx(), 7_000).admin();
 
     assertRefused(admin.removeMember("default", true), "not-on-event-bus");
+    assertRefused(admin.demoteMember("default"), "not-on-event-bus");
+    assertRefused(admin.swapMembers("default", "n2"), "not-on-event-bus");
     assertRefused(admin.updateMember("default", List.of()), "not-on-event-bus");
     assertRefused(admin.backup().collect(Collectors.counting()), "not-on-event-bus");
   }

@@ -35,6 +35,11 @@ final class HttpForm {
     if (kind.body() == RequestKind.Body.DOCUMENT) {
       return ask.body(document.toBuffer());
     }
+    if (kind.body() == RequestKind.Body.OPTIONS) {
+      JsonObject options = new JsonObject();
+      rest.forEach(field -> options.put(field, document.getValue(field)));
+      return ask.body(options.toBuffer());
+    }
     if (kind.body() == RequestKind.Body.VALUE) {
       ask.body(take(document, "value", rest));
     }
