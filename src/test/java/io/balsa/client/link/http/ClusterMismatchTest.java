@@ -22,6 +22,7 @@ import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestMember;
 import io.balsa.kit.TestUsers;
+import io.balsa.protocol.HexId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.URI;
@@ -193,6 +194,24 @@ class ClusterMismatchTest {
     link.failover().run();
 
     assertThat(isMismatch(client.put("k", "v"))).isTrue();
+    assertThat(await(other.client().get("k"))).isNull();
+  }
+
+  @Test
+  void doesNotPreferTheLeaderOfAnotherCluster() {
+    List<TestMember> pair =
+        TestMember.start(vertx, TestMember.cluster(2, directory, TestMember::options));
+    members.addAll(pair);
+    pair.forEach(TestMember::awaitReady);
+    String leaderId = await(pair.get(0).client().admin().members()).leaderId();
+    TestMember follower = pair.get(HexId.format(pair.get(0).id()).equals(leaderId) ? 1 : 0);
+    FaultyProxy second = FaultyProxy.start(vertx, follower.port());
+    BalsaClient client = client(follower.url(), second.url());
+    assertServesForAWhile(client);
+
+    redirect(second, other);
+
+    Await.until(() -> isMismatch(client.put("k", "v")));
     assertThat(await(other.client().get("k"))).isNull();
   }
 
