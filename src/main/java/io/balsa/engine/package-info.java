@@ -7,7 +7,7 @@
  *   <li>{@link io.balsa.engine.consensus} runs the Raft core.
  *   <li>{@link io.balsa.engine.replica} applies the log and serves clients.
  *   <li>{@link io.balsa.engine.disk} writes and reads files on threads that may wait.
- *   <li>{@link io.balsa.engine.membership} lets a process without data become a member.
+ *   <li>{@link io.balsa.engine.membership} decides who is a member, and which processes are heard.
  *   <li>{@link io.balsa.engine.request} is what clients ask and what they are answered.
  * </ul>
  *

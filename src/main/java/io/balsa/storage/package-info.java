@@ -5,7 +5,10 @@
  * <pre>
  * data-dir/lock                          held while the member runs
  * data-dir/advertised                    the peer URLs of the last start's settings
+ * data-dir/declined                      ids that an empty directory must never take
  * data-dir/member/identity               whose directory this is
+ * data-dir/member/peers                  its own runs, and the directories and runs of its peers
+ * data-dir/member/disqualified           why it must never start again
  * data-dir/member/wal/SEQUENCE.wal       the log: {@link io.balsa.storage.wal}
  * data-dir/member/snap/TERM-INDEX.snap   the states: {@link io.balsa.storage.snapshot}
  * data-dir/member/snap/NAME.snap.copy    stands for the older state while no entry comes
@@ -49,9 +52,9 @@
  * <p><b>What is left.</b> The last batch before a loss of power has nothing behind it that vouches
  * for it (see {@link io.balsa.storage.wal}). If it rots in the seconds before it is vouched for on
  * the disk, and the power goes, the member forgets an append that it acknowledged or a vote that it
- * gave. A leader that still remembers the acknowledgement stops the member at its first heartbeat
- * ("commit is beyond the last entry"). Only if at that very time another member that has the entry
- * is gone as well can it be lost: two faults at once where three members stand one.
+ * gave. A leader that still remembers the acknowledgement disqualifies the member at its first
+ * heartbeat. Only if at that very time another member that has the entry is gone as well can it be
+ * lost: two faults at once where three members stand one.
  *
  * <p><b>Versions.</b> Each format says in which version it is written: a segment in its head, a
  * snapshot in its first bytes and so does the state in it, the identity file in its first line, a

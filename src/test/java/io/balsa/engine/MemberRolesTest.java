@@ -12,6 +12,8 @@ import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Demotions, swaps and learners, in whole engines. */
 class MemberRolesTest {
@@ -102,14 +104,18 @@ class MemberRolesTest {
     assertThat(learners()).containsExactly("m4");
   }
 
-  @Test
-  void ofTwoDemotionsDecidedOnOneConfigurationTheSecondIsRefused() throws StorageException {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "m6"})
+  void ofTwoDemotionsDecidedOnOneConfigurationTheSecondIsRefused(String successor)
+      throws StorageException {
     start(5);
+    addLearner("m6");
     EngineMember leader = cluster.leader();
     List<Long> calls = new ArrayList<>();
-    for (long id : cluster.members.keySet()) {
-      if (id != leader.id && calls.size() < 2) {
-        calls.add(cluster.ask(leader, new Request.MemberDemote("m" + id, ""), 7_000));
+    for (long id = 1; calls.size() < 2; id++) {
+      if (id != leader.id) {
+        Request demote = new Request.MemberDemote("m" + id, calls.isEmpty() ? "" : successor);
+        calls.add(cluster.ask(leader, demote, 7_000));
       }
     }
     // Nothing is committed until both are decided.
@@ -117,7 +123,7 @@ class MemberRolesTest {
     cluster.ticks(2);
     cluster.members.values().forEach(member -> member.stalled = null);
 
-    assertThat(learners()).hasSize(1);
+    assertThat(learners()).hasSize(2).contains("m6");
     assertThat(refusal(cluster.reply(calls.get(1))))
         .isEqualTo("the members have changed since this change was decided: try again");
   }

@@ -59,7 +59,7 @@ final class Administrator {
   private void repair(SimEngine asked, List<Reply.Member> members) {
     for (Reply.Member member : members) {
       List<SimHost> hosts = world.wanted(member.name());
-      if (hosts.stream().allMatch(host -> host.refusal != null)) {
+      if (hosts.stream().allMatch(host -> host.refusal != null || runsAsAnother(host, member))) {
         change(asked, new Request.MemberRemove(id(member), false));
       } else if (member.learner()
           && !world.isDiscovered
@@ -75,6 +75,13 @@ final class Administrator {
         add(asked, host);
       }
     }
+  }
+
+  /** A host that was not added takes the id of a member that has its address. */
+  private static boolean runsAsAnother(SimHost host, Reply.Member member) {
+    return host.engine() != null
+        && host.disk.history != null
+        && host.engine().identity.memberId() != member.id();
   }
 
   private void add(SimEngine asked, SimHost host) {
@@ -102,6 +109,10 @@ final class Administrator {
     host.restart();
   }
 
+  void remove(String name) {
+    withMembers((asked, members) -> change(asked, new Request.MemberRemove(name, false)));
+  }
+
   /** Removes, demotes, swaps or promotes members at random, as a careless person does. */
   void meddle(boolean thenLeaves) {
     withMembers(
@@ -127,7 +138,7 @@ final class Administrator {
   private void change(SimEngine asked, Request request) {
     long sinceNanos = world.timeline.now() - DEAD_NANOS;
     asked.call(
-        request,
+        world.flaw.asked(request),
         TIMEOUT_MILLIS,
         reply -> {
           if (!(reply instanceof Reply.Members after)) {

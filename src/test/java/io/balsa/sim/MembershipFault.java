@@ -41,11 +41,20 @@ enum MembershipFault {
   /** A change of the members, in the middle of which the member that it is about goes for good. */
   DEPARTURE((world, host) -> world.administrator.meddle(true)),
 
-  /** A change of the members while one has been down for a while. */
-  MEDDLING_IN_OUTAGE(
+  /** A member is removed while another has been down for a while. */
+  REMOVAL_IN_OUTAGE(
       (world, host) -> {
         host.restart(10 * Timeline.SECONDS, 0);
-        world.timeline.after(4 * Timeline.SECONDS, () -> world.administrator.meddle(false));
+        world.timeline.after(
+            4 * Timeline.SECONDS, () -> world.administrator.remove(world.any(world.wanted()).name));
+      }),
+
+  /** Two instances come, and then a voter is removed. */
+  VACANCY(
+      (world, host) -> {
+        world.addHost();
+        world.addHost();
+        world.timeline.after(8 * Timeline.SECONDS, () -> world.administrator.remove(host.name));
       }),
 
   /** A second instance with the same name and an empty disk. */
@@ -75,6 +84,19 @@ enum MembershipFault {
         long nanos = 5 * Timeline.SECONDS + world.millis(25_000);
         boolean isSlow = world.random.nextBoolean();
         host.restart(isSlow ? 0 : nanos, isSlow ? nanos : 0);
+      }),
+
+  /** It goes down for long, and the others found anew with a founder that it has never met. */
+  WIPE_WITNESS(
+      Disks.LOST,
+      (world, host) -> {
+        List<SimHost> others =
+            world.wanted().stream().filter(other -> other != host && other.listsFounders).toList();
+        if (host.disk.history != null
+            && others.stream().anyMatch(other -> other.disk.runs.isEmpty())) {
+          host.restart(30 * Timeline.SECONDS, 0);
+          others.forEach(other -> wipe(world, other));
+        }
       }),
 
   /** A copy is taken while it is stopped, and put back after it has run again. */

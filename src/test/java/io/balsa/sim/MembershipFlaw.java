@@ -10,6 +10,7 @@ import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.membership.JoinAnswer;
 import io.balsa.engine.membership.PeerAnswer;
 import io.balsa.engine.membership.Provenance;
+import io.balsa.engine.request.Request;
 import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
@@ -17,14 +18,13 @@ import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /** A mistake in membership made on purpose, and the symptom by which it must be found. */
 enum MembershipFlaw {
-  NONE(""),
+  NONE("", null),
 
   /** A peer that has its port but does not answer counts as absent. */
-  SILENCE_IS_CONSENT("a second cluster is founded") {
+  SILENCE_IS_CONSENT("a second cluster is founded", MembershipFault.WIPE_MAJORITY) {
     @Override
     PeerAnswer answer(PeerAnswer given) {
       return given instanceof PeerAnswer.None none && none.cause() == PeerAnswer.Cause.SLOW
@@ -34,7 +34,7 @@ enum MembershipFlaw {
   },
 
   /** A member grants an id to every process that asks. */
-  GRANTS_TO_ALL("two processes were admitted") {
+  GRANTS_TO_ALL("two processes were admitted", MembershipFault.NAMESAKE) {
     @Override
     PeerAnswer answer(PeerAnswer given) {
       return given instanceof JoinAnswer grant && grant.verdict() == JoinAnswer.Verdict.REFUSED
@@ -44,7 +44,7 @@ enum MembershipFlaw {
   },
 
   /** The newest stream of a member replaces the older, whatever process it is of. */
-  NEWEST_STREAM_WINS("hears two processes") {
+  NEWEST_STREAM_WINS("hears two processes", MembershipFault.CLONE) {
     @Override
     Provenance told(Provenance own) {
       return new Provenance(0, 0, List.of(), own.founders(), own.hasHistory());
@@ -52,7 +52,12 @@ enum MembershipFlaw {
   },
 
   /** Members compare only their own directories, not those of the other founders. */
-  FOUNDERS_ARE_NOT_COMPARED("histories are mixed") {
+  FOUNDERS_ARE_NOT_COMPARED("histories are mixed", MembershipFault.WIPE_WITNESS) {
+    @Override
+    boolean canShow(MembershipWorld world) {
+      return !world.isDiscovered && world.founderCount() == 3;
+    }
+
     @Override
     Provenance told(Provenance own) {
       return new Provenance(
@@ -61,7 +66,7 @@ enum MembershipFlaw {
   },
 
   /** A member ends when it finds its log incomplete, but does not write that down. */
-  DAMAGE_IS_FORGOTTEN("runs on a disk that it has found incomplete") {
+  DAMAGE_IS_FORGOTTEN("runs on a disk that it has found incomplete", MembershipFault.REVERT) {
     @Override
     void disk(DiskInput input, DiskWriter disk) throws StorageException {
       if (input instanceof DiskInput.Disqualify damage) {
@@ -72,31 +77,45 @@ enum MembershipFlaw {
   },
 
   /** A learner that sees a vacancy is promoted, whatever has happened since. */
-  VACANCY_IS_NOT_CHECKED("a vacancy is filled twice") {
+  VACANCY_IS_NOT_CHECKED("a vacancy is filled twice", MembershipFault.VACANCY) {
+    @Override
+    boolean canShow(MembershipWorld world) {
+      return world.votersMax > 0;
+    }
+
     @Override
     RaftInput toRaft(RaftInput input) {
-      return withChanges(input, change -> new Envelope.Change(change.member(), change.force()));
+      return input instanceof RaftInput.Propose propose
+          ? new RaftInput.Propose(
+              propose.term(), propose.entries().stream().map(MembershipFlaw::withoutLimit).toList())
+          : input;
     }
   },
 
   /** The leader does not count who would be left. */
-  QUORUM_IS_NOT_CHECKED("has lost the quorum") {
+  QUORUM_IS_NOT_CHECKED("has lost the quorum", MembershipFault.REMOVAL_IN_OUTAGE) {
     @Override
-    RaftInput toRaft(RaftInput input) {
-      return withChanges(
-          input,
-          change ->
-              change.votersMax() > 0
-                  ? change
-                  : new Envelope.Change(change.member(), true, 0, change.basis()));
+    Request asked(Request request) {
+      return request instanceof Request.MemberRemove remove
+          ? new Request.MemberRemove(remove.member(), true)
+          : request;
     }
   };
 
   /** A part of the message of the violation. */
   final String symptom;
 
-  MembershipFlaw(String symptom) {
+  /** The only kind of fault in a run with this flaw, so that it is found soon; null for all. */
+  final MembershipFault fault;
+
+  MembershipFlaw(String symptom, MembershipFault fault) {
+    this.fault = fault;
     this.symptom = symptom;
+  }
+
+  /** Whether it could show in this world at all. */
+  boolean canShow(MembershipWorld world) {
+    return world.founderCount() > 1;
   }
 
   /** An answer as a joining process gets it. */
@@ -109,6 +128,10 @@ enum MembershipFlaw {
     return own;
   }
 
+  Request asked(Request request) {
+    return request;
+  }
+
   RaftInput toRaft(RaftInput input) {
     return input;
   }
@@ -117,21 +140,18 @@ enum MembershipFlaw {
     disk.handle(input);
   }
 
-  private static RaftInput withChanges(RaftInput input, UnaryOperator<Envelope.Change> flaw) {
-    return input instanceof RaftInput.Propose propose
-        ? new RaftInput.Propose(
-            propose.term(), propose.entries().stream().map(entry -> changed(entry, flaw)).toList())
-        : input;
-  }
-
-  private static Entry changed(Entry entry, UnaryOperator<Envelope.Change> flaw) {
+  private static Entry withoutLimit(Entry entry) {
     if (entry.type() == EntryType.NORMAL) {
       return entry;
     }
     try {
       ConfChange change = ConfChange.decode(entry.data());
       Envelope envelope = Envelope.decode(change.context());
-      Bytes payload = Envelope.encode(flaw.apply((Envelope.Change) envelope.payload()));
+      Envelope.Change asked = (Envelope.Change) envelope.payload();
+      if (asked.votersMax() == 0) {
+        return entry;
+      }
+      Bytes payload = Envelope.encode(new Envelope.Change(asked.member(), false));
       Bytes context = Envelope.seal(envelope.origin(), envelope.number(), payload);
       return Entry.proposal(
           entry.type(), new ConfChange(change.transition(), change.operations(), context).encode());

@@ -22,7 +22,7 @@ class MembershipSimulationTest {
   private static final double MINUTES =
       Double.parseDouble(System.getProperty("sim.minutes", "0.05"));
   private static final int FAILURES_MAX = 5;
-  private static final int SEEDS_MAX = 2_000;
+  private static final int SEEDS_MAX = 300;
 
   private static Optional<Throwable> failure(MembershipWorld world) {
     try {
@@ -74,6 +74,7 @@ class MembershipSimulationTest {
   void findsAPlantedFlawByItsSymptom(MembershipFlaw flaw) {
     Optional<String> found =
         LongStream.range(1, 1 + SEEDS_MAX)
+            .filter(seed -> flaw.canShow(new MembershipWorld(seed, flaw)))
             .boxed()
             .flatMap(
                 seed ->

@@ -92,9 +92,20 @@ final class MembershipWorld {
 
   /** Runs it to the end; returns the limit that has ended it early, if any. */
   Optional<Limit> run() {
+    // Each run has few kinds of faults, so that some meet often.
+    List<MembershipFault> kinds = new ArrayList<>(List.of(MembershipFault.values()));
+    Collections.shuffle(kinds, random);
+    kinds.subList(3 + random.nextInt(6), kinds.size()).clear();
+    kinds.add(MembershipFault.UPGRADE);
+    if (flaw.fault != null) {
+      kinds.replaceAll(any -> flaw.fault);
+    }
     for (SimHost host : hosts) {
       boolean isLate = random.nextInt(5) == 0;
       host.restart(millis(isLate ? 60_000 : 1_000), millis(300));
+    }
+    if (kinds.contains(MembershipFault.WIPE_WITNESS) && !isDiscovered) {
+      any(hosts).restart(FAULT_NANOS, 0); // It is to meet nobody.
     }
     for (int spares = random.nextInt(3); spares > 0; spares--) {
       addHost();
@@ -102,11 +113,9 @@ final class MembershipWorld {
     administrator.begin();
     discover();
     write();
-    // Each run has few kinds of faults, so that some meet often.
-    List<MembershipFault> kinds = new ArrayList<>(List.of(MembershipFault.values()));
-    Collections.shuffle(kinds, random);
-    kinds.subList(3 + random.nextInt(6), kinds.size()).clear();
-    kinds.add(MembershipFault.UPGRADE);
+    if (kinds.contains(MembershipFault.NAMESAKE) && random.nextBoolean()) {
+      MembershipFault.NAMESAKE.happen(this, any(hosts)); // While nobody is a member yet.
+    }
     int meanMillis = 2_000 + random.nextInt(10_000);
     for (long at = millis(2 * meanMillis); at < FAULT_NANOS; at += millis(2 * meanMillis)) {
       timeline.at(at, () -> any(kinds).happen(this, any(wanted())));

@@ -33,6 +33,7 @@ final class DiscoveredJoining implements Joining {
   private final Survey survey;
   private final Deque<String> sponsors = new ArrayDeque<>(); // Not yet asked to add this process.
   private List<String> grantedAt = List.of(); // URLs, in the last round of grants.
+  private List<Sight.Peer> described = List.of(); // Asked last; they may be out of sight by now.
   private PeerQuestion asked; // Null before the first round, and while discovery is down.
   private JoinGrants.Callee granting = JoinGrants.Callee.NOBODY;
   private boolean mayFound; // Until it is known that the cluster exists.
@@ -151,7 +152,7 @@ final class DiscoveredJoining implements Joining {
           others.stream().filter(peer -> settings.founder(peer.name()).isPresent()).toList());
     }
     // The grants of founders that are all empty say nothing about members that joined later.
-    for (Sight.Peer peer : others) {
+    for (Sight.Peer peer : Stream.concat(described.stream(), others.stream()).toList()) {
       Optional<PeerAnswer.None> doubt =
           survey.doubt(peer.peerUrls()).filter(none -> none.cause() != Cause.UNTRUSTED);
       if (doubt.isPresent()
@@ -268,6 +269,7 @@ final class DiscoveredJoining implements Joining {
   // ---- Steps
 
   private JoinStep describe(long pauseMillis, List<Sight.Peer> peers, String line) {
+    described = peers;
     return ask(pauseMillis, Survey.DESCRIBE, urlsOf(peers), line);
   }
 

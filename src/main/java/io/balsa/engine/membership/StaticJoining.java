@@ -4,6 +4,7 @@ import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.membership.PeerAnswer.Cause;
 import io.balsa.storage.Identity;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,12 +137,14 @@ final class StaticJoining implements Joining {
   }
 
   private Optional<MemberInfo> self(ClusterDescription cluster) {
-    return cluster.members().stream()
-        .filter(
-            member ->
-                member.name().equals(settings.name())
-                    || member.peerUrls().stream().anyMatch(settings.peerUrls()::contains))
-        .findFirst();
+    // The name first: the log may still have this address for the member that had it before.
+    return cluster
+        .member(settings.name())
+        .or(
+            () ->
+                cluster.members().stream()
+                    .filter(member -> !Collections.disjoint(member.peerUrls(), settings.peerUrls()))
+                    .findFirst());
   }
 
   private JoinStep beside(ClusterDescription cluster) {

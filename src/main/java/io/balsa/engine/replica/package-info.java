@@ -10,7 +10,7 @@
  * <p>Each subject has a folder, which imports only those above it in this list:
  *
  * <ul>
- *   <li>{@code replication}: proposals, read rounds, membership; knows nothing of keys
+ *   <li>{@code replication}: proposals and read rounds; knows nothing of keys
  *   <li>{@code state}: the state machine
  *   <li>{@code cluster}: what members agree on among themselves
  *   <li>{@code store}: admission, reads, leases and backups of clients

@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * Changes the membership as people do: puts a new member in the place of one whose disk is damaged,
- * adds members as learners and promotes them, removes members. One thing at a time, each asked for
- * until it is done.
+ * adds members as learners and promotes them or swaps them for voters, removes members. One thing
+ * at a time, each asked for until it is done.
  */
 final class Operator extends SimClient {
   private static final long TIMEOUT_MILLIS = 3_000;
@@ -132,13 +132,36 @@ final class Operator extends SimClient {
       again(() -> add(name)); // Should it still come, adding it again will be refused.
     } else {
       world.join(added);
-      promote(name);
+      if (names % 2 == 1 && world.testsStore && world.flaw == Flaw.NONE) {
+        timeline.after(3 * Timeline.SECONDS, () -> swap(name));
+      } else {
+        promote(name, this::done);
+      }
     }
   }
 
-  private void promote(String name) {
+  /** Tries once to give a new member the vote of another. In the end both vote. */
+  private void swap(String name) {
+    List<Long> voters = world.oracle.configuration().voters();
+    SimMember voter = world.member(voters.get(random.nextInt(voters.size())));
+    if (voter == null || voter.rotten || !connect()) {
+      promote(name, this::done);
+      return;
+    }
+    ask(
+        new Request.MemberDemote(voter.self.name(), name),
+        TIMEOUT_MILLIS,
+        reply -> {
+          if (reply instanceof Reply.Members) {
+            world.coverage.count(Rare.ROLES_SWAPPED);
+          }
+          promote(name, () -> promote(voter.self.name(), this::done));
+        });
+  }
+
+  private void promote(String name, Runnable then) {
     if (!connect()) {
-      again(() -> promote(name));
+      again(() -> promote(name, then));
       return;
     }
     ask(
@@ -150,11 +173,11 @@ final class Operator extends SimClient {
                   && refused.detail().contains("is a voter already");
           if (reply instanceof Reply.Members || isVoter) {
             world.coverage.count(Rare.LEARNER_PROMOTED);
-            done();
+            then.run();
           } else if (isRefused(reply, Refusal.MEMBER_NOT_FOUND)) {
-            done(); // The other operator was quicker.
+            then.run(); // The other operator was quicker.
           } else {
-            again(() -> promote(name));
+            again(() -> promote(name, then));
           }
         });
   }

@@ -90,6 +90,9 @@
  * faults of its own: {@code src/test/run --long client-simulation}. {@code ClientCluster} gives a
  * single test that client and a cluster in virtual time.
  *
+ * <p>{@code MembershipWorld} has hosts that start empty, and lose or copy their disks: {@code
+ * src/test/run --long membership-simulation}.
+ *
  * <p>The test kit, {@link io.balsa.machine.testkit}, runs an application's machine here through
  * {@link io.balsa.sim.Trial}. This package is published with it.
  *

@@ -141,6 +141,14 @@ class JoiningTest {
   }
 
   @Test
+  void takesTheIdOfItsNameAndNotThatOfAMemberWhichHadItsAddress() {
+    MemberInfo predecessor = new MemberInfo(7, "n7", List.of("n1"), List.of());
+    peers.put("n2", cluster(CLUSTER, Set.of(), predecessor, member(1, false), member(2, true)));
+
+    assertThat(((JoinStep.Admitted) listed(false)).identity().memberId()).isEqualTo(1);
+  }
+
+  @Test
   void aLearnerJoinsWhileAMemberHangs() {
     List<MemberInfo> members = List.of(member(1, false), member(2, true), member(3, true));
     peers.put("n2", new ClusterDescription(CLUSTER, 2, members, Set.of(1L), Set.of(), Set.of()));

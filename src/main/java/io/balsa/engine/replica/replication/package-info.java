@@ -1,6 +1,6 @@
 /**
- * Gets a member's proposals into the log exactly once, confirms its reads, and keeps the
- * membership. Payloads are bytes: nothing here imports {@code mvcc}.
+ * Gets a member's proposals into the log exactly once, and confirms its reads. Payloads are bytes:
+ * nothing here imports {@code mvcc}.
  *
  * <p>The caller sends what {@code Proposals} and {@code Reads} hand out to the leader, and reports
  * each applied entry, new term and refusal in log order. {@code FairQueue} and {@code

@@ -384,11 +384,13 @@ public final class StateMachine {
   }
 
   private static ConfChange cancel(ConfChange change) {
+    // One operation: several would take the core into a joint configuration, even without effect.
     List<ConfChange.Operation> nobody =
         change.operations().stream()
+            .limit(1)
             .map(operation -> new ConfChange.Operation(operation.type(), 0))
             .toList();
-    return new ConfChange(change.transition(), nobody, Bytes.EMPTY);
+    return new ConfChange(ConfChange.Transition.AUTO, nobody, Bytes.EMPTY);
   }
 
   public Snapshot snapshotName() {
