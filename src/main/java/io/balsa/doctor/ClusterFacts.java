@@ -31,6 +31,10 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
       clientUrls = List.copyOf(clientUrls);
     }
 
+    boolean hasStarted() {
+      return !clientUrls.isEmpty();
+    }
+
     /** How people call it. */
     String label() {
       return name.isEmpty() ? id : name;

@@ -315,8 +315,7 @@ public final class DirectoryDoctor {
    * The member whose directory this may be: it is down, and has the name of it or is the only one.
    */
   private Optional<Member> lost() {
-    List<Member> down =
-        cluster.silent().stream().filter(member -> !member.clientUrls().isEmpty()).toList();
+    List<Member> down = cluster.silent().stream().filter(member -> member.hasStarted()).toList();
     Optional<Member> named =
         down.stream().filter(member -> facts.path().contains(member.name())).findFirst();
     return named.isPresent() || down.size() != 1 ? named : Optional.of(down.get(0));

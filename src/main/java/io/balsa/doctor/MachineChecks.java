@@ -150,8 +150,7 @@ final class MachineChecks {
     }
     List<Step> steps = new ArrayList<>();
     steps.add(findCode(stuck.members().get(0).name()));
-    List<Member> silent =
-        facts.silent().stream().filter(member -> !member.clientUrls().isEmpty()).toList();
+    List<Member> silent = facts.silent().stream().filter(member -> member.hasStarted()).toList();
     if (!silent.isEmpty()) {
       steps.add(
           Step.todo(

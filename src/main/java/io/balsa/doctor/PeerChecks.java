@@ -86,7 +86,7 @@ final class PeerChecks {
     List<Finding> findings = new ArrayList<>();
     for (Member member : facts.members()) {
       // One that does not answer at its client URL has a finding of SilenceChecks.
-      boolean isRunning = facts.report(member).isPresent() || member.clientUrls().isEmpty();
+      boolean isRunning = facts.report(member).isPresent() || !member.hasStarted();
       List<Report> warners =
           facts.reports().stream().filter(report -> warnsOf(facts, report, member)).toList();
       if (isRunning && SilenceChecks.isConnected(facts, member) && !warners.isEmpty()) {

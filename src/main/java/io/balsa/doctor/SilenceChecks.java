@@ -69,9 +69,9 @@ final class SilenceChecks {
         .filter(member -> trouble(facts, member) != Trouble.STUCK)
         .filter(member -> !ForeignChecks.isDisplaced(facts, member))
         // One that has just started for the first time has not told its client URLs yet.
-        .filter(member -> !member.clientUrls().isEmpty() || !isConnected(facts, member))
+        .filter(member -> member.hasStarted() || !isConnected(facts, member))
         // One that waits to join cannot find members whose discovery is down.
-        .filter(member -> !member.clientUrls().isEmpty() || !lacksDiscovery(facts))
+        .filter(member -> member.hasStarted() || !lacksDiscovery(facts))
         .map(member -> silent(facts, member, commands))
         .toList();
   }
@@ -84,7 +84,7 @@ final class SilenceChecks {
 
   private static Finding silent(ClusterFacts facts, Member member, Commands commands) {
     String name = member.label();
-    if (member.clientUrls().isEmpty()) {
+    if (!member.hasStarted()) {
       return new Finding(
           severity(facts),
           CERTAIN,

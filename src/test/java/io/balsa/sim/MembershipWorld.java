@@ -310,10 +310,12 @@ final class MembershipWorld {
 
   /** Restarts hosts at other addresses. All settings follow at the next start. */
   void move(List<SimHost> moved, boolean isRotated) {
-    if (histories.living().isEmpty()) {
-      return; // It would change the ids of the founders.
+    // A founder that has yet to start gets other ids, which only this release notices.
+    boolean hasLateHost = wanted().stream().anyMatch(host -> host.disk.history == null);
+    if (histories.living().isEmpty() || (hasLateHost && !isUpgraded())) {
+      return;
     }
-    hasRivals |= wanted().stream().anyMatch(host -> host.disk.history == null);
+    hasRivals |= hasLateHost;
     List<String> urls = moved.stream().map(host -> isRotated ? host.url : newUrl()).toList();
     for (int i = 0; i < moved.size(); i++) {
       SimHost host = moved.get(i);

@@ -98,7 +98,7 @@ public record MembershipNotes(DataDir directory) {
   private static DamagedException disqualified(Path root, String reason) {
     return new DamagedException(
         Text.format(
-            "storage: data directory %s must never vote again: %s; start the member with its newer directory if there is one",
+            "storage: data directory %s must never vote again: %s; if the member has a newer directory, just discard this one",
             root, reason),
         DISQUALIFIED,
         0);

@@ -1,5 +1,6 @@
 package io.balsa.engine.membership;
 
+import io.balsa.data.Names;
 import io.balsa.data.Text;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.membership.PeerAnswer.Cause;
@@ -148,7 +149,12 @@ final class StaticJoining implements Joining {
   }
 
   private JoinStep beside(ClusterDescription cluster) {
-    String peer = cluster.member(cluster.memberId()).map(MemberInfo::name).orElse("");
+    String peer =
+        cluster
+            .member(cluster.memberId())
+            .map(MemberInfo::name)
+            .filter(Names::isName)
+            .orElse(Long.toHexString(cluster.memberId()));
     Optional<MemberInfo> listed = self(cluster);
     String cure =
         listed.isEmpty()

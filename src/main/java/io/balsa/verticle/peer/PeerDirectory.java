@@ -136,6 +136,6 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
               throw new MalformedException(
                   "answer to entry: unknown verdict: " + response.getVerdictValue());
         };
-    return new JoinAnswer(response.getMemberId(), verdict, response.getReason());
+    return new JoinAnswer(response.getMemberId(), verdict, ForeignText.of(response.getReason()));
   }
 }
