@@ -68,6 +68,11 @@ final class Administrator {
       }
     }
     for (SimHost host : world.wanted()) {
+      if (host.engine() != null
+          && host.disk.history == null
+          && host.engine().identity.clusterId() != asked.identity.clusterId()) {
+        host.refusal = "waits for founders that it does not find";
+      }
       boolean isListed = members.stream().anyMatch(member -> member.name().equals(host.name));
       if (host.refusal != null && world.wanted(host.name).size() > 1) {
         host.stop();
