@@ -125,6 +125,18 @@ class DoctorDirectoryTest {
   }
 
   @Test
+  void knowsADirectoryThatWasDisqualified() throws Exception {
+    try (MemberStore store = open()) {
+      store.directory().memberNote("disqualified").write(List.of("it is an old copy"));
+    }
+
+    Console console = doctor(directory.toString());
+
+    assertThat(console.out()).contains("must never vote again: it is an old copy");
+    assertThat(console.exitCode()).isEqualTo(4);
+  }
+
+  @Test
   void damageOfTheIdentityAndAReleaseToComeAreToldApart() throws Exception {
     Path identity = directory.resolve("member/identity");
     String text = Files.readString(identity);

@@ -154,7 +154,8 @@ class ReceivedSnapshotTest {
     receive(Integer.MAX_VALUE);
     receive(Integer.MAX_VALUE);
 
-    assertThat(bytesIn("values")).isBetween(1_700_000L, 2_010_000L);
+    // How many values it has depends on the cluster's own entries before it.
+    assertThat(bytesIn("values")).isBetween(content.length() * 3L / 4, (long) content.length());
   }
 
   @Test

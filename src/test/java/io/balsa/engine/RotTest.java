@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
-import io.balsa.data.InvariantException;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.kit.Seed;
@@ -126,8 +125,8 @@ class RotTest {
 
     assertThat(member.store.recovered().report().tornTail()).isPresent();
     assertThatThrownBy(() -> cluster.ticks(30))
-        .isInstanceOf(InvariantException.class)
-        .hasMessageContaining("commit is beyond the last entry, was the log lost or truncated");
+        .isInstanceOf(DamagedException.class)
+        .hasMessageContaining("must never vote again: this member has acknowledged entry");
   }
 
   private void begin(int snapshotEntries) throws StorageException {

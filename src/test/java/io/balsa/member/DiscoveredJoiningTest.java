@@ -297,6 +297,28 @@ class DiscoveredJoiningTest {
   }
 
   @Test
+  void theOnlyFounderThatFoundedAgainWhileAllWereDownIsNotMixedWithThem() {
+    founders = "n1";
+    Process n1 = start("n1");
+    Process n2 = start("n2");
+    n2.awaitStarted();
+    until("both are known", () -> knowsAll(n2, 2));
+    n1.end();
+    n2.end();
+    Process emptied = start("n1", "emptied", seen());
+    emptied.awaitStarted();
+
+    Process returned = start("n2");
+
+    returned.awaitStarted();
+    for (Process each : List.of(emptied, returned)) {
+      until("a warning", () -> request(each, "GET", "/v1/status").contains("\"foreign-cluster\""));
+    }
+    assertThat(describe(emptied).members()).hasSize(1);
+    assertThat(describe(returned).members()).hasSize(2);
+  }
+
+  @Test
   void anErrorWhileItWaitsOrDeploysFailsTheStartAndReleasesEverything() throws StorageException {
     Error missing = new NoClassDefFoundError("missing");
     for (String name : List.of("n2", "n1")) { // n2 waits for n1, which founds alone.

@@ -7,12 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Balsa;
 import io.balsa.BalsaOptions;
+import io.balsa.data.Endpoint;
+import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.membership.PeerQuestion;
 import io.balsa.kit.Http;
 import io.balsa.kit.LogLines;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestAuthority;
 import io.balsa.kit.TestMember;
+import io.balsa.net.ListenAddresses;
+import io.balsa.verticle.peer.PeerDirectory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -25,8 +30,10 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +158,21 @@ class OneClusterTest {
       assertThat(started.isComplete()).isFalse();
     }
     await(started);
+  }
+
+  @Test
+  void aMemberThatIsStillReadingItsDirectoryIsSlowAndNotAbsent() throws IOException {
+    String url = peerUrls.get("n1");
+    PeerDirectory peers = new PeerDirectory(vertx, Optional.empty(), 2_000);
+    Supplier<PeerAnswer.Cause> silence =
+        () -> ((PeerAnswer.None) await(peers.ask(url, new PeerQuestion.Describe()))).cause();
+
+    try (ListenAddresses starting =
+        ListenAddresses.take("n1", List.of(Endpoint.parse(url).orElseThrow()))) {
+      starting.occupyLast();
+      assertThat(silence.get()).isEqualTo(PeerAnswer.Cause.SLOW);
+    }
+    assertThat(silence.get()).isEqualTo(PeerAnswer.Cause.ABSENT);
   }
 
   @Test
