@@ -74,7 +74,10 @@ public final class DirectoryDoctor {
             ? member(each -> each.id().equals(facts.identity().get().id()))
             : lost();
     List<Step> steps = withoutOthers();
-    if (member.isPresent() && cluster.serves() && cluster.members().size() > 1) {
+    if (facts.holder().isEmpty() && member.flatMap(cluster::report).isPresent()) {
+      String elsewhere = "%s runs on another data directory: discard this one";
+      steps = List.of(Step.todo(Text.format(elsewhere, member.get().label())));
+    } else if (member.isPresent() && cluster.serves() && cluster.members().size() > 1) {
       boolean areValues = facts.damage().stream().allMatch(each -> each.endsWith(SINGLE_VALUE));
       steps =
           areValues

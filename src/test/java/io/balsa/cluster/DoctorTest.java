@@ -214,34 +214,32 @@ class DoctorTest {
     patient.isHealedOf("n3 has a wrong peer URL: its peers connect to " + wrong);
   }
 
-  /** It listens where it did, and says that it is to be found at the wrong place. */
+  /** It listens where no setting of its peers points, and says that it is at yet another place. */
   private static UnaryOperator<String> elsewhere(String right, String wrong) {
+    String listened = Ports.freeUrl();
     boolean[] isListenUrl = {false};
     return word -> {
-      boolean isKept = isListenUrl[0];
+      boolean isListened = isListenUrl[0];
       isListenUrl[0] = word.equals("--listen-peer-urls");
-      return isKept ? word : word.replace(right, wrong);
+      return word.replace(right, isListened ? listened : wrong);
     };
   }
 
   @Test
-  void twoProcessesWithOneName() {
+  void aCopyOfARunningMember() {
     n3.kill();
     Path copies = servers.directory().resolve("copy");
     ServerProcess copy = servers.closeLater(new ServerProcess("n3", copies, List.of(), List.of()));
     copy.setMembership(List.of(n1, n2, copy), "new");
     Servers.copyAll(n3.dataDirectory(), copy.dataDirectory());
     n3.start();
+    n3.awaitReady();
+    patient.awaitHealth();
     copy.start();
-    patient.knows(copy.endpoint());
-    patient.does(
-        "Stop the processes at .*",
-        none -> {
-          n3.kill();
-          copy.kill();
-        });
+    assertThat(copy.awaitExit()).isOne();
+    patient.does("n3 runs on another data directory: discard this one", none -> {});
 
-    patient.isHealedOf("2 processes run as n3");
+    patient.isHealedOf("must never vote again", copy.dataDirectory().toString());
   }
 
   @Test

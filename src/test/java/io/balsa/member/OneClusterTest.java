@@ -21,6 +21,7 @@ import io.balsa.verticle.peer.PeerDirectory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -152,7 +153,9 @@ class OneClusterTest {
     Future<Balsa> started;
     try (LogLines log = LogLines.of(Member.class.getPackage());
         ServerSocket mute = new ServerSocket()) {
-      mute.bind(new InetSocketAddress("127.0.0.1", URI.create(peerUrls.get("n3")).getPort()));
+      mute.bind(
+          new InetSocketAddress(
+              InetAddress.getLoopbackAddress(), URI.create(peerUrls.get("n3")).getPort()));
       started = Balsa.start(vertx, options("n1"));
       until("it waits", () -> log.count("INFO", "waiting for founder=n3") > 0);
       assertThat(started.isComplete()).isFalse();

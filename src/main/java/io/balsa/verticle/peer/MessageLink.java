@@ -297,6 +297,7 @@ final class MessageLink implements OutboundStream.Listener {
     lostUrl = null;
     lastEnd = Cause.FAILURE;
     counters.connected = true;
+    counters.url = streamUrl;
     counters.trouble = "";
     warnings.forget(name());
     LOG.info("connected to peer={} url={}", name(), ForeignText.of(streamUrl));
@@ -334,7 +335,9 @@ final class MessageLink implements OutboundStream.Listener {
     boolean wasOpen = counters.connected;
     String url = ForeignText.of(streamUrl);
     String text = ForeignText.of(reason);
-    counters.trouble = text;
+    if (streamUrl.equals(counters.url)) {
+      counters.trouble = text;
+    }
     lastEnd = cause;
     if (wasOpen) {
       report(); // Messages in transit may be lost.
@@ -393,7 +396,9 @@ final class MessageLink implements OutboundStream.Listener {
       return;
     }
     streamUrl = urls.get(nextUrl);
-    counters.url = streamUrl;
+    if (!isLeftBehind()) { // The status explains the member's own URLs, not those of old settings.
+      counters.url = streamUrl;
+    }
     dialledNanos = System.nanoTime();
     hello = handshakes.helloTo(member);
     stream =
