@@ -6,6 +6,7 @@ import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.machine.Task;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -125,8 +126,13 @@ final class MachineOracle {
   void ran(MachineRun run) {
     int version = run.program().version();
     int active = versionAt(run.revision());
+    // Parking runs no application code, and keeps the program of the run that failed.
     Violation.unless(
-        version >= active, "%s ran version %d while %d is active", run, version, active);
+        version >= active || run.task() instanceof Task.Park,
+        "%s ran version %d while %d is active",
+        run,
+        version,
+        active);
     MachineRun.Outcome outcome = run.outcome();
     if (outcome.answer().refusal() == Refusal.COMMAND_LIMIT) {
       throw new MachineDefect(run + " exceeds a limit: " + outcome.answer().value());
