@@ -2,7 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -16,7 +16,7 @@ final class Administrator {
   private static final long DEAD_NANOS = 3 * Timeline.SECONDS;
 
   private final MembershipWorld world;
-  private final Map<SimHost, Long> downSince = new IdentityHashMap<>();
+  private final Map<SimHost, Long> downSince = new HashMap<>();
 
   Administrator(MembershipWorld world) {
     this.world = world;

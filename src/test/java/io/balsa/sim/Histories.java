@@ -11,9 +11,8 @@ import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,9 +67,9 @@ final class Histories {
   private final List<History> living = new ArrayList<>();
   private final Map<Seat, SimDisk> admitted = new HashMap<>();
   private final Map<Seat, SimProcess> lastHeard = new HashMap<>();
-  private final Map<SimProcess, Map<Long, SimProcess>> heardBy = new IdentityHashMap<>();
-  private final Map<SimProcess, SimProcess> lastRuns = new IdentityHashMap<>(); // By the first.
-  private final Set<SimDisk> forks = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Map<SimProcess, Map<Long, SimProcess>> heardBy = new HashMap<>();
+  private final Map<SimProcess, SimProcess> lastRuns = new HashMap<>(); // By the first.
+  private final Set<SimDisk> forks = new HashSet<>();
   private History restored; // Null unless it waits for its first entry.
   private long restoredCluster;
 

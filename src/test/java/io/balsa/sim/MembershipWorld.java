@@ -78,7 +78,7 @@ final class MembershipWorld {
     this.isDiscovered = random.nextBoolean();
     int size = List.of(1, 3, 3, 3, 3, 5).get(random.nextInt(6));
     this.votersMax = isDiscovered && random.nextBoolean() ? Math.max(3, size) : 0;
-    this.snapshotEntries = 20 + random.nextInt(300);
+    this.snapshotEntries = 20L + random.nextInt(300);
     int release = random.nextInt(5) == 0 ? 3 + random.nextInt(2) : ClusterVersion.LATEST;
     for (int i = 0; i < size; i++) {
       addFounder(release);
