@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  *     present members
  * @param hazelcast present if members discover each other; {@code initialCluster} then has the
  *     founders' names but no URLs, and need not have this member
+ * @param managed present if the cluster manages its own members
  * @param isNew whether the founders create the cluster; false to join an existing one. Ignored
  *     unless the data directory is empty
  * @param votersMax discovered members are promoted only while the cluster has fewer voters; {@link
@@ -56,6 +57,7 @@ public record MemberConfig(
     List<String> advertisePeerUrls,
     InitialCluster initialCluster,
     Optional<HazelcastOptions> hazelcast,
+    Optional<ManagedConfig> managed,
     boolean isNew,
     int votersMax,
     int leaderPriority,
@@ -134,6 +136,7 @@ public record MemberConfig(
         peer.equals(listenPeerUrl) ? advertisePeerUrls : reachable(peers),
         initialCluster,
         hazelcast,
+        managed,
         isNew,
         votersMax,
         leaderPriority,
@@ -274,6 +277,7 @@ public record MemberConfig(
         byHazelcast
             ? Optional.of(hazelcast(settings, listenClientUrls, listenPeerUrl))
             : Optional.empty(),
+        Optional.empty(),
         settings.get(Flag.INITIAL_CLUSTER_STATE).oneOf(ClusterState.class) == ClusterState.NEW,
         votersMax(settings, byHazelcast),
         settings.get(Flag.LEADER_PRIORITY).priority(),

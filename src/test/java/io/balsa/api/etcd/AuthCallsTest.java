@@ -385,6 +385,7 @@ class AuthCallsTest {
             plain.advertisePeerUrls(),
             plain.initialCluster(),
             plain.hazelcast(),
+            plain.managed(),
             plain.isNew(),
             plain.votersMax(),
             plain.leaderPriority(),
