@@ -122,7 +122,9 @@ class LayeringTest {
           entry("storage..", List.of("data", "raft.message", "storage..")),
           entry("engine.request", List.of("data", "mvcc.auth", "mvcc.command")),
           entry("engine", List.of("data", "raft.message", "mvcc..", "storage", "engine.request")),
-          entry("engine.ReplicaOptions", List.of("data", "mvcc", "engine.machine")),
+          entry(
+              "engine.ReplicaOptions",
+              List.of("data", "mvcc", "engine.machine", "engine.membership.ManagedSettings")),
           entry("engine.machine", List.of("data", "machine", "mvcc..")),
           entry(
               "engine.legacy",

@@ -9,8 +9,8 @@ package io.balsa.engine;
  * Envelope.Notice}s and the {@link MachineEntry}s. Version 4 has the outcomes of machines' commands
  * in the log, in place of the commands, additions to numbers, owners of sessions, and a limit on
  * the answers that sessions remember. In version 5 they also remember which counter or machine an
- * answer is from, voters can be demoted, and a change of members can name the configuration that it
- * was decided on.
+ * answer is from, voters can be demoted, a change of members can name the configuration that it was
+ * decided on, and there are {@link RosterEntry}s.
  */
 public final class ClusterVersion {
   /** Of releases 0.1.0 and 0.2.0, and of every new cluster until its members have reported. */
@@ -24,6 +24,9 @@ public final class ClusterVersion {
 
   /** From this version on, the log may demote a voter, and refuses changes that are stale. */
   public static final int DEMOTION = 5;
+
+  /** From this version on, a cluster can manage its own members. */
+  public static final int MANAGED = 5;
 
   /** Of this release. */
   public static final int LATEST = 5;

@@ -14,6 +14,7 @@ import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryType;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The content of a log entry: the proposing member, the proposal number, and the payload.
@@ -35,6 +36,8 @@ public record Envelope(long origin, long number, Payload payload) {
   private static final int DIVERGED = 11;
   private static final int MACHINE = 12;
   private static final int CHANGE_ON_BASIS = 13;
+  private static final int MANAGED_CHANGE = 14;
+  private static final int ROSTER = 15;
   private static final long NO_MEMBER = 0;
   private static final int CREDENTIALS_BYTES = 24; // Of most.
 
@@ -69,8 +72,10 @@ public record Envelope(long origin, long number, Payload payload) {
    *     {@code force}, it has no effect once the change is in the log.
    * @param basis the fingerprint of the configuration on which it was decided: on any other it is
    *     refused when it is applied. {@link #ANY_BASIS} below {@link ClusterVersion#DEMOTION}.
+   * @param step present if a managed cluster makes the change by itself
    */
-  public record Change(MemberInfo member, boolean force, int votersMax, long basis)
+  public record Change(
+      MemberInfo member, boolean force, int votersMax, long basis, Optional<RosterEntry.Step> step)
       implements Payload {
     /** For a change that does not depend on the configuration. */
     public static final long ANY_BASIS = 0;
@@ -80,6 +85,16 @@ public record Envelope(long origin, long number, Payload payload) {
           votersMax >= 0 && votersMax <= 254 && !(force && votersMax > 0),
           "votersMax must be from 0 to 254, and 0 with force: %d",
           votersMax);
+    }
+
+    /** A step of a managed cluster. */
+    public Change(MemberInfo member, long basis, RosterEntry.Step step) {
+      this(member, false, 0, basis, Optional.of(step));
+    }
+
+    /** One that was requested. */
+    public Change(MemberInfo member, boolean force, int votersMax, long basis) {
+      this(member, force, votersMax, basis, Optional.empty());
     }
 
     /** On any configuration. */
@@ -105,7 +120,15 @@ public record Envelope(long origin, long number, Payload payload) {
   /**
    * What a member tells the others. No client waits for it, and it does not change the state hash.
    */
-  public sealed interface Notice extends Payload {}
+  public sealed interface Notice extends Payload
+      permits Release,
+          Upgrade,
+          IndexShare,
+          NewHistory,
+          HashCheck,
+          HashReport,
+          Diverged,
+          RosterEntry {}
 
   /**
    * The highest {@link ClusterVersion} that a member knows. It is encoded as the {@link Publish} of
@@ -154,6 +177,9 @@ public record Envelope(long origin, long number, Payload payload) {
     } else if (payload instanceof Publish publish) {
       writer.u8(PUBLISH);
       publish.member().encode(writer);
+    } else if (payload instanceof Change change && change.step().isPresent()) {
+      change.member().encode(writer.u8(MANAGED_CHANGE));
+      change.step().get().encode(writer.fixed64(change.basis()));
     } else if (payload instanceof Change change) {
       boolean hasBasis = change.basis() != Change.ANY_BASIS;
       writer.u8(hasBasis ? CHANGE_ON_BASIS : CHANGE);
@@ -185,6 +211,8 @@ public record Envelope(long origin, long number, Payload payload) {
       writer.u8(HASH_REPORT).varint(report.index()).fixed64(report.hash());
     } else if (notice instanceof Diverged diverged) {
       writer.u8(DIVERGED).varint(diverged.sinceIndex());
+    } else if (notice instanceof RosterEntry entry) {
+      RosterEntry.encode(entry, writer.u8(ROSTER));
     } else {
       writer.u8(HASH_CHECK);
     }
@@ -277,6 +305,10 @@ public record Envelope(long origin, long number, Payload payload) {
           case CHANGE -> Change.of(MemberInfo.decode(reader), reader.u8(), Change.ANY_BASIS);
           case CHANGE_ON_BASIS ->
               Change.of(MemberInfo.decode(reader), reader.u8(), reader.fixed64());
+          case MANAGED_CHANGE ->
+              new Change(
+                  MemberInfo.decode(reader), reader.fixed64(), RosterEntry.Step.decode(reader));
+          case ROSTER -> RosterEntry.decode(reader);
           case UPGRADE -> new Upgrade(reader.varint());
           case INDEX_SHARE -> new IndexShare(reader.varint());
           case NEW_HISTORY -> new NewHistory(reader.fixed64(), reader.varint());

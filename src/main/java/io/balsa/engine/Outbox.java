@@ -31,4 +31,7 @@ public interface Outbox {
 
   /** The log has removed this member: it should stop in order. */
   void removed();
+
+  /** After a {@link ReplicaInput.Leave}, once: the other members no longer need this one. */
+  default void dismissed() {}
 }

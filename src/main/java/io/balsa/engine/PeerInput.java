@@ -3,9 +3,11 @@ package io.balsa.engine;
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.PlaceSearch;
 import io.balsa.raft.message.Message;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** All inputs of the peer transport from its own member. */
 public sealed interface PeerInput {
@@ -24,13 +26,40 @@ public sealed interface PeerInput {
    * claims the id of a {@code removed} one is refused.
    *
    * @param learners the ids of the members that do not vote
+   * @param absent the ids of learners that are not dialled: others may have their addresses now
    */
-  record Members(List<MemberInfo> members, Set<Long> learners, Set<Long> removed)
+  record Members(List<MemberInfo> members, Set<Long> learners, Set<Long> removed, Set<Long> absent)
       implements PeerInput {
     public Members {
       members = List.copyOf(members);
       learners = Set.copyOf(learners);
       removed = Set.copyOf(removed);
+      absent = Set.copyOf(absent);
+    }
+
+    /** None of them is absent. */
+    public Members(List<MemberInfo> members, Set<Long> learners, Set<Long> removed) {
+      this(members, learners, removed, Set.of());
+    }
+  }
+
+  /**
+   * How a managed member is doing, whenever that has changed.
+   *
+   * @param token of its settings
+   * @param isLed whether it has a leader, and has caught up with it
+   * @param hadLeader whether it has had one since its start
+   */
+  record Pulse(String token, long appliedIndex, boolean isLed, boolean hadLeader)
+      implements PeerInput {
+    /** Of a member in manual mode. */
+    public static final Pulse NONE = new Pulse("", 0, false, false);
+  }
+
+  /** Where members of this cluster have just answered, by id. The log may not have them yet. */
+  record Sighted(Map<Long, List<String>> peerUrls) implements PeerInput {
+    public Sighted {
+      peerUrls = Collections.unmodifiableMap(new TreeMap<>(peerUrls));
     }
   }
 

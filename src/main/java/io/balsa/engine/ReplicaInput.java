@@ -122,6 +122,12 @@ public sealed interface ReplicaInput {
   /** The member has looked at its surroundings. */
   record Looked(Reply.Surroundings surroundings) implements ReplicaInput {}
 
+  /**
+   * The member will stop soon, and goes on serving until then. {@link Outbox#dismissed} follows,
+   * unless its cluster takes too long.
+   */
+  record Leave() implements ReplicaInput {}
+
   /** The member is stopping: refuse what is pending. */
   record Stop() implements ReplicaInput {}
 

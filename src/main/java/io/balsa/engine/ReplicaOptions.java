@@ -3,7 +3,9 @@ package io.balsa.engine;
 import io.balsa.data.Bookings;
 import io.balsa.data.Checks;
 import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.mvcc.Effort;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** What a replica is started with: the defaults of the service, unless set otherwise. */
@@ -22,6 +24,7 @@ public final class ReplicaOptions {
   public int votersMax; // With this many voters it stays a learner; 0 for no limit.
   public boolean mayLead = true; // If not, it leaves a vacancy to other learners for a while.
 
+  public Optional<ManagedSettings> managed = Optional.empty(); // Empty in manual mode.
   public MachineCode machines = MachineCode.NONE;
   public long machineTimeoutMillis =
       5_000; // A command, timer or query that runs longer is refused.
@@ -122,6 +125,13 @@ public final class ReplicaOptions {
     this.seeksPromotion = seeks;
     this.votersMax = votersMax;
     this.mayLead = mayLead;
+    return this;
+  }
+
+  /** Lets the cluster manage this member, and this member the cluster while it leads. */
+  public ReplicaOptions withManaged(ManagedSettings settings) {
+    managed = Optional.of(settings);
+    seeksPromotion = false;
     return this;
   }
 

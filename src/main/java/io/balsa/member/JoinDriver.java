@@ -61,7 +61,7 @@ final class JoinDriver {
         () -> {
           if (port == null) {
             port =
-                PeerPort.open(vertx, options, grants, () -> granting)
+                PeerPort.open(vertx, options, grants, () -> granting, Optional::empty)
                     .onSuccess(open -> endRenewal = tls.useForPeers(open::renew));
           }
           return port;

@@ -16,6 +16,8 @@ import io.balsa.discovery.Sighting;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.membership.PeerQuestion;
 import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
 import io.balsa.kit.TempVertx;
@@ -458,9 +460,11 @@ class DiscoveredJoiningTest {
   }
 
   private Optional<String> enroll(Process asked, long cluster, String name) {
-    return await(
-        new PeerDirectory(asker, Optional.empty(), 10_000)
-            .enroll(asked.peerUrl, cluster, name, List.of("http://127.0.0.1:1")));
+    PeerQuestion question =
+        new PeerQuestion.Enroll(cluster, name, List.of("http://127.0.0.1:1"), 0);
+    PeerAnswer answer =
+        await(new PeerDirectory(asker, Optional.empty(), 10_000).ask(asked.peerUrl, question));
+    return Optional.of(((PeerAnswer.Enrolled) answer).refusal()).filter(why -> !why.isEmpty());
   }
 
   private static long id(String founder) {

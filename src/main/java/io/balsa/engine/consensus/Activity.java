@@ -10,6 +10,8 @@ import java.util.Map;
 
 /** Knows which members are active: a message from them came within an election timeout. */
 final class Activity {
+  private static final int PRUNE_TICKS = 100;
+
   private final long self;
   private final int electionTicks;
   private final Map<Long, Long> heardAt = new HashMap<>();
@@ -21,7 +23,14 @@ final class Activity {
   }
 
   void tick() {
-    ticks++;
+    if (++ticks % PRUNE_TICKS == 0) {
+      prune();
+    }
+  }
+
+  /** Forgets those that have been silent for so long that they may be no members any more. */
+  private void prune() {
+    heardAt.values().removeIf(at -> ticks - at > 2L * electionTicks);
   }
 
   void heard(long member) {

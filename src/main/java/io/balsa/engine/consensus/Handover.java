@@ -195,6 +195,8 @@ final class Handover {
   void request(long member) {
     if (member == Message.NOBODY && isStopping) {
       begin(successor(), "stopping", logger::info);
+    } else if (isStopping && node.isLeader() && member != self) {
+      begin(member, "stopping", logger::info);
     } else if (member == Message.NOBODY) {
       move(successor());
     } else if (!node.isLeader() || member == self) {

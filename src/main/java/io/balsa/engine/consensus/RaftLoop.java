@@ -71,6 +71,8 @@ public final class RaftLoop {
   private final List<ReplicaInput> forReplica = new ArrayList<>();
   private long arrivedBytes; // Of entries from the leader since the last flush.
   private long ticks;
+  private Message.TimeoutNow offer; // The last one; null for none.
+  private long offeredAt;
   private long removedAt = -1;
   private boolean hadLeader; // Since the start.
 
@@ -305,6 +307,10 @@ public final class RaftLoop {
       } else {
         step(message);
       }
+      if (message instanceof Message.TimeoutNow offered) {
+        offer = offered;
+        offeredAt = ticks;
+      }
     }
   }
 
@@ -410,6 +416,22 @@ public final class RaftLoop {
     }
     applied.batch().responses().forEach(this::step);
     log.trim(node, storage.entryBytes());
+    if (change > 0) {
+      takeOfferAgain();
+    }
+  }
+
+  /**
+   * The core ignores an offer of leadership until it has applied all committed configuration
+   * changes. The leader would then refuse proposals for an election timeout.
+   */
+  private void takeOfferAgain() {
+    if (offer != null
+        && offer.term() == node.term()
+        && ticks - offeredAt < options.electionTicks()
+        && !mustDrop(offer)) {
+      step(offer);
+    }
   }
 
   private void diskSpace(RaftInput.DiskSpace space) {

@@ -1,8 +1,10 @@
 package io.balsa.engine.disk;
 
+import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
 import io.balsa.engine.membership.Acquaintances;
+import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Joining;
 import io.balsa.engine.membership.NoteLine;
@@ -13,6 +15,7 @@ import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.FileSystem;
 import io.balsa.storage.file.StorageException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +34,7 @@ public record MembershipNotes(DataDir directory) {
 
   private static final Logger LOG = LoggerFactory.getLogger(MembershipNotes.class);
   private static final String PEERS = "peers";
+  private static final String CANDIDATE = "candidate";
   private static final String DECLINED = "id";
 
   /** The ids that this directory must never take, and of clusters that it must never found. */
@@ -45,6 +49,36 @@ public record MembershipNotes(DataDir directory) {
           "storage: declined ids: " + e.getMessage(), Joining.DECLINED_FILE, 0);
     }
     return ids;
+  }
+
+  /** What an earlier start of a managed directory has kept; empty if that cannot be read. */
+  public Optional<Candidate> candidate() throws StorageException {
+    try {
+      List<String> lines = directory.note(CANDIDATE).read().orElse(List.of());
+      return lines.isEmpty()
+          ? Optional.empty()
+          : Optional.of(Candidate.decode(Bytes.wrap(HexFormat.of().parseHex(lines.get(0)))));
+    } catch (DamagedException | MalformedException | IllegalArgumentException e) {
+      LOG.warn("joining under a new id reason={}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Stores the founding that a candidate agrees to, if that is new: others may found with it. */
+  public void keep(Candidate candidate) throws StorageException {
+    if (candidate.plan().isPresent()
+        && !candidate().flatMap(Candidate::plan).equals(candidate.plan())) {
+      directory
+          .note(CANDIDATE)
+          .write(List.of(HexFormat.of().formatHex(candidate.encode().toArray())));
+    }
+  }
+
+  /** The directory has a member now. If that is lost, the next one must have another id. */
+  public void dropCandidate() throws StorageException {
+    if (candidate().isPresent()) {
+      directory.note(CANDIDATE).write(List.of());
+    }
   }
 
   /** Stores what a refusal has found, and returns the failure of the start. */
@@ -64,7 +98,7 @@ public record MembershipNotes(DataDir directory) {
   }
 
   /** Marks the member's data as incomplete, and returns the failure that ends it. */
-  DamagedException disqualify(String reason) {
+  public DamagedException disqualify(String reason) {
     String line = reason.replaceAll("\\p{Cntrl}", "?");
     try {
       directory.memberNote(DISQUALIFIED).write(List.of(line));

@@ -7,6 +7,7 @@ import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.RosterEntry;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.raft.message.ConfChange;
@@ -23,24 +24,34 @@ import java.util.random.RandomGenerator;
  *
  * @param options of the member that was asked
  * @param random draws the ids of new members
+ * @param clockMillis the time of day
  */
 public record Changes(
-    Membership membership, int clusterVersion, ReplicaOptions options, RandomGenerator random) {
+    Membership membership,
+    int clusterVersion,
+    ReplicaOptions options,
+    RandomGenerator random,
+    long clockMillis) {
   /** The most members of a cluster. */
   public static final int MEMBERS_MAX = 64;
 
   /** Adds a member under an id that was never used. */
   public Decision add(Request.MemberAdd add) {
+    if (add.id() != 0) {
+      return enroll(new MemberInfo(add.id(), add.name(), add.peerUrls(), List.of()));
+    }
+    if (membership.isManaged()) {
+      return managed("start the new instance with membership=managed, and it joins by itself");
+    }
     boolean blank = add.name().isBlank() && !add.name().isEmpty();
     if (blank || !areUrls(add.peerUrls())) {
       return new Decision.Refuse(Refusal.INVALID, "a member needs a name, or none, and a peer URL");
     }
     if (membership.members().size() >= MEMBERS_MAX) {
-      return new Decision.Refuse(
-          Refusal.CONFLICT, Text.format("a cluster has at most %d members", MEMBERS_MAX));
+      return new Decision.Refuse(tooMany());
     }
     long id = random.nextLong();
-    while ((id >= Message.APPLY_THREAD && id <= Message.NOBODY)
+    while (isReserved(id)
         || membership.members().containsKey(id)
         || membership.removed().contains(id)) {
       id = random.nextLong();
@@ -49,14 +60,54 @@ public record Changes(
     return single(type, new MemberInfo(id, add.name(), add.peerUrls(), List.of()), false);
   }
 
+  /** Adds a managed process as a learner, under the id that it has drawn. */
+  private Decision enroll(MemberInfo process) {
+    if (!membership.isManaged()) {
+      return new Decision.Refuse(Refusal.CONFLICT, ManagedJoining.NOT_MANAGED);
+    }
+    if (isReserved(process.id()) || !areUrls(process.peerUrls())) {
+      return new Decision.Refuse(Refusal.INVALID, "a member needs an id and a peer URL");
+    }
+    String reason =
+        Text.format(
+            "%s (%x) joined as a learner from %s",
+            process.name(), process.id(), process.peerUrls().get(0));
+    ConfChange change = ConfChange.of(OperationType.ADD_LEARNER, process.id());
+    Envelope.Change context =
+        new Envelope.Change(
+            process,
+            Envelope.Change.ANY_BASIS,
+            new RosterEntry.Step(RosterEntry.Kind.ENROLL, clockMillis, reason));
+    // A repeated request must not reach the leader, which would take it for a demotion.
+    Reply.Refused refusal = membership.judge(change, context);
+    return refusal == null ? new Decision.Propose(change, context) : new Decision.Refuse(refusal);
+  }
+
+  /** Whether no member and no cluster can have this id. */
+  static boolean isReserved(long id) {
+    return id >= Message.APPLY_THREAD && id <= Message.NOBODY;
+  }
+
+  static Reply.Refused tooMany() {
+    return new Reply.Refused(
+        Refusal.CONFLICT, Text.format("a cluster has at most %d members", MEMBERS_MAX));
+  }
+
+  private static Decision managed(String advice) {
+    return new Decision.Refuse(Refusal.CONFLICT, "the cluster manages its own members: " + advice);
+  }
+
   /** Makes a learner a voter. */
   public Decision promote(Request.MemberPromote promote) {
     MemberInfo member = membership.find(promote.member());
     if (member == null) {
-      return new Decision.Refuse(noMember(promote.member()));
+      return notFound(promote.member());
     }
     if (membership.confState().isJoint()) {
       return new Decision.Refuse(Refusal.NO_LEADER, ChangeGuard.JOINT);
+    }
+    if (membership.isManaged() && !membership.isVoter(member.id())) {
+      return managed("raise max-voters, or swap " + promote.member() + " with a voter");
     }
     return membership.isVoter(member.id())
         ? votesAlready(promote.member())
@@ -71,7 +122,7 @@ public record Changes(
     }
     MemberInfo member = membership.find(demote.member());
     if (member == null) {
-      return new Decision.Refuse(noMember(demote.member()));
+      return notFound(demote.member());
     }
     if (membership.confState().isJoint()) {
       return new Decision.Refuse(Refusal.NO_LEADER, ChangeGuard.JOINT);
@@ -83,7 +134,7 @@ public record Changes(
     if (!demote.successor().isEmpty()) {
       MemberInfo successor = membership.find(demote.successor());
       if (successor == null) {
-        return new Decision.Refuse(noMember(demote.successor()));
+        return notFound(demote.successor());
       }
       if (membership.isVoter(successor.id())) {
         return votesAlready(demote.successor());
@@ -91,6 +142,12 @@ public record Changes(
       operations.add(new Operation(OperationType.ADD_VOTER, successor.id()));
     }
     int votersAfter = membership.confState().voters().size() + operations.size() - 1;
+    if (membership.isManaged()
+        && demote.successor().isEmpty()
+        && votersAfter < options.managed.map(ManagedSettings::voters).orElse(0)) {
+      return managed(
+          "it would promote a learner again; name a successor, or lower max-voters first");
+    }
     if (options.seeksPromotion && Promotion.hasVacancy(votersAfter, options.votersMax)) {
       return new Decision.Refuse(
           Refusal.CONFLICT,
@@ -108,7 +165,7 @@ public record Changes(
   public Decision update(Request.MemberUpdate update) {
     MemberInfo member = membership.find(update.member());
     if (member == null) {
-      return new Decision.Refuse(noMember(update.member()));
+      return notFound(update.member());
     }
     MemberInfo about =
         new MemberInfo(member.id(), member.name(), update.peerUrls(), member.clientUrls());
@@ -121,13 +178,29 @@ public record Changes(
   public Decision remove(Request.MemberRemove remove) {
     MemberInfo member = membership.find(remove.member());
     return member == null
-        ? new Decision.Refuse(noMember(remove.member()))
+        ? notFound(remove.member())
         : single(OperationType.REMOVE, member, remove.force());
   }
 
-  /** The refusal of a request that names an unknown member. */
-  public static Reply.Refused noMember(String idOrName) {
+  /** The refusal of a request for which {@link Membership#find} has found no member. */
+  public static Reply.Refused noMember(Membership membership, String idOrName) {
+    List<String> namesakes =
+        membership.present().stream()
+            .filter(member -> !idOrName.isEmpty() && member.name().equals(idOrName))
+            .map(member -> Long.toHexString(member.id()))
+            .toList();
+    if (!namesakes.isEmpty()) {
+      return new Reply.Refused(
+          Refusal.CONFLICT,
+          Text.format(
+              "several members have the name %s: use one of the ids %s",
+              idOrName, String.join(", ", namesakes)));
+    }
     return new Reply.Refused(Refusal.MEMBER_NOT_FOUND, "no member has the id or name " + idOrName);
+  }
+
+  private Decision notFound(String idOrName) {
+    return new Decision.Refuse(noMember(membership, idOrName));
   }
 
   private static Decision votesAlready(String member) {

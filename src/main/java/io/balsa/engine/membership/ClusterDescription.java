@@ -16,6 +16,7 @@ import java.util.Set;
  * @param removed ids of removed members, which are never used again
  * @param met ids of members whose data directory is known to have existed; empty from releases up
  *     to 0.4.0
+ * @param pulse of the member that answered
  */
 public record ClusterDescription(
     long clusterId,
@@ -23,13 +24,30 @@ public record ClusterDescription(
     List<MemberInfo> members,
     Set<Long> learners,
     Set<Long> removed,
-    Set<Long> met)
+    Set<Long> met,
+    PeerInput.Pulse pulse)
     implements PeerAnswer {
   public ClusterDescription {
     members = List.copyOf(members);
     learners = Set.copyOf(learners);
     removed = Set.copyOf(removed);
     met = Set.copyOf(met);
+  }
+
+  /** From a member in manual mode. */
+  public ClusterDescription(
+      long clusterId,
+      long memberId,
+      List<MemberInfo> members,
+      Set<Long> learners,
+      Set<Long> removed,
+      Set<Long> met) {
+    this(clusterId, memberId, members, learners, removed, met, PeerInput.Pulse.NONE);
+  }
+
+  /** False if the member has named another token, and so belongs to another team's cluster. */
+  boolean mayBe(String token) {
+    return pulse.token().isEmpty() || pulse.token().equals(token);
   }
 
   /** Whether a process has run as this member, so that no empty directory may take its id. */

@@ -62,7 +62,7 @@ final class DiscoveredJoining implements Joining {
       return afterGrants(others);
     }
     if (asked instanceof PeerQuestion.Enroll) {
-      return afterEnrolment(others);
+      return afterEnrolment(answers, others);
     }
     Optional<JoinStep> blind = survey.withoutDiscovery(sight, "is empty", granting);
     if (blind.isPresent()) {
@@ -197,7 +197,8 @@ final class DiscoveredJoining implements Joining {
     sponsors.clear();
     sponsors.addAll(survey.urlsOf(ours));
     return enroll(
-        new PeerQuestion.Enroll(ours.get(0).clusterId(), settings.name(), settings.peerUrls()), "");
+        new PeerQuestion.Enroll(ours.get(0).clusterId(), settings.name(), settings.peerUrls(), 0),
+        "");
   }
 
   private JoinStep enroll(PeerQuestion question, String line) {
@@ -205,13 +206,8 @@ final class DiscoveredJoining implements Joining {
   }
 
   /** Asks one member after another to add this one, until one does. */
-  private JoinStep afterEnrolment(List<Sight.Peer> others) {
-    String refusal =
-        Stream.concat(
-                survey.answers(PeerAnswer.Enrolled.class).stream()
-                    .map(PeerAnswer.Enrolled::refusal),
-                survey.answers(PeerAnswer.None.class).stream().map(PeerAnswer.None::detail))
-            .collect(Collectors.joining());
+  private JoinStep afterEnrolment(Map<String, PeerAnswer> answers, List<Sight.Peer> others) {
+    String refusal = Survey.refusalOf(answers);
     if (refusal.isEmpty()) {
       return describe(
           PAUSE_MILLIS, others, "added to the cluster as a learner name=" + settings.name());

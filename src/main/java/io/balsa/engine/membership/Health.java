@@ -1,10 +1,13 @@
 package io.balsa.engine.membership;
 
+import io.balsa.engine.request.Reply;
 import io.balsa.raft.Status;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.tracker.Progress;
 import io.balsa.raft.tracker.ProgressState;
 import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
@@ -26,7 +29,12 @@ public record Health(long leader, ConfState configuration, Map<Long, Health.Memb
    * @param responds whether a message from it came within an election timeout
    * @param lagEntries how far its stored log is behind the leader's
    */
-  public record Member(boolean responds, long lagEntries, ProgressState replication) {}
+  public record Member(boolean responds, long lagEntries, ProgressState replication) {
+    /** Whether it could take a vote now. */
+    boolean keepsUp() {
+      return responds && lagEntries <= LAG_ENTRIES_MAX && replication == ProgressState.REPLICATE;
+    }
+  }
 
   /**
    * The view of a leader.
@@ -43,6 +51,21 @@ public record Health(long leader, ConfState configuration, Map<Long, Health.Memb
           new Member(responds.test(each.getKey()), last - progress.match(), progress.state()));
     }
     return new Health(leader.id(), leader.configuration(), members);
+  }
+
+  /** The same from what the leader's replica knows. */
+  public static Health of(long leader, ConfState configuration, List<Reply.Progress> progress) {
+    long last =
+        progress.stream()
+            .filter(each -> each.member() == leader)
+            .mapToLong(Reply.Progress::match)
+            .sum();
+    Map<Long, Member> members = new TreeMap<>();
+    for (Reply.Progress each : progress) {
+      ProgressState state = ProgressState.valueOf(each.state().toUpperCase(Locale.ROOT));
+      members.put(each.member(), new Member(each.recentActive(), last - each.match(), state));
+    }
+    return new Health(leader, configuration, members);
   }
 
   Member member(long id) {

@@ -11,6 +11,8 @@ public sealed interface JoinStep {
    *
    * @param granting as whom this process answers {@link JoinRequest}s from now on
    * @param waitingFor a line for the log; empty for none
+   * @param candidate what a managed process answers to {@link PeerQuestion.Describe} from now on.
+   *     It must be kept, and then shown, before the questions are sent
    */
   record Ask(
       long pauseMillis,
@@ -18,13 +20,28 @@ public sealed interface JoinStep {
       List<String> urls,
       long timeoutMillis,
       JoinGrants.Callee granting,
-      String waitingFor)
-      implements JoinStep {}
+      String waitingFor,
+      Optional<Candidate> candidate)
+      implements JoinStep {
+    Ask showing(Candidate self) {
+      return new Ask(
+          pauseMillis, question, urls, timeoutMillis, granting, waitingFor, Optional.of(self));
+    }
+  }
+
+  /** The data directory is a copy, and its member must be disqualified. */
+  record Outdated(String reason) implements JoinStep {}
+
+  /**
+   * The cluster has forgotten this running member, and with it which of its proposals were applied.
+   * So the member must start again from its directory before it enrolls.
+   */
+  record Forgotten() implements JoinStep {}
 
   /**
    * The process is this member.
    *
-   * @param cluster empty for a founder, which knows the members from its settings
+   * @param cluster empty if the process knows the members without it
    */
   record Admitted(Identity identity, Optional<ClusterDescription> cluster) implements JoinStep {}
 

@@ -3,6 +3,8 @@ package io.balsa.engine.membership;
 import io.balsa.storage.Identity;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * How a process finds its place in a cluster, in rounds of questions. The caller begins with no
@@ -30,6 +32,42 @@ public interface Joining {
   /** For a member that was admitted, but whose log does not list the members yet. */
   static Joining ofAdmitted(JoinSettings settings, Identity identity) {
     return new Introduction(settings, identity);
+  }
+
+  /**
+   * For a managed data directory that is empty or damaged. It ends with {@link JoinStep.Admitted},
+   * and only then may damaged files be moved; or with {@link JoinStep.Refused}.
+   *
+   * @param clockMillis gives the time of day
+   */
+  static Joining ofManaged(
+      JoinSettings place,
+      ManagedSettings settings,
+      Newcomer newcomer,
+      RandomGenerator random,
+      LongSupplier clockMillis) {
+    return new ManagedJoining(place, settings, newcomer, random, clockMillis);
+  }
+
+  /**
+   * For a managed member whose store is open, and which was not just admitted. It runs before the
+   * transport does, so the caller answers on the peer port. It ends with {@link JoinStep.Admitted},
+   * mostly at once, or with {@link JoinStep.Outdated}.
+   */
+  static Joining ofReturning(
+      JoinSettings place,
+      ManagedSettings settings,
+      Identity identity,
+      Holdings holdings,
+      RandomGenerator random) {
+    return new Returning(place, settings, identity, holdings, random);
+  }
+
+  /**
+   * Whether the next step depends on its {@link Sight}. If not, the caller can spare the lookup.
+   */
+  default boolean needsSight(long nowNanos) {
+    return true;
   }
 
   /**

@@ -31,4 +31,14 @@ public record ManagedSettings(
 
   /** The longest that a stopping member waits for the others to take over. */
   public static final long HANDOVER_MILLIS_MAX = 10_000;
+
+  /** The fewest voters that announced stops may leave. */
+  int votersMin() {
+    return Math.min(instancesMin, voters);
+  }
+
+  /** How long a learner must have kept up to get a vote, unless a voter is stopping. */
+  long steadyMillis() {
+    return voterTimeoutMillis / 3;
+  }
 }

@@ -10,6 +10,7 @@ import io.balsa.data.Refusal;
 import io.balsa.data.Text;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RosterEntry;
 import io.balsa.engine.request.Reply;
 import io.balsa.raft.confchange.Configurations;
 import io.balsa.raft.message.ConfChange;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,8 +31,9 @@ import java.util.TreeSet;
  */
 public final class Membership {
   private final TreeMap<Long, MemberInfo> members = new TreeMap<>(Long::compareUnsigned);
-  // Ids never come back: a removed member that still runs must not be taken for a new one.
+  // These ids never come back: a removed member that still runs must not be taken for a new one.
   private final TreeSet<Long> removed = new TreeSet<>(Long::compareUnsigned);
+  private final Roster roster = new Roster();
   private ConfState confState;
 
   public Membership(ConfState confState, Collection<MemberInfo> founders) {
@@ -55,11 +58,34 @@ public final class Membership {
     removed.addAll(ids);
   }
 
+  public Roster roster() {
+    return roster;
+  }
+
+  /** Whether the cluster manages its own members: all voters run, or last ran, in that mode. */
+  public boolean isManaged() {
+    return !confState.voters().isEmpty()
+        && confState.voters().stream().allMatch(voter -> roster.seat(voter).isPresent());
+  }
+
+  /** The members without the absent learners of a managed cluster. */
+  public List<MemberInfo> present() {
+    return members.values().stream()
+        .filter(member -> !roster.absent().contains(member.id()))
+        .toList();
+  }
+
+  /** A member's name and id, for messages. */
+  public String label(long member) {
+    return Text.format(
+        "%s (%x)", members.containsKey(member) ? members.get(member).name() : "member", member);
+  }
+
   public boolean isVoter(long member) {
     return confState.voters().contains(member) || confState.votersOutgoing().contains(member);
   }
 
-  /** Identifies who votes and who learns; never {@link Envelope.Change#ANY_BASIS}. */
+  /** Identifies who votes, learns, stops and is absent; never {@link Envelope.Change#ANY_BASIS}. */
   public long fingerprint() {
     ByteWriter writer = new ByteWriter(64);
     for (List<Long> ids :
@@ -71,6 +97,7 @@ public final class Membership {
       writer.varint(ids.size());
       ids.stream().sorted().forEach(writer::fixed64);
     }
+    roster.fingerprint(writer);
     return Fnv1a.extend(Fnv1a.EMPTY, writer.toArray()) | 1;
   }
 
@@ -91,9 +118,9 @@ public final class Membership {
       Reply.Refused refusal =
           switch (operation.type()) {
             // Without a basis it is of an earlier cluster version, which had no demotion.
-            case ADD_LEARNER -> hasBasis && isVoter(id) ? null : judgeNew(id, about);
+            case ADD_LEARNER -> hasBasis && isVoter(id) ? null : judgeNew(id, context);
             case ADD_VOTER ->
-                confState.learners().contains(id) || isVoter(id) ? null : judgeNew(id, about);
+                confState.learners().contains(id) || isVoter(id) ? null : judgeNew(id, context);
             case REMOVE -> judgeKnown(id);
             case UPDATE -> judgeUpdate(id, about);
           };
@@ -123,13 +150,17 @@ public final class Membership {
         : judgeUrls(about);
   }
 
-  private Reply.Refused judgeNew(long id, MemberInfo about) {
+  private Reply.Refused judgeNew(long id, Envelope.Change context) {
+    MemberInfo about = context.member();
     if (members.containsKey(id) || removed.contains(id)) {
       return new Reply.Refused(
           Refusal.MEMBER_EXISTS, "member id is taken, now or before: " + Long.toHexString(id));
     }
     if (about.id() != id) {
       return new Reply.Refused(Refusal.INVALID, "the change does not describe member " + id);
+    }
+    if (context.step().isPresent()) { // In a managed cluster, names and addresses are labels.
+      return members.size() < Changes.MEMBERS_MAX ? null : Changes.tooMany();
     }
     for (MemberInfo member : members.values()) {
       if (!about.name().isEmpty() && member.name().equals(about.name())) {
@@ -157,8 +188,15 @@ public final class Membership {
     return null;
   }
 
-  /** Takes a change that {@link #judge} let pass. */
-  public void take(ConfChange change, MemberInfo about) {
+  /**
+   * Takes a change that {@link #judge} let pass.
+   *
+   * @param context null for the end of a joint configuration
+   */
+  public void take(ConfChange change, Envelope.Change context) {
+    MemberInfo about = context == null ? null : context.member();
+    Optional<RosterEntry.Step> step = context == null ? Optional.empty() : context.step();
+    step.ifPresent(roster::took);
     confState =
         Configurations.after(confState, change)
             .orElseThrow(() -> new InvariantException("change cannot take effect: " + change));
@@ -168,10 +206,14 @@ public final class Membership {
           if (!members.containsKey(operation.member())) {
             members.put(about.id(), about);
           }
+          roster.changedRole(operation.member());
         }
         case REMOVE -> {
           members.remove(operation.member());
-          removed.add(operation.member());
+          roster.forget(operation.member());
+          if (step.isEmpty()) { // Only an operator's removal is for good.
+            removed.add(operation.member());
+          }
         }
         case UPDATE ->
             members.computeIfPresent(
@@ -179,6 +221,23 @@ public final class Membership {
                 (id, old) -> new MemberInfo(id, old.name(), about.peerUrls(), old.clientUrls()));
       }
     }
+  }
+
+  /** Takes an entry of the member {@code origin}; false if it is stale, and has no effect. */
+  public boolean take(long origin, RosterEntry entry) {
+    if (entry instanceof RosterEntry.Mark mark) {
+      if (mark.basis() != fingerprint()) {
+        return false;
+      }
+      roster.mark(mark);
+    } else if (!members.containsKey(origin)) {
+      return false;
+    } else if (entry instanceof RosterEntry.Presence presence) {
+      roster.present(origin, presence);
+    } else {
+      roster.forget(origin);
+    }
+    return true;
   }
 
   /** A member told where its clients find it; it may have been removed meanwhile. */
@@ -205,10 +264,18 @@ public final class Membership {
   /**
    * Finds a member by its id in hexadecimal, or by its name.
    *
-   * @return null for none
+   * @return null for none, and for a name that several members of a managed cluster have, unless
+   *     all but one of them are absent
    */
   public MemberInfo find(String idOrName) {
-    return Names.find(members, MemberInfo::name, idOrName).map(members::get).orElse(null);
+    MemberInfo first =
+        Names.find(members, MemberInfo::name, idOrName).map(members::get).orElse(null);
+    if (first == null || Long.toHexString(first.id()).equals(idOrName) || !isManaged()) {
+      return first;
+    }
+    List<MemberInfo> named =
+        present().stream().filter(each -> each.name().equals(idOrName)).toList();
+    return named.isEmpty() ? first : named.size() == 1 ? named.get(0) : null;
   }
 
   public void encode(ByteWriter writer) {

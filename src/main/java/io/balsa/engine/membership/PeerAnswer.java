@@ -2,7 +2,7 @@ package io.balsa.engine.membership;
 
 /** What came of a {@link PeerQuestion} at one URL. */
 public sealed interface PeerAnswer
-    permits ClusterDescription, JoinAnswer, PeerAnswer.Enrolled, PeerAnswer.None {
+    permits ClusterDescription, Candidate, JoinAnswer, PeerAnswer.Enrolled, PeerAnswer.None {
   /**
    * The answer to {@link PeerQuestion.Enroll}.
    *

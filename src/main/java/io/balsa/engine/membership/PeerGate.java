@@ -2,12 +2,15 @@ package io.balsa.engine.membership;
 
 import io.balsa.data.Text;
 import io.balsa.engine.DiskInput;
+import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.request.Reply;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Decides which processes a member hears. An unknown member is heard, because this one may be
@@ -68,6 +71,7 @@ public final class PeerGate {
   private final Reception reception;
   private final ForeignClusters foreign = new ForeignClusters();
   private Set<Long> removed = Set.of();
+  private Set<Long> listed = Set.of();
   private Provenance provenance;
   private boolean isDisqualified;
 
@@ -99,7 +103,12 @@ public final class PeerGate {
   public void members(PeerInput.Members now) {
     reception.members(now);
     removed = now.removed();
-    known.forget(removed);
+    // A managed cluster also forgets members without listing them as removed.
+    Set<Long> gone = new TreeSet<>(listed);
+    listed = now.members().stream().map(MemberInfo::id).collect(Collectors.toSet());
+    gone.removeAll(listed);
+    gone.addAll(removed);
+    known.forget(gone);
     provenance =
         known.provenance(provenance.hasHistory() || ClusterDescription.hasHistory(now.members()));
   }
@@ -117,6 +126,13 @@ public final class PeerGate {
   /** The processes of other clusters that were in contact lately. Any thread. */
   public List<Reply.Foreign> foreign(long nowNanos) {
     return foreign.list(nowNanos);
+  }
+
+  /** A member of another cluster has answered at one of the seeds. Any thread. */
+  void sawForeign(ClusterDescription cluster, long nowNanos) {
+    String name = cluster.member(cluster.memberId()).map(MemberInfo::name).orElse("");
+    foreign.seen(
+        new Greeting(cluster.clusterId(), cluster.memberId(), name, Provenance.UNKNOWN), nowNanos);
   }
 
   /** Judges a process that calls this member, or tells of itself again. */

@@ -5,11 +5,16 @@ import java.util.List;
 /** What a process asks others before it is a member. Each may be asked any number of times. */
 public sealed interface PeerQuestion
     permits PeerQuestion.Describe, PeerQuestion.Enroll, JoinRequest {
-  /** Who is in your cluster? Answered by a {@link ClusterDescription}. */
+  /** Who is in your cluster? Answered by a {@link ClusterDescription}, or a {@link Candidate}. */
   record Describe() implements PeerQuestion {}
 
-  /** Add me as a learner. Answered by {@link PeerAnswer.Enrolled}. */
-  record Enroll(long clusterId, String name, List<String> peerUrls) implements PeerQuestion {
+  /**
+   * Add me as a learner. Answered by {@link PeerAnswer.Enrolled}.
+   *
+   * @param memberId that a managed process has drawn; 0 in manual mode
+   */
+  record Enroll(long clusterId, String name, List<String> peerUrls, long memberId)
+      implements PeerQuestion {
     public Enroll {
       peerUrls = List.copyOf(peerUrls);
     }

@@ -11,15 +11,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** What a member tells processes that are not members yet. One thread. */
+/** What a member tells processes that are not members yet. One thread, unless stated. */
 public final class Reception {
   /** How long the caller waits for the log to add a process. */
   public static final long ENROLL_MILLIS = 5_000;
 
   private final Standing self;
   private final Acquaintances known;
-  private PeerInput.Members members; // Null until they are read from the log.
+  private volatile PeerInput.Pulse pulse = PeerInput.Pulse.NONE;
+  private volatile PeerInput.Members members; // Null until they are read from the log.
   private boolean isEnrolling; // The members will soon be others.
 
   Reception(Standing self, Acquaintances known) {
@@ -29,6 +31,27 @@ public final class Reception {
 
   void members(PeerInput.Members now) {
     members = now;
+  }
+
+  /** The replica has told how it is doing. */
+  public void pulse(PeerInput.Pulse now) {
+    pulse = now;
+  }
+
+  /** Any thread. */
+  PeerInput.Pulse pulse() {
+    return pulse;
+  }
+
+  /** The peer URLs of the members that are not absent. Any thread. */
+  Set<String> presentUrls() {
+    PeerInput.Members now = members;
+    return now == null
+        ? Set.of()
+        : now.members().stream()
+            .filter(member -> !now.absent().contains(member.id()))
+            .flatMap(member -> member.peerUrls().stream())
+            .collect(Collectors.toSet());
   }
 
   /** As whom this member answers a {@link JoinRequest}: it grants by its log alone. */
@@ -47,7 +70,8 @@ public final class Reception {
                     now.members(),
                     now.learners(),
                     gone(),
-                    known.members()));
+                    known.members(),
+                    pulse));
   }
 
   /**
@@ -84,7 +108,8 @@ public final class Reception {
     // Up to release 0.2.0 a process needs grants from a majority of all members, so too many new
     // ones would wait for each other.
     long started = members.members().stream().filter(MemberInfo::hasStarted).count();
-    if (isEnrolling || started < Health.quorum(members.members().size())) {
+    if (isEnrolling
+        || (asked.memberId() == 0 && started < Health.quorum(members.members().size()))) {
       return Optional.of("members that were added before must start first");
     }
     if (asked.peerUrls().size() > MemberInfo.PEER_URLS_MAX
@@ -93,7 +118,7 @@ public final class Reception {
           "each of at most " + MemberInfo.PEER_URLS_MAX + " peer URLs must be " + Endpoint.RULE);
     }
     isEnrolling = true;
-    add.accept(new Request.MemberAdd(asked.name(), asked.peerUrls(), true));
+    add.accept(new Request.MemberAdd(asked.name(), asked.peerUrls(), true, asked.memberId()));
     return Optional.empty();
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The rounds of questions of one {@link Joining}: tells an absent peer from a slow one, and gives
@@ -107,6 +108,17 @@ final class Survey {
     return misses.containsKey(url) && misses.get(url).inRow() >= MISSES_MIN;
   }
 
+  /** Why an enrolment has failed; empty if it has not. */
+  static String refusalOf(Map<String, PeerAnswer> answers) {
+    return answers.values().stream()
+        .map(
+            answer ->
+                answer instanceof PeerAnswer.Enrolled enrolled
+                    ? enrolled.refusal()
+                    : answer instanceof PeerAnswer.None none ? none.detail() : "")
+        .collect(Collectors.joining());
+  }
+
   /** The next round. */
   JoinStep.Ask ask(
       long pauseMillis,
@@ -122,7 +134,8 @@ final class Survey {
         urls.stream().distinct().toList(),
         timeoutMillis + extraMillis,
         granting,
-        waitingFor);
+        waitingFor,
+        Optional.empty());
   }
 
   /**

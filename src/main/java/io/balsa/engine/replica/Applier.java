@@ -5,6 +5,7 @@ import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.RaftInput;
+import io.balsa.engine.RosterEntry;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.machine.MachineDesk;
@@ -34,12 +35,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries in order, and answers the clients that wait for them. It works in short
  * steps, because a member that starts or was cut off has a long log to apply.
  */
 final class Applier implements StateMachine.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
   // Some hundred puts, also in transactions: a JVM that has just started needs 30 ms for them.
   private static final long STEP_BYTES_MAX = 64 << 10;
 
@@ -242,7 +246,22 @@ final class Applier implements StateMachine.Listener {
     inForce = change;
     tookMembers();
     if (proposal != null) {
+      ((Envelope.Change) proposal.payload()).step().ifPresent(this::log);
       reply(proposal, reader.members(member));
+    }
+  }
+
+  @Override
+  public void rosterChanged(Envelope proposal, RosterEntry entry) {
+    tookMembers();
+    if (entry instanceof RosterEntry.Mark mark) {
+      log(mark.step());
+    }
+  }
+
+  private void log(RosterEntry.Step step) {
+    if (!state.isCatchingUp()) { // Otherwise it is not news.
+      LOG.info("membership step={} reason=\"{}\"", step.kind().label(), step.reason());
     }
   }
 
@@ -323,7 +342,8 @@ final class Applier implements StateMachine.Listener {
               new PeerInput.Members(
                   List.copyOf(membership.members().values()),
                   Set.copyOf(membership.confState().learners()),
-                  membership.removed()));
+                  membership.removed(),
+                  membership.roster().absent()));
     }
     membersChanged = false;
   }

@@ -10,9 +10,9 @@ import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.machine.MachineRun;
-import io.balsa.engine.membership.Decision;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.cluster.ClusterDuties;
+import io.balsa.engine.replica.cluster.ManagedDuties;
 import io.balsa.engine.replica.cluster.Publication;
 import io.balsa.engine.replica.cluster.SelfPromotion;
 import io.balsa.engine.replica.snapshot.Recovery;
@@ -25,6 +25,7 @@ import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.Store;
 import io.balsa.mvcc.command.Command;
+import io.balsa.raft.message.ConfChange;
 import io.balsa.raft.message.Message;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -54,6 +55,7 @@ public final class Replica {
   private final Publication publication;
   private final SelfPromotion promotion;
 
+  private final ManagedDuties managed;
   private boolean diverged;
   private boolean sweeping;
   private boolean isWatched; // As the raft loop was told.
@@ -86,6 +88,8 @@ public final class Replica {
             state, cluster, recovery, firstNumber, random, this::installed, this::isApplying);
     this.requests = new RequestHandler(parts);
     this.applier = new Applier(parts, this::noticed);
+    this.managed = new ManagedDuties(state, this::proposeOwn);
+    managed.tellPulse();
     followVerdict();
   }
 
@@ -118,6 +122,8 @@ public final class Replica {
       parts.status.looked();
     } else if (input instanceof ReplicaInput.ClientGone gone) {
       parts.clientGone(gone.answerTo());
+    } else if (input instanceof ReplicaInput.Leave) {
+      managed.leave();
     } else if (input instanceof ReplicaInput.Stop) {
       stop();
     } else if (input instanceof ReplicaInput.StopInOrder) {
@@ -306,6 +312,7 @@ public final class Replica {
       state.counts().leaderChanges++;
     }
     parts.viewChanged(older);
+    managed.viewChanged();
     if (newer.leader() != older.leader() || newer.term() != older.term()) {
       out.leadership(leadership());
     }
@@ -329,7 +336,7 @@ public final class Replica {
   }
 
   private void refused(ReplicaInput.Refused refused) {
-    if (parts.proposals.hasOwnChange(refused.proposals())) {
+    if (state.options().seeksPromotion && parts.proposals.hasOwnChange(refused.proposals())) {
       promotion.notPromoted(refused.detail());
     }
     parts.proposer.refused(refused);
@@ -358,6 +365,7 @@ public final class Replica {
   private void tick() {
     parts.tick();
     reportWatched();
+    managed.tick();
     if (!state.isStopped()) {
       for (Command command : parts.duties.due(state.store(), state.nowNanos())) {
         proposeOwn(new Envelope.KeyValueCommand(command));
@@ -367,7 +375,7 @@ public final class Replica {
         cluster.propose(this::proposeOwn);
         parts.checks.propose(this::proposeOwn);
         if (parts.checks.divergedSince() == 0) {
-          promotion.propose(this::proposePromotion);
+          promotion.propose(proposal -> proposeOwn(proposal.context(), proposal.change()));
           parts.machines.propose(this::proposeOwn);
         }
       }
@@ -375,11 +383,11 @@ public final class Replica {
   }
 
   private void proposeOwn(Envelope.Payload payload) {
-    parts.proposals.addOwn(Envelope.encode(payload), null);
+    proposeOwn(payload, null);
   }
 
-  private void proposePromotion(Decision.Propose proposal) {
-    parts.proposals.addOwn(Envelope.encode(proposal.context()), proposal.change());
+  private void proposeOwn(Envelope.Payload payload, ConfChange change) {
+    parts.proposals.addOwn(Envelope.encode(payload), change);
   }
 
   private void stop() {

@@ -39,7 +39,7 @@ final class TransferDesk implements ReplicaPart {
     if (!named.isEmpty()) {
       MemberInfo member = membership.find(named);
       if (member == null) {
-        return Changes.noMember(named);
+        return Changes.noMember(state.membership(), named);
       }
       target = member.id();
       if (!membership.isVoter(target)) {

@@ -276,10 +276,17 @@ public sealed interface Request {
    *
    * @param name empty for one that tells its name when it starts, as with etcd
    * @param learner a learner first; a voter at once otherwise
+   * @param id that a managed process has drawn for itself; 0 lets the member draw one
    */
-  record MemberAdd(String name, List<String> peerUrls, boolean learner) implements Request {
+  record MemberAdd(String name, List<String> peerUrls, boolean learner, long id)
+      implements Request {
     public MemberAdd {
       peerUrls = List.copyOf(peerUrls);
+    }
+
+    /** Under a new id. */
+    public MemberAdd(String name, List<String> peerUrls, boolean learner) {
+      this(name, peerUrls, learner, 0);
     }
 
     @Override

@@ -1,15 +1,20 @@
 package io.balsa.verticle.peer;
 
+import com.google.protobuf.ByteString;
+import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.PeerAnswer;
 import io.balsa.wire.proto.DescribeResponse;
 import io.balsa.wire.proto.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The wire form of a {@link ClusterDescription}. */
+/** The wire form of a {@link ClusterDescription} and a {@link Candidate}. */
 final class Descriptions {
   private Descriptions() {}
 
@@ -20,7 +25,10 @@ final class Descriptions {
             .setMemberId(cluster.memberId())
             .addAllLearners(cluster.learners())
             .addAllRemoved(cluster.removed())
-            .addAllMet(cluster.met());
+            .addAllMet(cluster.met())
+            .setToken(cluster.pulse().token())
+            .setAppliedIndex(cluster.pulse().appliedIndex())
+            .setIsLed(cluster.pulse().isLed());
     for (MemberInfo member : cluster.members()) {
       response.addMembers(
           Member.newBuilder()
@@ -30,6 +38,18 @@ final class Descriptions {
               .addAllClientUrls(member.clientUrls()));
     }
     return response.build();
+  }
+
+  static DescribeResponse encode(Candidate candidate) {
+    return DescribeResponse.newBuilder()
+        .setCandidate(ByteString.copyFrom(candidate.encode().toArray()))
+        .build();
+  }
+
+  static PeerAnswer decodeAnswer(DescribeResponse response) throws MalformedException {
+    return response.getCandidate().isEmpty()
+        ? decode(response)
+        : Candidate.decode(Bytes.wrap(response.getCandidate().toByteArray()));
   }
 
   static ClusterDescription decode(DescribeResponse response) throws MalformedException {
@@ -51,6 +71,11 @@ final class Descriptions {
         members,
         Set.copyOf(response.getLearnersList()),
         Set.copyOf(response.getRemovedList()),
-        Set.copyOf(response.getMetList()));
+        Set.copyOf(response.getMetList()),
+        new PeerInput.Pulse(
+            response.getToken(),
+            response.getAppliedIndex(),
+            response.getIsLed(),
+            response.getIsLed()));
   }
 }

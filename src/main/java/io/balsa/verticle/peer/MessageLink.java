@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ final class MessageLink implements OutboundStream.Listener {
   private final Handshakes handshakes;
   private final long member;
   private final Counters counters;
+  private final BooleanSupplier isWanted;
   private final Runnable unreachable;
   private final Runnable gone;
   private final Runnable removed;
@@ -67,9 +69,11 @@ final class MessageLink implements OutboundStream.Listener {
   private long timer = -1;
   private long reportedNanos;
   private String lostUrl; // Of an open stream that failed, while it is unknown why; else null.
+  private boolean isResting;
   private boolean closed;
 
   /**
+   * @param isWanted asked before each attempt; after a no, the link rests until {@link #resume}
    * @param unreachable called when messages are being lost, at most once per heartbeat interval
    *     while that lasts
    * @param gone called when the process that was connected has ended
@@ -84,6 +88,7 @@ final class MessageLink implements OutboundStream.Listener {
       Handshakes handshakes,
       long member,
       Counters counters,
+      BooleanSupplier isWanted,
       Runnable unreachable,
       Runnable gone,
       Runnable removed,
@@ -95,6 +100,7 @@ final class MessageLink implements OutboundStream.Listener {
     this.handshakes = handshakes;
     this.member = member;
     this.counters = counters;
+    this.isWanted = isWanted;
     this.unreachable = unreachable;
     this.gone = gone;
     this.removed = removed;
@@ -131,6 +137,19 @@ final class MessageLink implements OutboundStream.Listener {
     if (!now.equals(namedUrls)) {
       namedUrls = List.copyOf(now);
       hinted();
+    }
+  }
+
+  /** The member has just answered at these URLs. An open stream is kept. */
+  void sighted(List<String> now) {
+    named(now);
+    resume();
+  }
+
+  /** Connects if the link has rested, and is wanted again. */
+  void resume() {
+    if (isResting) {
+      redial();
     }
   }
 
@@ -245,7 +264,7 @@ final class MessageLink implements OutboundStream.Listener {
     boolean hasMoved =
         !urls.isEmpty() && dialer.expect(urls.get(0), address) && !address.equals(seenAt);
     seenAt = address;
-    if (counters.connected || hasMoved) {
+    if (counters.connected || hasMoved || isResting) {
       dropStream();
       redial();
     } else if (stream == null && lastEnd.isSilence()) {
@@ -392,7 +411,8 @@ final class MessageLink implements OutboundStream.Listener {
 
   private void dial() {
     cancelTimer();
-    if (closed || urls.isEmpty()) {
+    isResting = !isWanted.getAsBoolean();
+    if (closed || isResting || urls.isEmpty()) {
       return;
     }
     streamUrl = urls.get(nextUrl);

@@ -10,6 +10,7 @@ import io.balsa.engine.membership.PeerQuestion;
 import io.balsa.mvcc.PlaceSearch;
 import io.balsa.net.ForeignText;
 import io.balsa.wire.proto.DescribeRequest;
+import io.balsa.wire.proto.DescribeResponse;
 import io.balsa.wire.proto.EnrollRequest;
 import io.balsa.wire.proto.EnterRequest;
 import io.balsa.wire.proto.EnterResponse;
@@ -35,11 +36,9 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
     if (question instanceof JoinRequest request) {
       asked = enter(peerUrl, request);
     } else if (question instanceof PeerQuestion.Enroll enroll) {
-      asked =
-          enroll(peerUrl, enroll.clusterId(), enroll.name(), enroll.peerUrls())
-              .map(refusal -> new PeerAnswer.Enrolled(refusal.orElse("")));
+      asked = enroll(peerUrl, enroll);
     } else {
-      asked = describe(peerUrl);
+      asked = describe(peerUrl, Descriptions::decodeAnswer);
     }
     return asked
         .map(PeerAnswer.class::cast)
@@ -52,6 +51,10 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
 
   /** The members of the cluster of the member at {@code peerUrl}. */
   public Future<ClusterDescription> describe(String peerUrl) {
+    return describe(peerUrl, Descriptions::decode);
+  }
+
+  private <T> Future<T> describe(String peerUrl, PeerCall.Reader<DescribeResponse, T> reader) {
     return PeerCall.ask(
         vertx,
         tls,
@@ -59,7 +62,7 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
         timeoutMillis,
         PeerGrpcClient.Describe,
         DescribeRequest.getDefaultInstance(),
-        Descriptions::decode);
+        reader);
   }
 
   /** Whether this process may join as the member that it requests to be. */
@@ -79,13 +82,7 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
         PeerDirectory::read);
   }
 
-  /**
-   * Asks to be added as a learner.
-   *
-   * @return the reason of a refusal; empty if this member was added
-   */
-  public Future<Optional<String>> enroll(
-      String peerUrl, long clusterId, String name, List<String> peerUrls) {
+  private Future<PeerAnswer.Enrolled> enroll(String peerUrl, PeerQuestion.Enroll asked) {
     return PeerCall.ask(
         vertx,
         tls,
@@ -93,11 +90,12 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
         timeoutMillis,
         PeerGrpcClient.Enroll,
         EnrollRequest.newBuilder()
-            .setClusterId(clusterId)
-            .setName(name)
-            .addAllPeerUrls(peerUrls)
+            .setClusterId(asked.clusterId())
+            .setName(asked.name())
+            .addAllPeerUrls(asked.peerUrls())
+            .setMemberId(asked.memberId())
             .build(),
-        response -> Optional.of(response.getRefusal()).filter(refusal -> !refusal.isEmpty()));
+        response -> new PeerAnswer.Enrolled(response.getRefusal()));
   }
 
   /** How the member at {@code peerUrl} is: the document of its {@code GET /v1/status}. */

@@ -1,6 +1,7 @@
 package io.balsa.verticle.peer;
 
 import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.JoinAnswer;
 import io.balsa.engine.membership.JoinGrants;
@@ -86,16 +87,23 @@ public final class PeerPort {
    *
    * @param grants present where members are discovered
    * @param callee returns the identity with which it grants
+   * @param candidate returns what a managed process shows; empty in manual mode
    */
   public static Future<PeerPort> open(
       Vertx vertx,
       PeerOptions options,
       Optional<KeptGrants> grants,
-      Supplier<JoinGrants.Callee> callee) {
+      Supplier<JoinGrants.Callee> callee,
+      Supplier<Optional<Candidate>> candidate) {
     PeerPort port = new PeerPort(vertx, options);
     port.answer(
         PeerMethods.DESCRIBE,
-        (asked, response) -> end(response, GrpcStatus.FAILED_PRECONDITION, "no data yet"));
+        (asked, response) ->
+            candidate
+                .get()
+                .ifPresentOrElse(
+                    self -> end(response, Descriptions.encode(self)),
+                    () -> end(response, GrpcStatus.FAILED_PRECONDITION, "no data yet")));
     grants.ifPresent(kept -> port.grant(kept, callee, () -> null));
     return port.listen().map(port);
   }

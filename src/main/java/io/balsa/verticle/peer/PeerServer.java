@@ -129,6 +129,11 @@ final class PeerServer {
     }
   }
 
+  /** Whether a member has a message stream open to this one. */
+  boolean hears(long member) {
+    return messageStreams.containsKey(member);
+  }
+
   private void describe(GrpcServerResponse<DescribeRequest, DescribeResponse> response) {
     reception
         .describe()
@@ -147,7 +152,11 @@ final class PeerServer {
         refusal -> PeerPort.end(response, EnrollResponse.newBuilder().setRefusal(refusal).build());
     reception
         .enroll(
-            new PeerQuestion.Enroll(asked.getClusterId(), asked.getName(), asked.getPeerUrlsList()),
+            new PeerQuestion.Enroll(
+                asked.getClusterId(),
+                asked.getName(),
+                asked.getPeerUrlsList(),
+                asked.getMemberId()),
             add ->
                 replica()
                     .call(add, Reception.ENROLL_MILLIS)

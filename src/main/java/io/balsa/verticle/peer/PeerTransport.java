@@ -61,6 +61,8 @@ public final class PeerTransport {
   // Connected members that are not in the log of this member yet. It may be behind, and
   // catches up only if it answers them.
   private final Set<Long> guests = new TreeSet<>();
+  private Set<Long> absent = Set.of();
+  private Map<Long, List<String>> sighted = Map.of();
   private Map<String, List<String>> hinted = Map.of();
   private Map<String, List<String>> listed = Map.of();
   private final Counters strangers = new Counters(); // The traffic of unknown members.
@@ -160,7 +162,13 @@ public final class PeerTransport {
       handshakes.members(members);
       server.members(members);
       guests.removeAll(members.removed());
+      absent = members.absent();
       members(members.members());
+    } else if (input instanceof PeerInput.Pulse pulse) {
+      gate.reception().pulse(pulse);
+    } else if (input instanceof PeerInput.Sighted found) {
+      sighted = found.peerUrls();
+      sighted.forEach((member, urls) -> visitor(member).ifPresent(link -> link.sighted(urls)));
     } else if (input instanceof PeerInput.Hints hints) {
       hinted = hints.peerUrls();
       names.forEach(this::hint);
@@ -207,7 +215,12 @@ public final class PeerTransport {
    * @return fails with a {@link ReplyException} that says why
    */
   public Future<Buffer> status(String member) {
-    Long id = Names.find(names, Function.identity(), member).orElse(null);
+    Map<Long, String> present = new TreeMap<>(names); // An absent one may have the same name.
+    present.keySet().removeAll(absent);
+    Long id =
+        Names.find(present, Function.identity(), member)
+            .or(() -> Names.find(names, Function.identity(), member))
+            .orElse(null);
     if (id == null) {
       return Future.failedFuture(
           new ReplyException(
@@ -315,6 +328,7 @@ public final class PeerTransport {
   private void members(List<MemberInfo> members) {
     Map<Long, List<String>> urls = new TreeMap<>();
     names.clear();
+    guests.removeIf(guest -> !isAround(guest));
     for (MemberInfo member : members) {
       guests.remove(member.id());
       if (member.id() != options.memberId()) {
@@ -337,6 +351,21 @@ public final class PeerTransport {
     forwardedNanos.keySet().retainAll(links.keySet());
     urls.forEach((member, of) -> link(member).urls(of));
     names.forEach(this::hint);
+    links.values().forEach(MessageLink::resume);
+  }
+
+  /** Whether there is a sign of a member's process. */
+  private boolean isAround(long member) {
+    return server.hears(member) || sighted.containsKey(member);
+  }
+
+  /** The link to a process that has shown itself; empty if there are too many guests. */
+  private Optional<MessageLink> visitor(long member) {
+    if (!links.containsKey(member) && guests.size() < GUESTS_MAX) {
+      guests.add(member);
+      link(member);
+    }
+    return Optional.ofNullable(links.get(member));
   }
 
   private void hint(long member, String name) {
@@ -358,6 +387,7 @@ public final class PeerTransport {
                 handshakes,
                 id,
                 counters.computeIfAbsent(id, none -> new Counters()),
+                () -> !absent.contains(id) || isAround(id),
                 () -> raft(new RaftInput.Unreachable(id)),
                 () -> raft(new RaftInput.Gone(id)),
                 this::removed,
@@ -377,11 +407,8 @@ public final class PeerTransport {
 
   private void heardOf(InboundStream stream) {
     Frame.Hello hello = stream.peer();
-    MessageLink link = links.get(hello.from());
-    if (link == null && guests.size() < GUESTS_MAX && !hello.peerUrls().isEmpty()) {
-      guests.add(hello.from());
-      link = link(hello.from());
-    }
+    MessageLink link =
+        hello.peerUrls().isEmpty() ? links.get(hello.from()) : visitor(hello.from()).orElse(null);
     if (link != null) {
       if (!hello.peerUrls().isEmpty()) {
         link.said(hello.peerUrls());

@@ -46,7 +46,7 @@ class PeerPortTest {
   void whoAsksToEnterMayGoBeforeTheAnswer() throws Exception {
     vertx.exceptionHandler(failures::add);
     KeptGrants grants = grants();
-    await(PeerPort.open(vertx, OPTIONS, Optional.of(grants), () -> CALLEE));
+    await(PeerPort.open(vertx, OPTIONS, Optional.of(grants), () -> CALLEE, Optional::empty));
     HttpClientRequest impatient = ask();
     synchronized (grants) { // Nothing is granted meanwhile.
       impatient.end(QUESTION);

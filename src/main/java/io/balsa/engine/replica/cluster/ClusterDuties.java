@@ -3,6 +3,7 @@ package io.balsa.engine.replica.cluster;
 import io.balsa.data.Refusal;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -48,6 +50,7 @@ public final class ClusterDuties {
   public void applied(long origin, long term, Envelope.Notice notice) {
     if (notice instanceof Envelope.Release reported) {
       releases.put(origin, new Reported(reported.version(), term));
+      releases.keySet().retainAll(state.membership().members().keySet());
       lastReporter = origin;
     } else if (notice instanceof Envelope.Upgrade) {
       LOG.info("cluster version agreed version={}", state.cluster().version());
@@ -70,6 +73,7 @@ public final class ClusterDuties {
     }
     long indexBytes = state.options().budget.indexBytes();
     if (cluster.isVersioned()
+        && !state.membership().roster().absent().contains(self)
         && cluster.indexBytesMax().getOrDefault(self, 0L) != indexBytes
         && share.isDue(state)) {
       proposals.accept(new Envelope.IndexShare(indexBytes));
@@ -80,12 +84,12 @@ public final class ClusterDuties {
         leadingSinceNanos = state.nowNanos();
       }
       int common = state.options().release;
-      for (MemberInfo member : state.membership().members().values()) {
+      for (MemberInfo member : state.membership().present()) {
         if (!isMissingFounder(member)) {
           common = Math.min(common, versionOf(member.id()));
         }
       }
-      if (common > cluster.version() && upgrade.isDue(state)) {
+      if (common > cluster.version() && !mayBeRolledBack(common) && upgrade.isDue(state)) {
         proposals.accept(new Envelope.Upgrade(common));
       }
       boolean knowsTime = !state.surroundings().equals(Reply.Surroundings.UNKNOWN);
@@ -93,6 +97,16 @@ public final class ClusterDuties {
         proposals.accept(new Envelope.NewHistory(random.nextLong() | 1, firstRevision()));
       }
     }
+  }
+
+  /** A managed cluster gives its team time to take a release of the application back. */
+  private boolean mayBeRolledBack(int version) {
+    long delayMillis = state.options().managed.map(ManagedSettings::upgradeDelayMillis).orElse(0L);
+    if (delayMillis == 0 || !state.membership().isManaged()) {
+      return false;
+    }
+    OptionalLong since = state.membership().roster().upgradedSinceMillis(version);
+    return since.isEmpty() || state.clockMillis() - since.getAsLong() < delayMillis;
   }
 
   /** A new cluster does not keep the rules of the first release for a member that never came. */

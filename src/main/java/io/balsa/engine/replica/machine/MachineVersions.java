@@ -63,6 +63,7 @@ final class MachineVersions {
     if (entry instanceof MachineEntry.Report report && isOffered(machine)) {
       Reported reported = new Reported(report.versions(), state.applied().term(), state.nowNanos());
       offers.get(machine).reports.put(origin, reported);
+      offers.get(machine).reports.keySet().retainAll(state.membership().members().keySet());
     } else if (entry instanceof MachineEntry.Activation) {
       state.machines().requireCode();
       LOG.info("machine active name={} version={}", machine, active(machine));
@@ -104,7 +105,7 @@ final class MachineVersions {
   }
 
   private List<MemberInfo> lacking(Offer offer, int version) {
-    return state.membership().members().values().stream()
+    return state.membership().present().stream()
         .filter(member -> !has(offer.reports.get(member.id()), version))
         .toList();
   }

@@ -4,6 +4,8 @@ import io.balsa.data.ByteReader;
 import io.balsa.data.ByteWriter;
 import io.balsa.data.MalformedException;
 import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The largest proposal number applied, by origin. Numbers grow with each sending, so an entry that
@@ -36,6 +38,14 @@ public final class ProposalNumbers {
       origins[i] = origin;
     }
     numbers[i] = number;
+  }
+
+  /** Forgets all other origins. */
+  public void keep(Set<Long> members) {
+    int[] kept =
+        IntStream.range(0, origins.length).filter(i -> members.contains(origins[i])).toArray();
+    numbers = Arrays.stream(kept).mapToLong(i -> numbers[i]).toArray();
+    origins = Arrays.stream(kept).mapToLong(i -> origins[i]).toArray();
   }
 
   private static long[] withRoomAt(int index, long[] values) {

@@ -4,13 +4,20 @@ import io.balsa.engine.DiskInput;
 import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.membership.Acquaintances;
+import io.balsa.engine.membership.Candidate;
+import io.balsa.engine.membership.Founding;
+import io.balsa.engine.membership.Holdings;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.Standing;
+import io.balsa.raft.message.ConfState;
+import io.balsa.raft.message.Entry;
+import io.balsa.raft.message.EntryType;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
-import io.balsa.storage.Recovered;
 import io.balsa.storage.file.StorageException;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -38,19 +45,51 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
         settings.founds(identity.memberId()) && Recovery.isBlank(store)
             ? Recovery.found(store, settings.founders(), values)
             : Recovery.of(store, values);
-    Recovered log = recovery.recovered();
-    long lastIndex =
-        log.entries().isEmpty()
-            ? recovery.state().applied().index()
-            : log.entries().get(log.entries().size() - 1).index();
+    // The founders of a restored cluster have other ids than the settings give them.
+    boolean isFounder =
+        settings.founderIds().contains(identity.memberId())
+            || recovery.recovered().snapshot().last().index() == GENESIS_INDEX;
+    return of(store, settings, recovery, isFounder, random);
+  }
+
+  /**
+   * The same with {@code membership=managed}: a blank store founds the cluster that its directory
+   * has agreed to as a candidate. {@link Joining#ofReturning} must follow, unless the member was
+   * admitted just now.
+   */
+  public static MemberStart ofManaged(
+      MemberStore store, JoinSettings settings, ValueOptions values, RandomGenerator random)
+      throws StorageException {
+    MembershipNotes notes = new MembershipNotes(store.directory());
+    notes.checkQualified();
+    Optional<Founding> founding =
+        notes
+            .candidate()
+            .flatMap(Candidate::plan)
+            .filter(plan -> plan.includes(store.identity()) && Recovery.isBlank(store));
+    Recovery recovery =
+        founding.isPresent()
+            ? Recovery.found(store, founding.get(), values)
+            : Recovery.of(store, values);
+    notes.dropCandidate();
+    return of(store, settings, recovery, false, random); // No second founding repeats its id.
+  }
+
+  private static MemberStart of(
+      MemberStore store,
+      JoinSettings settings,
+      Recovery recovery,
+      boolean isFounder,
+      RandomGenerator random) {
+    MembershipNotes notes = new MembershipNotes(store.directory());
+    Identity identity = store.identity();
     Standing standing =
         new Standing(
             identity.clusterId(),
             identity.memberId(),
-            // The founders of a restored cluster have other ids than the settings give them.
-            settings.founderIds().contains(identity.memberId())
-                || log.snapshot().last().index() == GENESIS_INDEX,
-            lastIndex > GENESIS_INDEX || recovery.state().membership().members().size() == 1,
+            isFounder,
+            lastIndex(recovery) > GENESIS_INDEX
+                || recovery.state().membership().members().size() == 1,
             recovery.state().cluster().isRestored(),
             settings.isDiscovered() ? settings.founderIds() : Set.of());
     // A member without a peer URL has no peers.
@@ -58,6 +97,24 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
         recovery,
         standing,
         settings.peerUrls().isEmpty() ? new Acquaintances() : notes.start(standing, random));
+  }
+
+  private static long lastIndex(Recovery recovery) {
+    List<Entry> entries = recovery.recovered().entries();
+    return entries.isEmpty()
+        ? recovery.state().applied().index()
+        : entries.get(entries.size() - 1).index();
+  }
+
+  /** For {@link Joining#ofReturning}. */
+  public Holdings holdings() {
+    ConfState configuration = recovery.state().membership().confState();
+    boolean isSoleVoter =
+        configuration.voters().equals(List.of(standing.memberId()))
+            && !configuration.isJoint()
+            && recovery.recovered().entries().stream()
+                .allMatch(entry -> entry.type() == EntryType.NORMAL);
+    return new Holdings(recovery.knowsMembers(), isSoleVoter, lastIndex(recovery));
   }
 
   /** As {@link Recovery#withLeaseTimes}. */

@@ -12,6 +12,7 @@ import io.balsa.engine.disk.FirstKeeper;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.disk.ValueTidying;
+import io.balsa.engine.membership.Founding;
 import io.balsa.engine.replica.replication.Proposals;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.engine.replica.store.LeaseNote;
@@ -204,6 +205,21 @@ public record Recovery(
     StoredValues values = new FirstKeeper(store.values(), options).values();
     Recovery founded =
         founded(founders, store.recovered().report(), new Store(values), new Auth(), values);
+    keep(store, founded);
+    return founded;
+  }
+
+  /**
+   * The same for a managed cluster. Its revisions begin by the clock, like those of a restored one,
+   * so that fencing tokens rise also after a total loss.
+   */
+  public static Recovery found(MemberStore store, Founding founding, ValueOptions options)
+      throws StorageException {
+    StoredValues values = new FirstKeeper(store.values(), options).values();
+    List<MemberInfo> members = founding.voters().stream().map(Founding.Founder::member).toList();
+    Recovery founded =
+        founded(members, store.recovered().report(), new Store(values), new Auth(), values);
+    founded.state().beginManaged(founding);
     keep(store, founded);
     return founded;
   }

@@ -6,6 +6,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MachineEntry;
+import io.balsa.engine.membership.Membership;
 import io.balsa.mvcc.WorkLimits;
 import java.util.Map;
 import java.util.Set;
@@ -50,7 +51,11 @@ public final class ClusterState {
 
   /** The cluster goes on with the keys of another: its first leader begins its history. */
   public void markRestored() {
-    version = ClusterVersion.LATEST;
+    awaitHistory(ClusterVersion.LATEST);
+  }
+
+  void awaitHistory(int firstVersion) {
+    version = firstVersion;
     awaitsHistory = true;
   }
 
@@ -144,10 +149,12 @@ public final class ClusterState {
     trials.remove(machine);
   }
 
-  /** Forgets what concerns others than these members. */
-  void keep(Set<Long> members) {
+  /** Forgets what concerns others than the members. */
+  void keep(Membership membership) {
+    Set<Long> members = membership.members().keySet();
     indexBytesMax.keySet().retainAll(members);
     divergedSince.keySet().retainAll(members);
+    indexBytesMax.keySet().removeAll(membership.roster().absent()); // Each tells it again.
   }
 
   void encode(ByteWriter writer) {

@@ -28,6 +28,7 @@ public final class ReplicaState {
   private Reply.Surroundings surroundings = Reply.Surroundings.UNKNOWN;
   private long lookedNanos;
   private long nowNanos;
+  private boolean isLeaving;
   private boolean isStopped;
 
   /** The state before the raft loop has reported anything. */
@@ -58,6 +59,10 @@ public final class ReplicaState {
 
   public void setTime(long nanos) {
     nowNanos = nanos;
+  }
+
+  public void setLeaving() {
+    isLeaving = true;
   }
 
   public void setStopped() {
@@ -145,6 +150,11 @@ public final class ReplicaState {
 
   public Machines machines() {
     return machine.machines();
+  }
+
+  /** Whether the member has announced its stop. It still serves. */
+  public boolean isLeaving() {
+    return isLeaving;
   }
 
   /** Whether the member takes no more requests, and proposes nothing. */

@@ -12,9 +12,11 @@ import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RosterEntry;
 import io.balsa.engine.disk.ContentFiller;
 import io.balsa.engine.disk.ContentFrames;
 import io.balsa.engine.machine.MachineRun;
+import io.balsa.engine.membership.Founding;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.replication.ProposalNumbers;
 import io.balsa.engine.request.Reply;
@@ -98,6 +100,15 @@ public final class StateMachine {
         snapshot.last());
   }
 
+  /** Makes a state before any command that of a managed cluster. */
+  public void beginManaged(Founding founding) {
+    cluster.awaitHistory(founding.clusterVersion());
+    for (Founding.Founder founder : founding.voters()) {
+      membership.take(founder.member().id(), new RosterEntry.Presence(founder.profile(), false));
+    }
+    followCluster();
+  }
+
   /** Learns what became of an entry, once the state has changed. A leader's no-op tells nothing. */
   public interface Listener {
     /** For entries that no client waits for. */
@@ -111,6 +122,9 @@ public final class StateMachine {
     default void authChanged(Envelope proposal, AuthAnswer answer) {}
 
     default void noticed(Envelope proposal, Envelope.Notice notice) {}
+
+    /** An entry has changed the {@link Membership#roster}. */
+    default void rosterChanged(Envelope proposal, RosterEntry entry) {}
 
     /** A member has published its name and URLs. */
     default void published(Envelope proposal) {}
@@ -251,6 +265,13 @@ public final class StateMachine {
     } else if (envelope.payload() instanceof Envelope.Publish publish) {
       membership.publish(publish.member());
       listener.published(envelope);
+    } else if (envelope.payload() instanceof RosterEntry ofRoster) {
+      if (cluster.version() >= ClusterVersion.MANAGED
+          && membership.take(envelope.origin(), ofRoster)) {
+        cluster.keep(membership);
+        followCluster();
+        listener.rosterChanged(envelope, ofRoster);
+      }
     } else if (envelope.payload() instanceof Envelope.Notice notice) {
       take(envelope.origin(), notice);
       listener.noticed(envelope, notice);
@@ -317,7 +338,7 @@ public final class StateMachine {
     } else if (notice instanceof Envelope.HashReport report) {
       rounds.report(report.index(), origin, report.hash());
     }
-    cluster.keep(membership.members().keySet());
+    cluster.keep(membership);
     followCluster();
   }
 
@@ -352,8 +373,11 @@ public final class StateMachine {
       listener.changeRefused(envelope, refusal);
       return;
     }
-    membership.take(change, about);
-    cluster.keep(membership.members().keySet());
+    membership.take(change, payload);
+    if (payload.step().filter(step -> step.kind() == RosterEntry.Kind.FORGET).isPresent()) {
+      numbers.keep(membership.members().keySet());
+    }
+    cluster.keep(membership);
     followCluster();
     listener.reconfigured(envelope, change, about == null ? 0 : about.id());
   }
@@ -422,6 +446,9 @@ public final class StateMachine {
     }
     if (cluster.isVersioned()) {
       cluster.encode(writer);
+    }
+    if (cluster.version() >= ClusterVersion.MANAGED) {
+      membership.roster().encode(writer);
     }
     return ContentFrames.withSegments(writer.toBytes(), segments);
   }
@@ -514,6 +541,9 @@ public final class StateMachine {
       }
       if (version == ContentFrames.FORMAT_VERSION_WITH_CLUSTER) {
         cluster = ClusterState.decode(reader);
+      }
+      if (cluster.version() >= ClusterVersion.MANAGED) {
+        membership.roster().decode(reader);
       }
       reader.expectEnd();
     }

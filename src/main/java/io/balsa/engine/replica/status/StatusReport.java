@@ -44,6 +44,7 @@ public final class StatusReport {
   private final SampleHistory history;
   private final StoredValues values;
   private final Redundancy redundancy;
+  private final ManagedReadiness managed;
   private Reply.Wal wal = Reply.Wal.NONE;
 
   public StatusReport(
@@ -74,6 +75,7 @@ public final class StatusReport {
     this.history = history;
     this.values = values;
     this.redundancy = new Redundancy(state.self());
+    this.managed = new ManagedReadiness(state);
   }
 
   /** The disk writer has reported its statistics. */
@@ -163,7 +165,7 @@ public final class StatusReport {
         state.surroundings(),
         warnings,
         view.trouble(),
-        ready(agreement, isInstalling, isStopping));
+        ready(agreement, tolerance, isInstalling, isStopping || state.isLeaving()));
   }
 
   private Reply.Memory memory(Store store) {
@@ -198,7 +200,11 @@ public final class StatusReport {
     return member == null || member.name().isEmpty() ? Long.toHexString(id) : member.name();
   }
 
-  private List<String> ready(Reply.Agreement agreement, boolean isInstalling, boolean isStopping) {
+  private List<String> ready(
+      Reply.Agreement agreement,
+      Reply.Tolerance tolerance,
+      boolean isInstalling,
+      boolean isStopping) {
     RaftView view = state.view();
     List<String> reasons = new ArrayList<>(view.trouble());
     reasons.addAll(agreement.corruptionOf(state.self()));
@@ -208,7 +214,8 @@ public final class StatusReport {
     // With a limit on voters a learner is in service, also while there is a vacancy: otherwise the
     // removal of a voter would take all learners out of a load balancer.
     boolean mayStayLearner =
-        state.options().votersMax > 0 && state.membership().members().containsKey(state.self());
+        (state.options().votersMax > 0 || state.options().managed.isPresent())
+            && state.membership().members().containsKey(state.self());
     if (!view.isVoter() && !mayStayLearner) {
       reasons.add(Reply.MemberStatus.NO_VOTER);
     }
@@ -218,7 +225,10 @@ public final class StatusReport {
       reasons.add("the leader has not confirmed the commit index yet");
     }
     if (state.cluster().awaitsHistory()) {
-      reasons.add("the restored cluster has not begun its history yet");
+      reasons.add(
+          state.membership().isManaged()
+              ? "the new cluster has not begun its history yet"
+              : "the restored cluster has not begun its history yet");
     }
     MemberInfo own = state.options().self;
     MemberInfo listed = state.membership().members().get(own.id());
@@ -244,6 +254,7 @@ public final class StatusReport {
     if (lag > READY_LAG_ENTRIES_MAX) {
       reasons.add(Text.format("%d committed entries are not applied", lag));
     }
+    state.options().managed.ifPresent(settings -> managed.addTo(reasons, settings, tolerance));
     return reasons;
   }
 }

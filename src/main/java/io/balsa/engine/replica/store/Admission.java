@@ -285,7 +285,12 @@ public final class Admission {
   public Reply change(ClientRequest asked, Function<Changes, Decision> request) {
     Decision decision =
         request.apply(
-            new Changes(state.membership(), state.cluster().version(), state.options(), random));
+            new Changes(
+                state.membership(),
+                state.cluster().version(),
+                state.options(),
+                random,
+                state.clockMillis()));
     return decision instanceof Decision.Propose proposal
         ? add(asked, Envelope.encode(proposal.context()), proposal.change())
         : ((Decision.Refuse) decision).refusal();

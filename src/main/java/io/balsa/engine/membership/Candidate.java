@@ -1,0 +1,95 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
+import io.balsa.data.Names;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RosterEntry;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a managed process answers to {@link PeerQuestion.Describe} while it runs as no member.
+ *
+ * @param self under the id that it has, or wants
+ * @param run drawn by the process, which tells copies of a directory apart
+ * @param mayFound whether its settings permit a founding at this time
+ * @param hasData whether its directory has had a member. Then there is a cluster, and nobody founds
+ * @param plan the founding that it agrees to
+ */
+public record Candidate(
+    Founding.Founder self,
+    long run,
+    String token,
+    int instancesMin,
+    int voters,
+    boolean mayFound,
+    boolean hasData,
+    Optional<Founding> plan)
+    implements PeerAnswer {
+  /** A process with these settings. */
+  static Candidate of(
+      JoinSettings place, ManagedSettings settings, long id, long run, boolean hasData) {
+    MemberInfo member = new MemberInfo(id, place.name(), place.peerUrls(), List.of());
+    return new Candidate(
+        new Founding.Founder(
+            member, new RosterEntry.Profile(settings.zone(), ClusterVersion.LATEST)),
+        run,
+        settings.token(),
+        settings.instancesMin(),
+        settings.voters(),
+        false,
+        hasData,
+        Optional.empty());
+  }
+
+  /** The same process with another permission and plan. */
+  Candidate with(boolean permitted, Optional<Founding> agreed) {
+    return new Candidate(self, run, token, instancesMin, voters, permitted, hasData, agreed);
+  }
+
+  long id() {
+    return self.member().id();
+  }
+
+  /** Whether it must leave its id to this other process, which has the same. */
+  boolean givesWayTo(Candidate other) {
+    return other.id() == id() && other.run < run;
+  }
+
+  /** For the data directory and the network. Later releases may append to it. */
+  public Bytes encode() {
+    ByteWriter writer = new ByteWriter(256);
+    self.encode(writer);
+    writer.fixed64(run).text(token).varint(instancesMin).varint(voters);
+    writer.bool(mayFound).bool(hasData).bool(plan.isPresent());
+    plan.ifPresent(founding -> founding.encode(writer));
+    return writer.toBytes();
+  }
+
+  /** Reads what {@link #encode} wrote. */
+  public static Candidate decode(Bytes bytes) throws MalformedException {
+    ByteReader reader = new ByteReader(bytes);
+    Candidate candidate =
+        new Candidate(
+            Founding.Founder.decode(reader),
+            reader.fixed64(),
+            reader.text(),
+            (int) reader.varint(),
+            (int) reader.varint(),
+            reader.bool(),
+            reader.bool(),
+            reader.bool() ? Optional.of(Founding.decode(reader)) : Optional.empty());
+    if (Changes.isReserved(candidate.id())
+        || !Names.isName(candidate.self.member().name())
+        || candidate.voters < 1
+        || candidate.instancesMin < 1
+        || candidate.self.profile().release() < ClusterVersion.MANAGED) {
+      throw new MalformedException("candidate: id, name, release or a count is out of range");
+    }
+    return candidate;
+  }
+}

@@ -1,0 +1,95 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.Fnv1a;
+import io.balsa.data.MalformedException;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RosterEntry.Profile;
+import io.balsa.storage.Identity;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The first state of a managed cluster, on which its founders agree.
+ *
+ * @param voters ordered by id; other instances enroll afterwards
+ */
+public record Founding(List<Founding.Founder> voters) {
+  /** One of the first voters. */
+  public record Founder(MemberInfo member, Profile profile) {
+    void encode(ByteWriter writer) {
+      member.encode(writer);
+      profile.encode(writer);
+    }
+
+    static Founder decode(ByteReader reader) throws MalformedException {
+      return new Founder(MemberInfo.decode(reader), Profile.decode(reader));
+    }
+  }
+
+  public Founding {
+    voters = List.copyOf(voters);
+  }
+
+  /** The same for the same candidates, in any order. Their zones take turns. */
+  static Founding of(Collection<Candidate> candidates) {
+    int instancesMin = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
+    int target = candidates.stream().mapToInt(Candidate::voters).min().orElseThrow();
+    int odd = candidates.size() - 1 + candidates.size() % 2;
+    List<Founder> rest = new ArrayList<>(candidates.stream().map(Candidate::self).toList());
+    Comparator<Founder> byId = Comparator.comparingLong(founder -> founder.member().id());
+    List<Founder> chosen = new ArrayList<>();
+    while (chosen.size() < Math.min(target, Math.max(odd, instancesMin))) {
+      Founder next =
+          Collections.min(
+              rest,
+              Comparator.<Founder>comparingLong(founder -> inZoneOf(founder, chosen))
+                  .thenComparing(byId));
+      rest.remove(next);
+      chosen.add(next);
+    }
+    chosen.sort(byId);
+    return new Founding(chosen);
+  }
+
+  private static long inZoneOf(Founder founder, List<Founder> among) {
+    return among.stream()
+        .filter(each -> each.profile().zone().equals(founder.profile().zone()))
+        .count();
+  }
+
+  /** As random as the founders' ids. */
+  public long clusterId() {
+    ByteWriter writer = new ByteWriter(256);
+    encode(writer);
+    return Fnv1a.extend(Fnv1a.EMPTY, writer.toArray()) & ~2L | 1; // Never a reserved id.
+  }
+
+  /** The highest cluster version that all founders know. */
+  public int clusterVersion() {
+    return voters.stream().mapToInt(founder -> founder.profile().release()).min().orElseThrow();
+  }
+
+  /** Whether the member with this identity is one of the founders. */
+  public boolean includes(Identity identity) {
+    return identity.clusterId() == clusterId()
+        && voters.stream().anyMatch(founder -> founder.member().id() == identity.memberId());
+  }
+
+  void encode(ByteWriter writer) {
+    writer.varint(voters.size());
+    voters.forEach(founder -> founder.encode(writer));
+  }
+
+  static Founding decode(ByteReader reader) throws MalformedException {
+    List<Founder> voters = new ArrayList<>();
+    for (int left = reader.count(Long.BYTES); left > 0; left--) {
+      voters.add(Founder.decode(reader));
+    }
+    return new Founding(voters);
+  }
+}

@@ -1,0 +1,293 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.Text;
+import io.balsa.storage.Identity;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Joining with {@code membership=managed}. The process draws an id, and enrolls as a learner in the
+ * cluster that it finds. It is admitted once a member lists that id, so a majority has committed
+ * it.
+ *
+ * <p>Without a cluster in sight, empty processes found one. Each computes the same {@link Founding}
+ * from the same answers, stores it and shows it. A process founds after a round in which it and all
+ * others showed the same one. Two processes that see each other cannot found different clusters:
+ * each would have begun its last round after the other.
+ */
+final class ManagedJoining implements Joining {
+  static final String NOT_MANAGED =
+      "the cluster does not manage its members yet: restart all its voters with membership=managed";
+  static final long PAUSE_MILLIS = 300;
+  // For instances that start together, and for name servers that list them one after another.
+  private static final long SETTLE_NANOS = 3_000_000_000L;
+  private static final long DAY_MILLIS = 24 * 60 * 60 * 1_000L;
+
+  private final JoinSettings place;
+  private final ManagedSettings settings;
+  private final Optional<Identity> former;
+  private final RandomGenerator random;
+  private final LongSupplier clockMillis;
+  private final Survey survey;
+  private Candidate self;
+  private PeerQuestion asked; // Null before the first round.
+  private String trouble = ""; // Of discovery, when the round began.
+  private Map<String, Long> seen = Map.of(); // The run at each URL.
+  private long seenSinceNanos;
+  private int enrolments;
+
+  ManagedJoining(
+      JoinSettings place,
+      ManagedSettings settings,
+      Newcomer newcomer,
+      RandomGenerator random,
+      LongSupplier clockMillis) {
+    this.place = place;
+    this.settings = settings;
+    this.random = random;
+    this.clockMillis = clockMillis;
+    this.survey = new Survey(place);
+    this.former =
+        newcomer instanceof Newcomer.Damaged damaged ? damaged.former() : Optional.empty();
+    Optional<Candidate> kept =
+        newcomer instanceof Newcomer.Empty empty ? empty.kept() : Optional.empty();
+    long id = kept.map(Candidate::id).orElseGet(this::drawId);
+    this.self =
+        Candidate.of(place, settings, id, random.nextLong(), newcomer instanceof Newcomer.Damaged)
+            .with(false, kept.flatMap(Candidate::plan));
+  }
+
+  private long drawId() {
+    return random.nextLong() & ~2L | 1; // Never a reserved id.
+  }
+
+  private void takeNewId() {
+    self = Candidate.of(place, settings, drawId(), self.run(), self.hasData());
+  }
+
+  @Override
+  public JoinStep next(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
+    if (settings.isAlone()) {
+      return alone();
+    }
+    if (asked == null) {
+      return describe(0, sight, "");
+    }
+    if (asked instanceof PeerQuestion.Enroll) {
+      String refusal = Survey.refusalOf(answers);
+      return refusal.isEmpty()
+          ? describe(0, sight, "")
+          : describe(PAUSE_MILLIS, sight, "waiting to be admitted: " + refusal);
+    }
+    survey.take(answers, nowNanos);
+    List<ClusterDescription> clusters =
+        survey.answers(ClusterDescription.class).stream()
+            .filter(cluster -> cluster.mayBe(settings.token()))
+            .toList();
+    if (survey.answers(Candidate.class).stream().anyMatch(self::givesWayTo)) {
+      takeNewId();
+      return describe(0, sight, "");
+    }
+    if (clusters.isEmpty()) {
+      return found(answers, sight, nowNanos);
+    }
+    seen = Map.of();
+    return join(clusters, sight);
+  }
+
+  private JoinStep alone() {
+    if (self.hasData()) {
+      return new JoinStep.Refused(
+          Text.format(
+              "data directory %s is damaged, and without seeds no member can supply its data",
+              place.dataDir()));
+    }
+    Founding plan = Founding.of(List.of(self));
+    if (self.plan().equals(Optional.of(plan))) {
+      return admitted(plan.clusterId(), Optional.empty());
+    }
+    self = self.with(true, Optional.of(plan));
+    return ask(0, Survey.DESCRIBE, List.of(), ""); // So that the plan is stored.
+  }
+
+  // ---- Joining
+
+  private JoinStep join(List<ClusterDescription> all, Sight sight) {
+    List<ClusterDescription> clusters =
+        all.stream()
+            .filter(cluster -> former.isEmpty() || cluster.clusterId() == former.get().clusterId())
+            .toList();
+    if (clusters.isEmpty()) {
+      return describe(
+          PAUSE_MILLIS,
+          sight,
+          Text.format(
+              "waiting for a member of cluster %x, whose damaged data this directory has; only cluster %x answers",
+              former.orElseThrow().clusterId(), all.get(0).clusterId()));
+    }
+    if (former.isPresent()
+        && clusters.stream()
+            .anyMatch(cluster -> cluster.removed().contains(former.get().memberId()))) {
+      return new JoinStep.Refused(
+          Text.format(
+              "%s was removed from its cluster: to join as a new member, empty data directory %s",
+              former.get(), place.dataDir()));
+    }
+    long id = self.id();
+    if (clusters.stream()
+        .anyMatch(cluster -> cluster.hasRun(id) || cluster.removed().contains(id))) {
+      takeNewId(); // The directory is a copy from before the founding.
+      return describe(0, sight, "");
+    }
+    for (ClusterDescription cluster : clusters) {
+      if (cluster.member(id).isPresent()) {
+        return admitted(cluster.clusterId(), Optional.of(cluster));
+      }
+    }
+    List<ClusterDescription> living =
+        clusters.stream().filter(cluster -> cluster.pulse().isLed()).toList();
+    List<String> ids =
+        living.stream().map(cluster -> Long.toHexString(cluster.clusterId())).distinct().toList();
+    if (ids.size() != 1) {
+      return describe(
+          PAUSE_MILLIS,
+          sight,
+          ids.isEmpty()
+              ? whyNotLiving(clusters)
+              : Text.format(
+                  "waiting, because the clusters %s both answer: stop all instances of one, and empty their data directories",
+                  String.join(" and ", ids)));
+    }
+    List<String> sponsors = survey.urlsOf(living);
+    return ask(
+        0,
+        new PeerQuestion.Enroll(living.get(0).clusterId(), place.name(), place.peerUrls(), id),
+        List.of(sponsors.get(enrolments++ % sponsors.size())),
+        "");
+  }
+
+  private static String whyNotLiving(List<ClusterDescription> clusters) {
+    long id = clusters.get(0).clusterId();
+    return clusters.stream().allMatch(cluster -> cluster.pulse().token().isEmpty())
+        ? Text.format("waiting for cluster %x: %s", id, NOT_MANAGED)
+        : Text.format(
+            "waiting for cluster %x to have a leader: start a majority of its voters on their disks, or recover it if they are lost",
+            id);
+  }
+
+  // ---- Founding
+
+  private JoinStep found(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
+    Map<String, Long> runs = new TreeMap<>();
+    Map<Long, Candidate> candidates = new TreeMap<>(); // A process may have several addresses.
+    answers.forEach(
+        (url, answer) -> {
+          if (answer instanceof Candidate candidate && candidate.token().equals(settings.token())) {
+            runs.put(url, candidate.run());
+            candidates.put(candidate.run(), candidate);
+          }
+        });
+    Optional<String> obstacle = obstacle(answers, List.copyOf(candidates.values()));
+    if (obstacle.isPresent() || !runs.equals(seen)) {
+      seen = obstacle.isPresent() ? Map.of() : runs;
+      seenSinceNanos = nowNanos;
+      return describe(
+          PAUSE_MILLIS,
+          sight,
+          obstacle.map(why -> "waiting to join or found a cluster: " + why).orElse(""));
+    }
+    Optional<Founding> plan = Optional.of(Founding.of(candidates.values()));
+    boolean isSettled = nowNanos - seenSinceNanos >= SETTLE_NANOS;
+    boolean isAgreed =
+        isSettled
+            && self.plan().equals(plan)
+            && candidates.values().stream().allMatch(each -> each.plan().equals(plan))
+            && Set.copyOf(urlsOf(sight)).equals(answers.keySet());
+    long clusterId = plan.get().clusterId();
+    if (isAgreed && plan.get().includes(identity(clusterId))) {
+      return admitted(clusterId, Optional.empty());
+    }
+    if (isSettled) {
+      self = self.with(self.mayFound(), plan);
+    }
+    return describe(
+        PAUSE_MILLIS,
+        sight,
+        Text.format("waiting for %d instances to agree on founding a cluster", candidates.size()));
+  }
+
+  /** Why these answers permit no founding, and what to do. */
+  private Optional<String> obstacle(Map<String, PeerAnswer> answers, List<Candidate> candidates) {
+    if (self.hasData() || candidates.stream().anyMatch(Candidate::hasData)) {
+      return Optional.of(
+          "an instance has data of a cluster, but no member of it answers; start its voters, or recover it if they are lost");
+    }
+    if (!trouble.isEmpty()) {
+      return Optional.of(trouble);
+    }
+    for (PeerAnswer answer : answers.values()) {
+      if (answer instanceof PeerAnswer.None none) {
+        return Optional.of(
+            none.cause() == PeerAnswer.Cause.EMPTY
+                ? Text.format("an instance runs without membership=managed (%s)", none.detail())
+                : Text.format(
+                    "an instance that may have data does not answer; start it, or take it out of the seeds (%s)",
+                    none.detail()));
+      }
+    }
+    if (candidates.stream().noneMatch(each -> each.run() == self.run())) {
+      return Optional.of(
+          "the seeds do not lead to this instance; on Kubernetes, the Service needs publishNotReadyAddresses");
+    }
+    int needed = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
+    List<String> reasons = new ArrayList<>();
+    if (candidates.size() < needed) {
+      reasons.add(
+          Text.format(
+              "%d of %d instances run; start more (a StatefulSet needs podManagementPolicy Parallel), or lower min-instances",
+              candidates.size(), needed));
+    }
+    if (candidates.stream().noneMatch(Candidate::mayFound)) {
+      reasons.add(
+          Text.format(
+              "no cluster answers, and founding is not permitted; if one runs behind other seeds, add those; to begin a new, empty one, set found=%s",
+              LocalDate.ofEpochDay(clockMillis.getAsLong() / DAY_MILLIS + 1)));
+    }
+    if (candidates.stream().map(Candidate::id).distinct().count() < candidates.size()) {
+      reasons.add("two instances have copies of one data directory");
+    }
+    return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; and ", reasons));
+  }
+
+  // ---- Steps
+
+  private JoinStep describe(long pauseMillis, Sight sight, String line) {
+    trouble = sight.failure();
+    return ask(pauseMillis, Survey.DESCRIBE, urlsOf(sight), line);
+  }
+
+  private JoinStep ask(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
+    asked = question;
+    self = self.with(clockMillis.getAsLong() < settings.foundsUntilMillis(), self.plan());
+    return survey.ask(pauseMillis, question, urls, JoinGrants.Callee.NOBODY, line).showing(self);
+  }
+
+  private static List<String> urlsOf(Sight sight) {
+    return DiscoveredJoining.urlsOf(sight.peers());
+  }
+
+  private JoinStep admitted(long clusterId, Optional<ClusterDescription> cluster) {
+    return new JoinStep.Admitted(identity(clusterId), cluster);
+  }
+
+  private Identity identity(long clusterId) {
+    return new Identity(clusterId, self.id(), place.name());
+  }
+}

@@ -1,0 +1,21 @@
+package io.balsa.engine.membership;
+
+import io.balsa.storage.Identity;
+import java.util.Optional;
+
+/** The state of a managed data directory that needs a new member. */
+public sealed interface Newcomer {
+  /**
+   * It has never had one.
+   *
+   * @param kept by an earlier start that has agreed to a founding
+   */
+  record Empty(Optional<Candidate> kept) implements Newcomer {}
+
+  /**
+   * Its member must not take part again.
+   *
+   * @param former empty if the identity cannot be read
+   */
+  record Damaged(Optional<Identity> former) implements Newcomer {}
+}

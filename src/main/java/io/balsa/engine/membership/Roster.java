@@ -1,0 +1,183 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.MalformedException;
+import io.balsa.engine.RosterEntry;
+import io.balsa.engine.RosterEntry.Kind;
+import io.balsa.engine.RosterEntry.Profile;
+import io.balsa.engine.RosterEntry.Step;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What the log says about managed members beyond their votes: who stops, who is absent, and what
+ * the cluster has done about it. Part of the {@link Membership}, so each new leader goes on where
+ * the last one left off.
+ */
+public final class Roster {
+  /** How many steps are remembered. */
+  public static final int STEPS_MAX = 32;
+
+  /** How far a member is on its way out. The order is part of the snapshot's format. */
+  public enum Stage {
+    STAYING,
+    /** It has announced its stop, and waits for the others to take over. */
+    LEAVING,
+    /** It may exit, or has. */
+    DISMISSED
+  }
+
+  /** A member that runs, or last ran, in managed mode. */
+  public record Seat(Profile profile, Stage stage) {}
+
+  private final SortedMap<Long, Seat> seats = new TreeMap<>();
+  private final SortedMap<Long, Long> absentSinceMillis = new TreeMap<>(); // Only learners.
+  private final Deque<Step> steps = new ArrayDeque<>();
+  private final long[] stepCounts = new long[Kind.values().length];
+  // Since upgradeMillis, no member has reported a release below this version.
+  private int upgradeVersion;
+  private long upgradeMillis;
+
+  /** Empty for a member in manual mode, or one that has not caught up yet. */
+  public Optional<Seat> seat(long member) {
+    return Optional.ofNullable(seats.get(member));
+  }
+
+  /** Whether the member has a seat, at this stage. */
+  public boolean isAt(Stage stage, long member) {
+    return seats.containsKey(member) && seats.get(member).stage() == stage;
+  }
+
+  /** The learners that were found silent, and have not returned. They hold nothing back. */
+  public Set<Long> absent() {
+    return Collections.unmodifiableSet(absentSinceMillis.keySet());
+  }
+
+  long absentSinceMillis(long member) {
+    return absentSinceMillis.get(member);
+  }
+
+  /** The last steps, the oldest first. */
+  public List<Step> steps() {
+    return List.copyOf(steps);
+  }
+
+  /** How many steps of a kind the cluster has taken in its life. */
+  public long count(Kind kind) {
+    return stepCounts[kind.ordinal()];
+  }
+
+  /** Since when all members are known to have this cluster version; empty if they are not. */
+  public OptionalLong upgradedSinceMillis(int version) {
+    return version <= upgradeVersion ? OptionalLong.of(upgradeMillis) : OptionalLong.empty();
+  }
+
+  /** The lowest release of the members that are not absent; 0 without any. */
+  int commonRelease() {
+    return seats.entrySet().stream()
+        .filter(each -> !absentSinceMillis.containsKey(each.getKey()))
+        .mapToInt(each -> each.getValue().profile().release())
+        .min()
+        .orElse(0);
+  }
+
+  void present(long member, RosterEntry.Presence presence) {
+    Stage leaving = isAt(Stage.DISMISSED, member) ? Stage.DISMISSED : Stage.LEAVING;
+    seats.put(member, new Seat(presence.profile(), presence.isLeaving() ? leaving : Stage.STAYING));
+    absentSinceMillis.remove(member);
+    if (presence.profile().release() < upgradeVersion) { // A rollback.
+      upgradeVersion = 0;
+    }
+  }
+
+  void forget(long member) {
+    seats.remove(member);
+    absentSinceMillis.remove(member);
+  }
+
+  void changedRole(long member) {
+    absentSinceMillis.remove(member);
+  }
+
+  void mark(RosterEntry.Mark mark) {
+    Step step = mark.step();
+    for (long member : mark.members()) {
+      if (step.kind() == Kind.ABSENT) {
+        absentSinceMillis.put(member, step.clockMillis());
+      } else if (step.kind() == Kind.DISMISS) {
+        seats.computeIfPresent(member, (id, seat) -> new Seat(seat.profile(), Stage.DISMISSED));
+      }
+    }
+    if (step.kind() == Kind.UPGRADE) {
+      upgradeVersion = commonRelease();
+      upgradeMillis = step.clockMillis();
+    }
+    took(step);
+  }
+
+  void took(Step step) {
+    stepCounts[step.kind().ordinal()]++;
+    steps.add(step);
+    if (steps.size() > STEPS_MAX) {
+      steps.remove();
+    }
+  }
+
+  /** Writes what the leader's decisions depend on; nothing in a cluster without managed members. */
+  void fingerprint(ByteWriter writer) {
+    seats.forEach((member, seat) -> writer.fixed64(member).u8(seat.stage().ordinal()));
+    absentSinceMillis.keySet().forEach(writer::fixed64);
+    if (upgradeVersion != 0) {
+      writer.varint(upgradeVersion);
+    }
+  }
+
+  public void encode(ByteWriter writer) {
+    writer.varint(seats.size());
+    seats.forEach(
+        (member, seat) -> seat.profile().encode(writer.fixed64(member).u8(seat.stage().ordinal())));
+    writer.varint(absentSinceMillis.size());
+    absentSinceMillis.forEach((member, since) -> writer.fixed64(member).fixed64(since));
+    writer.varint(steps.size());
+    steps.forEach(step -> step.encode(writer));
+    writer.varint(stepCounts.length);
+    Arrays.stream(stepCounts).forEach(writer::varint);
+    writer.varint(upgradeVersion).fixed64(upgradeMillis);
+  }
+
+  /** Fills an empty roster with what {@link #encode} wrote. */
+  public void decode(ByteReader reader) throws MalformedException {
+    for (int left = reader.count(Long.BYTES); left > 0; left--) {
+      long member = reader.fixed64();
+      int stage = reader.u8();
+      if (stage >= Stage.values().length) {
+        throw new MalformedException("roster: unknown stage: " + stage);
+      }
+      seats.put(member, new Seat(Profile.decode(reader), Stage.values()[stage]));
+    }
+    for (int left = reader.count(2 * Long.BYTES); left > 0; left--) {
+      absentSinceMillis.put(reader.fixed64(), reader.fixed64());
+    }
+    for (int left = reader.count(Long.BYTES); left > 0; left--) {
+      steps.add(Step.decode(reader));
+    }
+    int kinds = reader.count(1);
+    if (kinds > stepCounts.length) {
+      throw new MalformedException("roster: too many kinds of steps: " + kinds);
+    }
+    for (int kind = 0; kind < kinds; kind++) {
+      stepCounts[kind] = reader.varint();
+    }
+    upgradeVersion = (int) reader.varint();
+    upgradeMillis = reader.fixed64();
+  }
+}

@@ -1,0 +1,64 @@
+package io.balsa.engine.replica.status;
+
+import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.Membership;
+import io.balsa.engine.membership.Roster;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.request.Reply;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** What the readiness of a managed member depends on, beside that of any member. */
+final class ManagedReadiness {
+  private final ReplicaState state;
+  private boolean wasReady;
+  private long catchingUpNanos; // When it last had another reason not to be ready.
+
+  ManagedReadiness(ReplicaState state) {
+    this.state = state;
+    this.catchingUpNanos = state.nowNanos();
+  }
+
+  /**
+   * Adds this member's reasons not to be ready. A rollout stops the next instance once this one is
+   * ready, so until then the leader must be able to give it a vote, and must have done so if one is
+   * lost.
+   */
+  void addTo(List<String> reasons, ManagedSettings settings, Reply.Tolerance tolerance) {
+    if (wasReady) {
+      return;
+    }
+    Membership membership = state.membership();
+    if (!membership.members().containsKey(state.self())
+        || (state.cluster().version() >= ClusterVersion.MANAGED
+            && !membership.roster().isAt(Roster.Stage.STAYING, state.self())
+            && !state.isLeaving())) {
+      reasons.add("the member has not caught up with its cluster yet");
+    }
+    if (!reasons.isEmpty()) {
+      catchingUpNanos = state.nowNanos();
+      return;
+    }
+    if (membership.confState().isJoint()) {
+      reasons.add("the voters are being changed");
+    }
+    // Not for ever: the leader may reach a voter that this member does not.
+    boolean isDue =
+        TimeUnit.NANOSECONDS.toMillis(state.nowNanos() - catchingUpNanos)
+            < 3 * settings.voterTimeoutMillis();
+    if (isDue && membership.isManaged() && !membership.isVoter(state.self())) {
+      for (long voter : membership.confState().voters()) {
+        boolean isSilent = tolerance.silent().stream().anyMatch(each -> each.member() == voter);
+        if (isSilent || membership.roster().isAt(Roster.Stage.DISMISSED, voter)) {
+          reasons.add(
+              Text.format(
+                  "the member may have to take the vote of %s, which is unreachable",
+                  membership.label(voter)));
+        }
+      }
+    }
+    wasReady = reasons.isEmpty();
+  }
+}
