@@ -31,8 +31,8 @@ import java.util.stream.Stream;
  *
  * <p>A single member can bind to a free port with port 0 in any of its URLs, or open no port with
  * {@code none} in place of its client or peer URLs. Neither can be combined with an initial
- * cluster, discovery or advertised URLs. A member does not share its listen addresses, so no other
- * server in the application can bind to them.
+ * cluster, discovery or advertised URLs, except for the client URLs of a managed member. A member
+ * does not share its listen addresses, so no other server in the application can bind to them.
  */
 @DataObject
 public class BalsaOptions {
@@ -53,6 +53,8 @@ public class BalsaOptions {
           "heartbeatIntervalMillis", Flag.HEARTBEAT_INTERVAL,
           "electionTimeoutMillis", Flag.ELECTION_TIMEOUT,
           "requestTimeoutMillis", Flag.REQUEST_TIMEOUT,
+          "voterTimeoutMillis", Flag.VOTER_TIMEOUT,
+          "upgradeDelayMillis", Flag.UPGRADE_DELAY,
           "machineTimeoutMillis", Flag.MACHINE_TIMEOUT,
           "watchProgressNotifyIntervalMillis", Flag.WATCH_PROGRESS_NOTIFY_INTERVAL,
           "warningUnaryRequestDurationMillis", Flag.WARNING_UNARY_REQUEST_DURATION);
@@ -144,6 +146,60 @@ public class BalsaOptions {
   /** Equivalent to {@link #setListenPeerUrls} with a single URL. */
   public BalsaOptions setListenPeerUrl(String listenPeerUrl) {
     return put(Flag.LISTEN_PEER_URLS, listenPeerUrl);
+  }
+
+  /**
+   * Sets who changes the cluster's members: {@code manual}, the default, or {@code managed}. A
+   * managed cluster adds, replaces and removes its members itself, and all instances can have the
+   * same options: the name and the peer URL default to those of the host.
+   */
+  public BalsaOptions setMembership(String membership) {
+    return put(Flag.MEMBERSHIP, membership);
+  }
+
+  /**
+   * Sets where a managed member finds the other instances: hosts, {@code host:port} or peer URLs. A
+   * DNS name stands for all its addresses. Scheme and port default to those of the own peer URL.
+   */
+  public BalsaOptions setSeeds(List<String> seeds) {
+    return put(Flag.SEEDS, seeds);
+  }
+
+  /**
+   * Sets the last day (UTC) on which empty managed members may found a cluster, such as {@code
+   * 2027-01-05}; at most seven days ahead. With {@code always}, they also start empty after a total
+   * loss. Write a fixed date: one that is computed at each start amounts to {@code always}.
+   */
+  public BalsaOptions setFound(String found) {
+    return put(Flag.FOUND, found);
+  }
+
+  /**
+   * Sets the fewest instances of a managed cluster that you run; by default 3. Founding needs that
+   * many, and scaling down keeps that many voters.
+   */
+  public BalsaOptions setMinInstances(int minInstances) {
+    return put(Flag.MIN_INSTANCES, minInstances);
+  }
+
+  /** Sets the failure domain of a managed member. Votes are spread over zones. */
+  public BalsaOptions setZone(String zone) {
+    return put(Flag.ZONE, zone);
+  }
+
+  /**
+   * Sets how long a voter of a managed cluster may be silent before a learner takes its vote; at
+   * least three election timeouts.
+   */
+  public BalsaOptions setVoterTimeoutMillis(long voterTimeoutMillis) {
+    return put(Flag.VOTER_TIMEOUT, voterTimeoutMillis);
+  }
+
+  /**
+   * Sets how long an upgrade of Balsa in a managed cluster can be rolled back; by default a day.
+   */
+  public BalsaOptions setUpgradeDelayMillis(long upgradeDelayMillis) {
+    return put(Flag.UPGRADE_DELAY, upgradeDelayMillis);
   }
 
   /** Sets the peer URLs to advertise to the other members; by default the listen URL. */
@@ -338,7 +394,8 @@ public class BalsaOptions {
 
   /**
    * Sets the maximum number of voters, for Hazelcast discovery. Members that are discovered beyond
-   * it stay learners. The default, 0, means no limit.
+   * it stay learners. The default, 0, means no limit. In a managed cluster, it is the target number
+   * of voters: odd, and 3 by default.
    */
   public BalsaOptions setMaxVoters(int maxVoters) {
     return put(Flag.MAX_VOTERS, maxVoters);

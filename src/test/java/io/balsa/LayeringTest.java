@@ -264,7 +264,7 @@ class LayeringTest {
           entry(
               "migration", List.of("data", "net", "api.etcd.proto..", "mvcc.command.MachineKeys")),
           entry("load", List.of("data", "net", "api.etcd.proto..")),
-          entry("discovery", List.of("data", "storage", "storage.file")),
+          entry("discovery", List.of("data", "net.UncachedLookup", "storage", "storage.file")),
           entry(
               "config",
               List.of(
@@ -276,6 +276,7 @@ class LayeringTest {
                   "machine",
                   "engine.ReplicaOptions",
                   "port",
+                  "engine.membership.ManagedSettings",
                   "discovery.HazelcastOptions")),
           entry("cli.server", List.of("data", "config", "discovery", "logging", "member")),
           entry(

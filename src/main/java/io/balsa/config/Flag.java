@@ -2,6 +2,7 @@ package io.balsa.config;
 
 import io.balsa.data.LeaderPriority;
 import io.balsa.discovery.HazelcastOptions;
+import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.port.WebAccess;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -36,6 +37,38 @@ public enum Flag {
       null, "URLS", "Additional http URLs that serve only /metrics, /health, /livez and /readyz"),
   /** {@link MemberConfig#listenPeerUrl}. */
   LISTEN_PEER_URLS("http://127.0.0.1:2380", "URLS", "URL to listen on for peer traffic"),
+  /** {@link MemberConfig#managed}. */
+  MEMBERSHIP(
+      "manual",
+      "MODE",
+      "managed: the cluster adds, replaces and removes its members itself, and the name and peer URL default to this host's. manual: an operator does"),
+  /** {@link ManagedConfig#seeds}. */
+  SEEDS(
+      null,
+      "HOST,...",
+      "Where to find the other instances: hosts, host:port or peer URLs. A DNS name stands for all its addresses. Default: the URLs of --initial-cluster"),
+  /** {@link ManagedSettings#foundsUntilMillis}. */
+  FOUND(
+      null,
+      "DATE",
+      "Last day (UTC) on which empty instances may found a new cluster, at most 7 days ahead. always: also start empty after a total loss"),
+  /** {@link ManagedSettings#instancesMin}. */
+  MIN_INSTANCES(
+      "3",
+      "N",
+      "The fewest instances that you run. Founding needs that many, and scaling down keeps that many voters. 1 without seeds or hazelcast"),
+  /** {@link ManagedSettings#zone}. */
+  ZONE(null, "NAME", "This instance's failure domain. Votes are spread over zones"),
+  /** {@link ManagedSettings#voterTimeoutMillis}. */
+  VOTER_TIMEOUT(
+      "30s",
+      "DURATION",
+      "A voter that is silent for this long loses its vote to a learner; at least 3 election timeouts"),
+  /** {@link ManagedSettings#upgradeDelayMillis}. */
+  UPGRADE_DELAY(
+      "24h",
+      "DURATION",
+      "How long an upgrade of Balsa can be rolled back, before the cluster version rises"),
   /** {@link MemberConfig#advertisePeerUrls}. */
   INITIAL_ADVERTISE_PEER_URLS(
       null,
@@ -66,8 +99,8 @@ public enum Flag {
   MAX_VOTERS(
       "0",
       "N",
-      "With hazelcast: a discovered member stays a learner while the cluster has this many voters,"
-          + " and replaces a voter that is removed. 0 means no limit"),
+      "With managed membership: the target number of voters, odd; 0 means 3. Otherwise, with hazelcast: a discovered member stays a learner while the cluster has this many voters,"
+          + " and replaces a voter that is removed; 0 means no limit"),
   /** {@link HazelcastOptions#join}. */
   HAZELCAST_JOIN("tcp-ip", "METHOD", "Hazelcast join method: tcp-ip, multicast or kubernetes"),
   /** {@link HazelcastOptions.TcpIp}. */
@@ -288,6 +321,7 @@ public enum Flag {
   public String heading() {
     return switch (this) {
       case NAME -> "Member";
+      case MEMBERSHIP -> "Managed membership";
       case INITIAL_ADVERTISE_PEER_URLS -> "Cluster";
       case HAZELCAST_JOIN -> "Hazelcast";
       case HEARTBEAT_INTERVAL -> "Elections and timeouts";

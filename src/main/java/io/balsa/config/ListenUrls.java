@@ -26,7 +26,15 @@ final class ListenUrls {
         listening == Flag.LISTEN_PEER_URLS
             ? Flag.INITIAL_ADVERTISE_PEER_URLS
             : Flag.ADVERTISE_CLIENT_URLS;
-    for (Flag flag : List.of(advertising, Flag.INITIAL_CLUSTER, Flag.FOUNDERS)) {
+    List<Flag> needFixed = List.of(advertising, Flag.INITIAL_CLUSTER, Flag.FOUNDERS);
+    if (ManagedConfig.isChosen(settings)) { // Its peers need only its peer URL.
+      Flag source = MemberConfig.byHazelcast(settings) ? Flag.DISCOVERY : Flag.SEEDS;
+      needFixed =
+          listening == Flag.LISTEN_CLIENT_URLS
+              ? List.of(advertising)
+              : List.of(advertising, source, Flag.INITIAL_CLUSTER);
+    }
+    for (Flag flag : needFixed) {
       Optional<Setting> other = settings.given(flag);
       if (other.isPresent()) {
         throw setting.refused(

@@ -2,7 +2,10 @@ package io.balsa.config;
 
 import io.balsa.data.Endpoint;
 import io.balsa.engine.membership.ManagedSettings;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The configuration of {@code membership=managed}.
@@ -11,7 +14,172 @@ import java.util.List;
  *     and for an instance that is alone
  */
 public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
+  private static final List<Flag> OWN_FLAGS =
+      List.of(
+          Flag.SEEDS,
+          Flag.MIN_INSTANCES,
+          Flag.FOUND,
+          Flag.ZONE,
+          Flag.VOTER_TIMEOUT,
+          Flag.UPGRADE_DELAY);
+  private static final String PEER_SOURCES =
+      Flag.SEEDS.option() + " or " + Flag.DISCOVERY.option() + " hazelcast";
+  private static final int MEMBERS_MAX = 64;
+  private static final int VOTERS_DEFAULT = 3;
+  // An election must not look like the loss of a voter.
+  private static final int ELECTIONS_PER_VOTER_TIMEOUT_MIN = 3;
+  private static final Duration VOTER_TIMEOUT_MAX = Duration.ofDays(1);
+  private static final Duration UPGRADE_DELAY_MAX = Duration.ofDays(30);
+
   public ManagedConfig {
     seeds = List.copyOf(seeds);
+  }
+
+  private enum Membership {
+    MANUAL,
+    MANAGED
+  }
+
+  /**
+   * Whether the settings ask for this mode.
+   *
+   * @throws BadSettingException if they do not, but have a setting that needs it
+   */
+  static boolean isChosen(Settings settings) throws BadSettingException {
+    if (settings.get(Flag.MEMBERSHIP).oneOf(Membership.class) == Membership.MANAGED) {
+      return true;
+    }
+    for (Flag flag : OWN_FLAGS) {
+      if (settings.given(flag).isPresent()) {
+        throw settings.get(flag).refused("needs " + Flag.MEMBERSHIP.option() + " managed");
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Reads the settings of this mode.
+   *
+   * @param settings with the {@link ManagedDefaults}
+   * @param peerUrls the advertised ones; empty without a peer URL
+   */
+  static ManagedConfig of(
+      Settings settings, List<String> peerUrls, long electionMillis, Instant now)
+      throws BadSettingException {
+    List<Endpoint> seeds = seeds(settings, peerUrls);
+    boolean isAlone = seeds.isEmpty() && !MemberConfig.byHazelcast(settings);
+    Optional<Setting> zone = settings.given(Flag.ZONE);
+    Optional<Setting> found = settings.given(Flag.FOUND);
+    return new ManagedConfig(
+        new ManagedSettings(
+            settings.get(Flag.INITIAL_CLUSTER_TOKEN).name(),
+            instancesMin(settings.get(Flag.MIN_INSTANCES), isAlone),
+            voters(settings.get(Flag.MAX_VOTERS)),
+            zone.isPresent() ? zone.get().name() : "",
+            found.isPresent()
+                ? FoundSetting.untilMillis(found.get(), now)
+                : ManagedSettings.FOUNDS_NEVER,
+            isAlone,
+            voterTimeoutMillis(settings, electionMillis),
+            settings.get(Flag.UPGRADE_DELAY).millis(Duration.ZERO, UPGRADE_DELAY_MAX)),
+        seeds);
+  }
+
+  private static List<Endpoint> seeds(Settings settings, List<String> peerUrls)
+      throws BadSettingException {
+    Optional<Setting> given = settings.given(Flag.SEEDS);
+    if (given.isPresent() && MemberConfig.byHazelcast(settings)) {
+      throw given
+          .get()
+          .refused("cannot be combined with " + settings.get(Flag.DISCOVERY).mention());
+    }
+    if (peerUrls.isEmpty()) {
+      return List.of();
+    }
+    Endpoint own = Endpoint.toListenOn(peerUrls.get(0)).orElseThrow();
+    List<Endpoint> seeds = SeedsSetting.read(settings, own);
+    for (Endpoint seed : seeds) {
+      if (given.isPresent() && seed.tls() != own.tls()) {
+        throw given
+            .get()
+            .refused("must have the scheme of this member's peer URL " + own + ": " + seed);
+      }
+    }
+    return seeds;
+  }
+
+  /** Each of several instances without seeds would found a cluster of its own. */
+  static void checkLoopback(Settings settings) throws BadSettingException {
+    checkLoopback(
+        settings.get(Flag.LISTEN_PEER_URLS), ListenUrls.of(settings, Flag.LISTEN_PEER_URLS));
+    Optional<Setting> advertised = settings.given(Flag.INITIAL_ADVERTISE_PEER_URLS);
+    if (advertised.isPresent()) {
+      checkLoopback(advertised.get(), advertised.get().endpoints());
+    }
+  }
+
+  private static void checkLoopback(Setting setting, List<Endpoint> urls)
+      throws BadSettingException {
+    if (!urls.stream().allMatch(url -> ThisHost.isLoopback(url.host()))) {
+      throw setting.refused("must be a loopback address without " + PEER_SOURCES);
+    }
+  }
+
+  private static int instancesMin(Setting setting, boolean isAlone) throws BadSettingException {
+    int instances = (int) setting.number(1, MEMBERS_MAX, "instances");
+    if (isAlone && setting.given() && instances > 1) {
+      throw setting.refused("must be 1 without " + PEER_SOURCES);
+    }
+    return isAlone ? 1 : instances;
+  }
+
+  private static int voters(Setting setting) throws BadSettingException {
+    int voters = (int) setting.number(0, MEMBERS_MAX, "voters");
+    if (voters > 0 && voters % 2 == 0) {
+      throw setting.refused(
+          "must be odd, because "
+              + voters
+              + " voters survive no more failures than "
+              + (voters - 1));
+    }
+    return voters == 0 ? VOTERS_DEFAULT : voters;
+  }
+
+  private static long voterTimeoutMillis(Settings settings, long electionMillis)
+      throws BadSettingException {
+    Setting timeout = settings.get(Flag.VOTER_TIMEOUT);
+    long millis = timeout.millis(Duration.ofMillis(1), VOTER_TIMEOUT_MAX);
+    long least = ELECTIONS_PER_VOTER_TIMEOUT_MIN * electionMillis;
+    if (timeout.given() && millis < least) {
+      throw timeout.refused(
+          "must be at least "
+              + ELECTIONS_PER_VOTER_TIMEOUT_MIN
+              + " times "
+              + settings.get(Flag.ELECTION_TIMEOUT).mention()
+              + ", which is "
+              + least
+              + "ms");
+    }
+    return Math.max(millis, least);
+  }
+
+  /**
+   * The founders that the same settings name without this mode, which a converted cluster had. It
+   * has no members if they name none, or not this member.
+   *
+   * @param given without the {@link ManagedDefaults}
+   */
+  static InitialCluster formerFounders(Settings given) throws BadSettingException {
+    InitialCluster none =
+        new InitialCluster(given.get(Flag.INITIAL_CLUSTER_TOKEN).name(), List.of());
+    boolean namesNone =
+        MemberConfig.byHazelcast(given)
+            ? given.given(Flag.FOUNDERS).isEmpty()
+            : given.given(Flag.SEEDS).isPresent() && given.given(Flag.INITIAL_CLUSTER).isEmpty();
+    try {
+      return namesNone ? none : MemberConfig.founders(given);
+    } catch (BadSettingException onlyValidWhenManaged) {
+      return none;
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.balsa.port.SignedTokens;
 import io.balsa.port.WebAccess;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +34,12 @@ import java.util.stream.Stream;
  *     present members
  * @param hazelcast present if members discover each other; {@code initialCluster} then has the
  *     founders' names but no URLs, and need not have this member
- * @param managed present if the cluster manages its own members
+ * @param managed present if the cluster manages its own members; {@code initialCluster} then has
+ *     the founders of a converted cluster or no members, and {@code isNew} has no meaning
  * @param isNew whether the founders create the cluster; false to join an existing one. Ignored
  *     unless the data directory is empty
  * @param votersMax discovered members are promoted only while the cluster has fewer voters; {@link
- *     Integer#MAX_VALUE} for no limit
+ *     Integer#MAX_VALUE} for no limit. With {@code managed}, the target number of voters
  * @param leaderPriority see {@link LeaderPriority}
  * @param budget no larger than the heap, and large enough for the largest request
  * @param clientTls present if a client URL is https
@@ -240,6 +242,12 @@ public record MemberConfig(
    * @throws BadSettingException for the first that breaks a rule
    */
   public static MemberConfig of(Settings settings) throws BadSettingException {
+    return of(settings, new ThisHost(), Instant.now());
+  }
+
+  static MemberConfig of(Settings given, ThisHost host, Instant now) throws BadSettingException {
+    boolean isManaged = ManagedConfig.isChosen(given);
+    Settings settings = isManaged ? ManagedDefaults.added(given, host) : given;
     Setting name = settings.get(Flag.NAME);
     name.name(); // Other rules quote it.
     List<Endpoint> listenClientUrls = ListenUrls.of(settings, Flag.LISTEN_CLIENT_URLS);
@@ -249,14 +257,16 @@ public record MemberConfig(
     }
     Endpoint listenPeerUrl = listenPeerUrls.isEmpty() ? NO_PEER_URL : listenPeerUrls.get(0);
     checkPorts(settings, listenClientUrls, listenPeerUrl);
-    List<String> advertisePeerUrls =
-        ListenUrls.areFixed(listenPeerUrls)
-            ? advertised(settings, Flag.INITIAL_ADVERTISE_PEER_URLS, Flag.LISTEN_PEER_URLS)
-            : reachable(listenPeerUrls);
-    boolean byHazelcast =
-        settings.get(Flag.DISCOVERY).oneOf(DiscoveryWay.class) == DiscoveryWay.HAZELCAST;
-    checkDiscovery(settings, byHazelcast);
+    List<String> advertisePeerUrls = advertisePeerUrls(settings);
+    boolean byHazelcast = byHazelcast(settings);
+    checkDiscovery(settings, byHazelcast, isManaged);
     Limits limits = limits(settings);
+    Optional<ManagedConfig> managed =
+        isManaged
+            ? Optional.of(
+                ManagedConfig.of(
+                    settings, advertisePeerUrls, timing(settings).electionMillis(), now))
+            : Optional.empty();
     return new MemberConfig(
         name.value(),
         settings.get(Flag.DATA_DIR).directory(),
@@ -267,19 +277,13 @@ public record MemberConfig(
         metricsUrls(settings, Stream.concat(listenClientUrls.stream(), Stream.of(listenPeerUrl))),
         listenPeerUrl,
         advertisePeerUrls,
-        byHazelcast
-            ? InitialCluster.ofNames(
-                settings.get(Flag.INITIAL_CLUSTER_TOKEN).name(),
-                settings.get(Flag.FOUNDERS).names())
-            : ListenUrls.areFixed(listenPeerUrls)
-                ? initialCluster(settings, name, advertisePeerUrls)
-                : soleFounder(settings, name, advertisePeerUrls),
+        isManaged ? ManagedConfig.formerFounders(given) : founders(settings),
         byHazelcast
             ? Optional.of(hazelcast(settings, listenClientUrls, listenPeerUrl))
             : Optional.empty(),
-        Optional.empty(),
+        managed,
         settings.get(Flag.INITIAL_CLUSTER_STATE).oneOf(ClusterState.class) == ClusterState.NEW,
-        votersMax(settings, byHazelcast),
+        isManaged ? managed.get().settings().voters() : votersMax(settings, byHazelcast),
         settings.get(Flag.LEADER_PRIORITY).priority(),
         timing(settings),
         limits,
@@ -299,6 +303,27 @@ public record MemberConfig(
         AuthTokenSetting.signedTokens(settings.get(Flag.AUTH_TOKEN)),
         MachineSettings.read(settings),
         ProcessConfig.of(settings));
+  }
+
+  static boolean byHazelcast(Settings settings) throws BadSettingException {
+    return settings.get(Flag.DISCOVERY).oneOf(DiscoveryWay.class) == DiscoveryWay.HAZELCAST;
+  }
+
+  private static List<String> advertisePeerUrls(Settings settings) throws BadSettingException {
+    List<Endpoint> listening = ListenUrls.of(settings, Flag.LISTEN_PEER_URLS);
+    return ListenUrls.areFixed(listening)
+        ? advertised(settings, Flag.INITIAL_ADVERTISE_PEER_URLS, Flag.LISTEN_PEER_URLS)
+        : reachable(listening);
+  }
+
+  static InitialCluster founders(Settings settings) throws BadSettingException {
+    if (byHazelcast(settings)) {
+      return InitialCluster.ofNames(
+          settings.get(Flag.INITIAL_CLUSTER_TOKEN).name(), settings.get(Flag.FOUNDERS).names());
+    }
+    return ListenUrls.areFixed(ListenUrls.of(settings, Flag.LISTEN_PEER_URLS))
+        ? initialCluster(settings, settings.get(Flag.NAME), advertisePeerUrls(settings))
+        : soleFounder(settings, settings.get(Flag.NAME), advertisePeerUrls(settings));
   }
 
   private static void checkPorts(Settings settings, List<Endpoint> clientUrls, Endpoint peerUrl)
@@ -347,7 +372,7 @@ public record MemberConfig(
   }
 
   /** Refuses settings that have no effect with this way of discovery. */
-  private static void checkDiscovery(Settings settings, boolean byHazelcast)
+  private static void checkDiscovery(Settings settings, boolean byHazelcast, boolean isManaged)
       throws BadSettingException {
     List<Flag> others =
         byHazelcast
@@ -362,13 +387,15 @@ public record MemberConfig(
                 Flag.HAZELCAST_CONFIG);
     for (Flag other : others) {
       Optional<Setting> setting = settings.find(other);
-      if (setting.isPresent() && setting.get().given()) {
+      boolean isIgnored =
+          isManaged && (other == Flag.FOUNDERS || other == Flag.INITIAL_CLUSTER_STATE);
+      if (setting.isPresent() && setting.get().given() && !isIgnored) {
         throw setting
             .get()
             .refused("needs " + Flag.DISCOVERY.option() + (byHazelcast ? " static" : " hazelcast"));
       }
     }
-    if (byHazelcast && settings.find(Flag.FOUNDERS).isEmpty()) {
+    if (byHazelcast && !isManaged && settings.find(Flag.FOUNDERS).isEmpty()) {
       throw settings.get(Flag.DISCOVERY).refused("needs " + Flag.FOUNDERS.option());
     }
   }

@@ -150,6 +150,14 @@ public final class Settings {
     return this;
   }
 
+  /** The settings alone, without the reports on their sources. */
+  Settings copy() {
+    Settings copy = new Settings().withMachines(machines).sharingHeap(heapParts);
+    copy.given.putAll(given);
+    copy.isEmbedded = isEmbedded;
+    return copy;
+  }
+
   int heapParts() {
     return heapParts;
   }

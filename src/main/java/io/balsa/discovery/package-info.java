@@ -6,8 +6,8 @@
  * is there. If discovery fails, {@link io.balsa.discovery.AddressBook} still has the last
  * addresses.
  *
- * <p>Start with {@link io.balsa.discovery.Discovery}; then {@link
- * io.balsa.discovery.HazelcastDiscovery}, which implements it. The caller starts it before the
- * member, and closes it after the member has stopped.
+ * <p>Start with {@link io.balsa.discovery.Discovery}; then {@link io.balsa.discovery.SeedDiscovery}
+ * and {@link io.balsa.discovery.HazelcastDiscovery}, which implement it. The caller starts one
+ * before the member, and closes it after the member has stopped.
  */
 package io.balsa.discovery;

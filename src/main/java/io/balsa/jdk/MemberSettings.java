@@ -72,6 +72,19 @@ public final class MemberSettings {
     return set("initialCluster", founders);
   }
 
+  /**
+   * Lets the cluster manage its own members, so that all instances can have the same settings. The
+   * first deployment also needs {@code set("found", date)}.
+   *
+   * @param seeds where the other instances are: hosts, {@code host:port} or peer URLs. A DNS name
+   *     stands for all its addresses. None for Hazelcast discovery, or for a single member on
+   *     loopback
+   */
+  public MemberSettings managed(String... seeds) {
+    set("membership", "managed");
+    return seeds.length == 0 ? this : set("seeds", List.of(seeds));
+  }
+
   /** Installs a state machine, or one more version of it. Every member needs the same machines. */
   public MemberSettings addMachine(Machine<?, ?> machine) {
     machines.add(Objects.requireNonNull(machine, "machine"));

@@ -35,7 +35,8 @@ final class BalsaProperties {
           trusted-ca-file client-cert-auth peer-cert-file peer-key-file peer-trusted-ca-file
           peer-client-cert-auth peer-cert-allowed-cn peer-cert-allowed-hostname cors
           host-whitelist page-writes event-bus auth-token machines machine-class-path
-          machine-timeout skip-commands
+          machine-timeout skip-commands membership seeds found min-instances zone voter-timeout
+          upgrade-delay
           """
               .split("\\s+"));
 
@@ -51,11 +52,12 @@ final class BalsaProperties {
 
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
   private static final Pattern DURATION_NAME =
-      Pattern.compile(".*-(interval|timeout|duration|retention)");
+      Pattern.compile(".*-(interval|timeout|duration|retention|delay)");
   // What belongs to one deployment: its place, its cluster, its keys and its size.
   private static final Pattern OF_DEPLOYMENT =
       Pattern.compile(
           "name|data-dir|advertise-.*|initial-.*|discovery|founders|max-voters|hazelcast-.*"
+              + "|membership|seeds|found|min-instances|zone|voter-timeout|upgrade-delay"
               + "|leader-priority|.*-file|.*cert-.*|auth-token|quota-.*|memory-.*|skip-commands");
   private static final Pattern ANY_PORT = Pattern.compile("(?i)\\s*http://[^,]+:0/?\\s*");
 

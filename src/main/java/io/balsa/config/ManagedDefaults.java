@@ -1,0 +1,133 @@
+package io.balsa.config;
+
+import io.balsa.data.Endpoint;
+import io.balsa.data.Names;
+import io.balsa.net.UncachedLookup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Fills in the name and the addresses of a managed member, so that all instances can have the same
+ * settings.
+ */
+final class ManagedDefaults {
+  private static final String ALL_INTERFACES = "0.0.0.0";
+
+  private final Settings settings;
+  private final ThisHost host;
+
+  private ManagedDefaults(Settings settings, ThisHost host) {
+    this.settings = settings;
+    this.host = host;
+  }
+
+  /** A copy of {@code given} with the defaults of this host. Blocks for name lookups. */
+  static Settings added(Settings given, ThisHost host) throws BadSettingException {
+    ManagedDefaults defaults = new ManagedDefaults(given.copy(), host);
+    defaults.add();
+    return defaults.settings;
+  }
+
+  private void add() throws BadSettingException {
+    if (settings.given(Flag.NAME).isEmpty()) {
+      String name = host.name().replaceAll("[^A-Za-z0-9._-]", "-");
+      if (!name.isEmpty()) {
+        set(Flag.NAME, name.substring(0, Math.min(name.length(), Names.CHARACTERS_MAX)));
+      }
+    }
+    Endpoint standard = settings.standard(Flag.LISTEN_PEER_URLS).orElseThrow().endpoints().get(0);
+    boolean tls = settings.given(Flag.PEER_CERT_FILE).isPresent();
+    List<Endpoint> seeds =
+        SeedsSetting.read(settings, new Endpoint(tls, standard.host(), standard.port()));
+    List<String> peers = MemberConfig.byHazelcast(settings) ? hazelcastHosts() : hosts(seeds);
+    // Multicast, a Hazelcast file and the application's Hazelcast name no hosts.
+    boolean areRemote =
+        peers.isEmpty()
+            ? MemberConfig.byHazelcast(settings)
+            : !peers.stream().allMatch(ThisHost::isLoopback);
+    if (areRemote && settings.given(Flag.LISTEN_PEER_URLS).isEmpty()) {
+      // Identical instances listen where they look for each other.
+      boolean isOnePort = seeds.stream().map(Endpoint::port).distinct().count() == 1;
+      int port =
+          isOnePort && settings.given(Flag.INITIAL_ADVERTISE_PEER_URLS).isEmpty()
+              ? seeds.get(0).port()
+              : standard.port();
+      set(Flag.LISTEN_PEER_URLS, new Endpoint(tls, ALL_INTERFACES, port).toString());
+    }
+    if (!areRemote && peers.isEmpty()) {
+      ManagedConfig.checkLoopback(settings);
+    }
+    advertise(Flag.LISTEN_PEER_URLS, Flag.INITIAL_ADVERTISE_PEER_URLS, peers);
+    advertise(Flag.LISTEN_CLIENT_URLS, Flag.ADVERTISE_CLIENT_URLS, peers);
+  }
+
+  private static List<String> hosts(List<Endpoint> urls) {
+    return urls.stream().map(Endpoint::host).distinct().toList();
+  }
+
+  private List<String> hazelcastHosts() throws BadSettingException {
+    Optional<Setting> own = settings.given(Flag.HAZELCAST_INTERFACE);
+    Optional<Setting> members = settings.given(Flag.HAZELCAST_MEMBERS);
+    Optional<Setting> service = settings.given(Flag.HAZELCAST_SERVICE_DNS);
+    if (own.isPresent() && !new Endpoint(false, own.get().address(), 1).isWildcard()) {
+      return List.of(own.get().address());
+    }
+    if (members.isPresent()) {
+      return hosts(
+          members.get().hostsAndPorts().stream()
+              .flatMap(member -> Endpoint.ofServer(member, false).stream())
+              .toList());
+    }
+    return service.isPresent() ? List.of(service.get().host()) : List.of();
+  }
+
+  /** Advertises this host's address in place of a wildcard. */
+  private void advertise(Flag listening, Flag advertising, List<String> peers)
+      throws BadSettingException {
+    List<Endpoint> urls = ListenUrls.of(settings, listening);
+    if (settings.given(advertising).isPresent()
+        || !ListenUrls.areFixed(urls)
+        || urls.stream().noneMatch(Endpoint::isWildcard)) {
+      return;
+    }
+    String address =
+        host.addressFor(peers)
+            .orElseThrow(
+                () ->
+                    settings
+                        .get(listening)
+                        .refused(
+                            "needs "
+                                + advertising.option()
+                                + ", because this host has no address that others can reach"));
+    List<String> advertised = new ArrayList<>();
+    for (Endpoint url : urls) {
+      String own = url.tls() && url.isWildcard() ? nameOf(address, peers) : address;
+      advertised.add(
+          (url.isWildcard() ? new Endpoint(url.tls(), own, url.port()) : url).toString());
+    }
+    set(advertising, String.join(",", advertised.stream().distinct().toList()));
+  }
+
+  /**
+   * The peer in a list that stands for this address alone, since certificates are for names. A
+   * single name does not count: it stands for all instances, even while there is only one.
+   */
+  private String nameOf(String address, List<String> peers) {
+    return peers.stream()
+        .filter(peer -> peers.size() > 1)
+        .filter(
+            peer ->
+                host.resolve(peer).stream()
+                    .map(UncachedLookup::text)
+                    .toList()
+                    .equals(List.of(address)))
+        .findFirst()
+        .orElse(address);
+  }
+
+  private void set(Flag flag, String value) {
+    settings.with(flag, new Setting(flag.option(), value, false));
+  }
+}
