@@ -2,7 +2,7 @@ package io.balsa.engine.membership;
 
 import io.balsa.data.Text;
 import io.balsa.storage.Identity;
-import java.time.LocalDate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -258,12 +258,17 @@ final class ManagedJoining implements Joining {
       reasons.add(
           Text.format(
               "no cluster answers, and founding is not permitted; if one runs behind other seeds, add those; to begin a new, empty one, set found=%s",
-              LocalDate.ofEpochDay(clockMillis.getAsLong() / DAY_MILLIS + 1)));
+              tomorrow()));
     }
     if (candidates.stream().map(Candidate::id).distinct().count() < candidates.size()) {
       reasons.add("two instances have copies of one data directory");
     }
     return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; and ", reasons));
+  }
+
+  private String tomorrow() {
+    String time = Instant.ofEpochSecond((clockMillis.getAsLong() + DAY_MILLIS) / 1_000).toString();
+    return time.substring(0, time.indexOf('T'));
   }
 
   // ---- Steps

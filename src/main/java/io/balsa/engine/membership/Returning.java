@@ -5,7 +5,6 @@ import io.balsa.storage.Identity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
@@ -78,8 +77,7 @@ final class Returning implements Joining {
                 .findFirst()
             : Optional.of(sight.failure());
     // Not for ever: a learner that hangs must not keep the only voter down.
-    boolean isOverdue =
-        TimeUnit.NANOSECONDS.toMillis(survey.elapsedNanos()) >= settings.voterTimeoutMillis();
+    boolean isOverdue = survey.elapsedNanos() / 1_000_000 >= settings.voterTimeoutMillis();
     return doubt.isEmpty() || isOverdue
         ? new JoinStep.Admitted(identity, Optional.empty())
         : ask(

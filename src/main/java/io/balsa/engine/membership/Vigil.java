@@ -3,7 +3,6 @@ package io.balsa.engine.membership;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /**
@@ -11,10 +10,12 @@ import java.util.function.LongPredicate;
  * seen it. Each leader begins at zero: it has not watched before.
  */
 final class Vigil {
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
   private final Map<Long, Long> silentSince = new TreeMap<>();
   private final Map<Long, Long> keepsUpSince = new TreeMap<>();
   private final Map<Long, Long> leavingSince = new TreeMap<>();
-  private long nowMillis; // Counts only the time in which this leader has watched.
+  private long watchedNanos; // Counts only the time in which this leader has watched.
   private long lastNanos;
   private boolean hasBegun;
 
@@ -26,7 +27,7 @@ final class Vigil {
    */
   void observe(Membership membership, Health health, long nowNanos, long gapMillisMax) {
     if (hasBegun) {
-      nowMillis += Math.min(TimeUnit.NANOSECONDS.toMillis(nowNanos - lastNanos), gapMillisMax);
+      watchedNanos += Math.min(nowNanos - lastNanos, gapMillisMax * NANOS_PER_MILLI);
     }
     hasBegun = true;
     lastNanos = nowNanos;
@@ -38,7 +39,7 @@ final class Vigil {
 
   private void track(Map<Long, Long> since, Set<Long> members, LongPredicate holds) {
     since.keySet().removeIf(id -> !members.contains(id) || !holds.test(id));
-    members.stream().filter(holds::test).forEach(id -> since.putIfAbsent(id, nowMillis));
+    members.stream().filter(holds::test).forEach(id -> since.putIfAbsent(id, watchedNanos));
   }
 
   /** Each is negative unless it holds now. */
@@ -55,6 +56,6 @@ final class Vigil {
   }
 
   private long age(Map<Long, Long> since, long member) {
-    return since.containsKey(member) ? nowMillis - since.get(member) : -1;
+    return since.containsKey(member) ? (watchedNanos - since.get(member)) / NANOS_PER_MILLI : -1;
   }
 }

@@ -1,0 +1,325 @@
+package io.balsa.engine.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.MalformedException;
+import io.balsa.engine.Envelope;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RosterEntry;
+import io.balsa.engine.RosterEntry.Kind;
+import io.balsa.raft.message.ConfChange;
+import io.balsa.raft.message.ConfState;
+import io.balsa.raft.tracker.ProgressState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The leader's rules, on a cluster in which every move takes effect at once. Member 1 leads first.
+ */
+class StewardTest {
+  private static final long TICK_MILLIS = 100;
+
+  private final Set<Long> silent = new TreeSet<>();
+  private final Set<Long> lagging = new TreeSet<>();
+  private Membership membership;
+  private ManagedSettings settings;
+  private Steward steward;
+  private long leader = 1;
+  private long nowMillis;
+
+  @Test
+  void swapsASilentVoterAfterItsTimeoutAndKeepsItAsALearner() {
+    cluster(3, 1, 3);
+    silent.add(3L);
+
+    pass(29_000);
+    assertThat(voters()).containsExactly(1L, 2L, 3L);
+    pass(2_000);
+
+    assertThat(voters()).containsExactly(1L, 2L, 4L);
+    assertThat(membership.roster().absent()).containsExactly(3L);
+    assertThat(membership.roster().steps().get(0).reason())
+        .isEqualTo("n4 (4) took the vote of n3 (3), which has been silent for 30 s");
+  }
+
+  @Test
+  void aFailureNeverLowersTheVotersNorPromotesALearnerThatLags() {
+    cluster(3, 1, 1);
+    silent.add(3L);
+    lagging.add(4L);
+
+    pass(600_000);
+
+    assertThat(membership.roster().steps()).isEmpty();
+  }
+
+  @Test
+  void aPauseOfTheLeaderIsNoSilenceOfOthers() {
+    cluster(3, 1, 3);
+    pass(20_000);
+    silent.add(3L);
+    pass(TICK_MILLIS);
+
+    nowMillis += 60_000;
+    pass(1_000);
+
+    assertThat(voters()).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void oneVoterBecomesThreeOnlyWithTwoLearners() {
+    cluster(1, 1, 1);
+    pass(60_000);
+    assertThat(voters()).containsExactly(1L);
+
+    enroll(3, "");
+    pass(11_000);
+
+    assertThat(voters()).containsExactly(1L, 2L, 3L);
+    assertThat(kinds()).containsExactly(Kind.PROMOTE);
+  }
+
+  @Test
+  void aStoppingLeaderTransfersAndIsDismissedOnlyAfterTheSwap() {
+    cluster(3, 1, 3);
+
+    announce(1);
+    pass(500);
+
+    assertThat(leader).isNotEqualTo(1);
+    assertThat(voters()).containsExactly(2L, 3L, 4L);
+    assertThat(kinds()).containsExactly(Kind.SWAP, Kind.DISMISS);
+  }
+
+  @Test
+  void aSoleVoterHandsOverToItsLearner() {
+    cluster(1, 1, 1);
+
+    announce(1);
+    pass(500);
+
+    assertThat(voters()).containsExactly(2L);
+    assertThat(kinds()).containsExactly(Kind.PROMOTE, Kind.SHRINK, Kind.DISMISS);
+  }
+
+  @Test
+  void aStopThatLeavesAQuorumChangesNoVote() {
+    cluster(3, 0, 1);
+
+    announce(3);
+    pass(TICK_MILLIS);
+
+    assertThat(kinds()).containsExactly(Kind.DISMISS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, 1, 2, 1",
+    "3, 3, 2, 3",
+    "3, 2, 2, 3",
+    "5, 3, 3, 3",
+    "5, 1, 3, 3",
+    "5, 1, 4, 1",
+    "5, 3, 2, 5"
+  })
+  void stopsLowerTheVotersOnlyAsFarAsTheQuorumNeedsAndTheSettingAllows(
+      int before, int instancesMin, int stops, int after) {
+    cluster(before, 0, instancesMin);
+
+    LongStream.rangeClosed(2, 1L + stops).forEach(this::announce);
+    pass(4_000);
+
+    assertThat(voters()).hasSize(after).contains(1L);
+    assertThat(membership.roster().isAt(Roster.Stage.DISMISSED, 2)).isTrue();
+  }
+
+  @Test
+  void aStopWaitsForALearnerThatCatchesUp() {
+    cluster(3, 1, 3);
+    lagging.add(4L);
+
+    announce(3);
+    pass(2_000);
+    assertThat(kinds()).isEmpty();
+    lagging.clear();
+    pass(500);
+
+    assertThat(kinds()).containsExactly(Kind.SWAP, Kind.DISMISS);
+  }
+
+  @Test
+  void aSwapIsVoidIfItsLearnerHasAnnouncedItsStopMeanwhile() {
+    cluster(3, 1, 3);
+    announce(3);
+    Decision.Propose swap = ((Move.Change) next().orElseThrow()).proposal();
+
+    announce(4);
+
+    assertThat(membership.judge(swap.change(), swap.context())).isNotNull();
+  }
+
+  @Test
+  void spreadsTheVotesOverZonesAndThenRests() {
+    cluster(3, 0, 3);
+    LongStream.of(1, 2, 3).forEach(id -> present(id, "a", false));
+    enroll(4, "a");
+    enroll(5, "b");
+    enroll(6, "b");
+    enroll(7, "c");
+
+    pass(120_000);
+
+    assertThat(voters()).containsExactly(1L, 5L, 7L);
+    assertThat(kinds()).containsExactly(Kind.SWAP, Kind.SWAP);
+  }
+
+  @Test
+  void forgetsALearnerAfterADayWhoeverLeadsAndLetsItReturn() {
+    cluster(3, 1, 3);
+    silent.add(4L);
+    pass(31_000);
+    nowMillis += Steward.FORGET_MILLIS - 10_000;
+    lead(2);
+
+    pass(5_000);
+    assertThat(membership.members()).containsKey(4L);
+    pass(10_000);
+
+    assertThat(membership.members()).doesNotContainKey(4L);
+    assertThat(membership.removed()).isEmpty();
+  }
+
+  @Test
+  void forgetsTheLongestAbsentNearTheLimit() {
+    cluster(3, 1, 3);
+    silent.add(4L);
+    pass(31_000);
+    for (long id = 5; id <= 57; id++) {
+      enroll(id, "");
+      silent.add(id);
+    }
+
+    pass(60_000);
+
+    assertThat(membership.members()).hasSize(56).doesNotContainKey(4L);
+  }
+
+  @Test
+  void doesNothingWhileAVoterRunsInManualMode() {
+    cluster(3, 1, 3);
+    membership.take(2, new RosterEntry.Withdrawal());
+    silent.add(3L);
+
+    pass(60_000);
+
+    assertThat(kinds()).isEmpty();
+  }
+
+  @Test
+  void theRosterSurvivesASnapshot() throws MalformedException {
+    cluster(3, 2, 3);
+    silent.add(5L);
+    announce(3);
+    pass(31_000);
+    ByteWriter writer = new ByteWriter(64);
+    membership.encode(writer);
+    membership.roster().encode(writer);
+
+    ByteReader reader = new ByteReader(writer.toBytes());
+    Membership read = Membership.decode(membership.confState(), reader);
+    read.roster().decode(reader);
+
+    reader.expectEnd();
+    assertThat(read.fingerprint()).isEqualTo(membership.fingerprint());
+    assertThat(read.roster().steps()).hasSize(3).isEqualTo(membership.roster().steps());
+    assertThat(read.roster().count(Kind.ABSENT)).isOne();
+  }
+
+  private void cluster(int voters, int learners, int instancesMin) {
+    settings = new ManagedSettings("t", instancesMin, Math.max(3, voters), "", 0, false, 30_000, 0);
+    List<Long> ids = LongStream.rangeClosed(1, voters).boxed().toList();
+    membership =
+        new Membership(ConfState.ofVoters(ids), ids.stream().map(StewardTest::member).toList());
+    ids.forEach(id -> present(id, "", false));
+    LongStream.rangeClosed(voters + 1L, (long) voters + learners).forEach(id -> enroll(id, ""));
+    lead(1);
+  }
+
+  private static MemberInfo member(long id) {
+    return new MemberInfo(id, "n" + id, List.of("http://n" + id + ":2380"), List.of());
+  }
+
+  private void enroll(long id, String zone) {
+    membership.take(
+        ConfChange.of(ConfChange.OperationType.ADD_LEARNER, id),
+        new Envelope.Change(member(id), false));
+    present(id, zone, false);
+  }
+
+  private void announce(long id) {
+    present(id, "", true);
+  }
+
+  private void present(long id, String zone, boolean isLeaving) {
+    membership.take(id, new RosterEntry.Presence(new RosterEntry.Profile(zone, 5), isLeaving));
+  }
+
+  private void lead(long id) {
+    leader = id;
+    steward = new Steward(settings, 1_000);
+  }
+
+  private void pass(long millis) {
+    for (long left = millis; left > 0; left -= TICK_MILLIS) {
+      next().ifPresent(this::apply);
+      nowMillis += TICK_MILLIS;
+    }
+  }
+
+  private Optional<Move> next() {
+    Map<Long, Health.Member> members = new TreeMap<>();
+    for (long id : membership.members().keySet()) {
+      members.put(
+          id,
+          new Health.Member(
+              !silent.contains(id), lagging.contains(id) ? 5_000 : 0, ProgressState.REPLICATE));
+    }
+    Health health = new Health(leader, membership.confState(), members);
+    return steward.next(
+        new Steward.Situation(membership, health, 5, Set.of(), id -> 50, nowMillis),
+        nowMillis * 1_000_000);
+  }
+
+  private void apply(Move move) {
+    if (move instanceof Move.Transfer transfer) {
+      lead(transfer.to());
+    } else if (move instanceof Move.Note note) {
+      assertThat(membership.take(leader, note.mark())).isTrue();
+    } else {
+      Decision.Propose proposal = ((Move.Change) move).proposal();
+      assertThat(membership.judge(proposal.change(), proposal.context())).isNull();
+      membership.take(proposal.change(), proposal.context());
+      if (membership.confState().isJoint()) {
+        membership.take(ConfChange.LEAVE_JOINT, null);
+      }
+    }
+  }
+
+  private List<Long> voters() {
+    return membership.confState().voters();
+  }
+
+  private List<Kind> kinds() {
+    return membership.roster().steps().stream().map(RosterEntry.Step::kind).toList();
+  }
+}
