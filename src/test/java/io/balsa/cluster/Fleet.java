@@ -1,0 +1,267 @@
+package io.balsa.cluster;
+
+import static io.balsa.kit.Await.until;
+
+import io.balsa.kit.Ports;
+import io.vertx.core.json.JsonObject;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A platform that runs instances of the {@link YearApplication}, all with one file of settings. It
+ * gives each a name, an address and a disk, lists the addresses under one DNS name, and probes
+ * readiness.
+ *
+ * <p>In a {@link Network} each instance finds its own address. Elsewhere it gets one of
+ * 127.0.0.0/8, and is frozen in place of a partition.
+ */
+final class Fleet implements AutoCloseable {
+  static final Duration LIMIT = Duration.ofSeconds(150);
+  private static final int ADDRESSES = 10;
+  private static final Path SHADED =
+      Path.of("target/shaded/balsa-shaded-" + System.getProperty("balsa.version") + ".jar")
+          .toAbsolutePath();
+
+  private final Path directory;
+  private final boolean usesHazelcast;
+  private final Optional<Network> network = Network.open(ADDRESSES);
+  private final List<Place> places;
+  private final Deque<Place> free; // Addresses are used again, the oldest first.
+  private final int clientPort = Ports.free();
+  private final int peerPort = Ports.free();
+  private final List<Instance> running = new ArrayList<>();
+  private final List<Instance> all = new ArrayList<>();
+
+  /** A name with its disk. Each start has another address. */
+  final class Instance {
+    final String name = "app-" + (all.size() + 1);
+    final Path home = directory.resolve(name);
+    private Place place;
+    private Process process;
+
+    Path disk() {
+      return home.resolve("balsa-data");
+    }
+
+    Path journal() {
+      return home.resolve("journal.log");
+    }
+
+    ClientPort port() {
+      return new ClientPort(URI.create("http://" + place.host() + ":" + clientPort));
+    }
+
+    /** Empty while it does not answer. */
+    Optional<JsonObject> status() {
+      return Optional.of(port().get("/v1/status")).filter(Answer::isApplied).map(Answer::json);
+    }
+
+    /** Its member id; empty while it does not answer. */
+    String id() {
+      return status().map(status -> status.getJsonObject("self").getString("id")).orElse("");
+    }
+
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  Fleet(Path directory, boolean usesHazelcast, Map<String, String> more) throws IOException {
+    this.directory = Files.createDirectories(directory);
+    this.usesHazelcast = usesHazelcast;
+    this.places =
+        network
+            .map(Network::places)
+            .orElseGet(
+                () ->
+                    IntStream.range(0, ADDRESSES)
+                        .mapToObj(i -> new Place("127.0.0." + (11 + i), List.of()))
+                        .toList());
+    this.free = new ArrayDeque<>(places);
+    Map<String, String> settings = new TreeMap<>(more);
+    settings.put("membership", "managed");
+    settings.put("found", LocalDate.now(ZoneOffset.UTC).plusDays(1).toString());
+    settings.put("listen-client-urls", "http://0.0.0.0:" + clientPort); // For the probes.
+    if (usesHazelcast) {
+      int port = Ports.free();
+      settings.put("discovery", "hazelcast");
+      settings.put("hazelcast-port", Integer.toString(port));
+      settings.put(
+          "hazelcast-members",
+          places.stream().map(place -> place.host() + ":" + port).collect(Collectors.joining(",")));
+    } else {
+      settings.put("seeds", "app-peers:" + peerPort);
+    }
+    Files.write(
+        directory.resolve("balsa.properties"),
+        settings.entrySet().stream().map(Object::toString).toList());
+  }
+
+  /** The oldest first. */
+  List<Instance> running() {
+    return List.copyOf(running);
+  }
+
+  List<Instance> all() {
+    return List.copyOf(all);
+  }
+
+  /** A new name with an empty disk; it does not run yet. */
+  Instance create() throws IOException {
+    Instance instance = new Instance();
+    Files.createDirectories(instance.home);
+    all.add(instance);
+    return instance;
+  }
+
+  /** Starts so many new instances at once, and waits until they are ready. */
+  void add(int count) throws IOException {
+    List<Instance> added = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      added.add(create());
+    }
+    start(added);
+  }
+
+  /** Starts them at once, and waits until they are ready. */
+  void start(List<Instance> instances) throws IOException {
+    for (Instance instance : instances) {
+      instance.place = free.remove();
+      running.add(instance);
+    }
+    publishAddresses();
+    for (Instance instance : instances) {
+      instance.process =
+          new ProcessBuilder(command(instance))
+              .directory(instance.home.toFile())
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(instance.journal().toFile()))
+              .redirectError(
+                  ProcessBuilder.Redirect.appendTo(instance.home.resolve("balsa.log").toFile()))
+              .start();
+    }
+    instances.forEach(this::awaitReady);
+  }
+
+  void awaitReady(Instance instance) {
+    until(
+        instance + " is ready; see " + instance.home,
+        LIMIT,
+        () -> {
+          if (!instance.process.isAlive()) {
+            throw new AssertionError(instance + " has exited; see " + instance.home);
+          }
+          return instance.port().get("/readyz").isApplied();
+        });
+  }
+
+  private List<String> command(Instance instance) {
+    String host = instance.place.host();
+    List<String> command = new ArrayList<>(instance.place.entrance());
+    command.addAll(
+        List.of(
+            System.getProperty("java.home") + "/bin/java",
+            "-Xmx384m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
+            "-Dhazelcast.phone.home.enabled=false",
+            "-Dlog4j2.configurationFile=log4j2-stderr.xml",
+            "-cp",
+            classPath(),
+            YearApplication.class.getName(),
+            directory.resolve("balsa.properties").toString(),
+            "name=" + instance.name));
+    if (network.isEmpty()) {
+      command.add("listen-client-urls=http://" + host + ":" + clientPort);
+      command.add("listen-peer-urls=http://" + host + ":" + peerPort);
+      if (usesHazelcast) {
+        command.add("hazelcast-interface=" + host);
+      }
+    }
+    return command;
+  }
+
+  private String classPath() {
+    String libraries =
+        (usesHazelcast ? "(hazelcast|" : "(")
+            + "slf4j-api|log4j-api|log4j-core|log4j-slf4j2-impl)-[0-9].*jar";
+    return Stream.concat(
+            Stream.of(SHADED, Path.of("target/test-classes").toAbsolutePath()).map(Path::toString),
+            Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(jar -> Path.of(jar).getFileName().toString().matches(libraries)))
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  private void publishAddresses() throws IOException {
+    List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
+    running.forEach(instance -> lines.add(instance.place.host() + " app-peers"));
+    Path draft = Files.write(directory.resolve("hosts.tmp"), lines);
+    Files.move(draft, directory.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Sends all of them SIGTERM at once, and waits for their end. */
+  void stop(List<Instance> instances) throws IOException {
+    end(instances, Process::destroy);
+  }
+
+  void kill(Instance instance) throws IOException {
+    end(List.of(instance), Process::destroyForcibly);
+  }
+
+  private void end(List<Instance> instances, Consumer<Process> how) throws IOException {
+    instances.forEach(instance -> how.accept(instance.process));
+    for (Instance instance : instances) {
+      Signals.awaitExit(
+          instance.process, Duration.ofSeconds(30)); // The grace period of Kubernetes.
+      running.remove(instance);
+      free.add(instance.place);
+    }
+    publishAddresses();
+  }
+
+  /** Cuts an instance off from all others, or undoes that. */
+  void partition(Instance instance, boolean isCut) {
+    if (network.isEmpty()) {
+      Signals.send(instance.process, isCut ? "STOP" : "CONT");
+      return;
+    }
+    int own = places.indexOf(instance.place);
+    BiConsumer<Integer, Integer> change = isCut ? network.get()::cut : network.get()::heal;
+    for (int other = 0; other < places.size(); other++) {
+      if (other != own) {
+        change.accept(own, other);
+        change.accept(other, own);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    List<Process> processes =
+        running.stream().map(instance -> instance.process).filter(Objects::nonNull).toList();
+    processes.forEach(Process::destroyForcibly);
+    processes.forEach(process -> Signals.awaitExit(process, LIMIT));
+    network.ifPresent(Network::close);
+  }
+}

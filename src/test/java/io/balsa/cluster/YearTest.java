@@ -1,0 +1,341 @@
+package io.balsa.cluster;
+
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.cluster.Fleet.Instance;
+import io.balsa.jdk.BalsaStore;
+import io.balsa.jdk.Item;
+import io.balsa.kit.Await;
+import io.balsa.kit.Seed;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * A year of an application without an operator: its platform starts, stops and loses instances and
+ * disks, and nobody makes an administrative call. With {@code -Dtimed=true} the timers have their
+ * defaults, and the aims are asserted.
+ */
+@Tag("slow")
+@Tag("packaged")
+@Tag("network")
+class YearTest {
+  private static final boolean IS_TIMED = Boolean.getBoolean("timed");
+  private static final long PAUSE_MILLIS_MAX = 200;
+  private static final long REDUNDANCY_MILLIS_MAX = 60_000;
+
+  @RegisterExtension final Servers servers = new Servers();
+  private final Random random = Seed.random(getClass());
+  private final List<String> missedAims = new ArrayList<>();
+  private Fleet fleet;
+  private long beganNanos;
+
+  @Test
+  void shortForm() throws IOException {
+    begin(false);
+    scaleTo(3);
+    rollOut();
+    corruptDisk();
+    restartAll();
+    scaleTo(1);
+    finish();
+  }
+
+  @Test
+  void withSeeds() throws IOException {
+    wholeYear(false);
+  }
+
+  @Test
+  void withHazelcast() throws IOException {
+    wholeYear(true);
+  }
+
+  private void wholeYear(boolean usesHazelcast) throws IOException {
+    begin(usesHazelcast);
+    rollOut();
+    scaleTo(2);
+    rollOut();
+    scaleTo(3);
+    scaleTo(7);
+    scaleTo(1);
+    scaleTo(3);
+    rollOut();
+    wipeDisk();
+    corruptDisk();
+    revertDisk();
+    cloneDisk();
+    loseNode();
+    scaleTo(4);
+    partition();
+    restartAll();
+    finish();
+  }
+
+  // ---- Events
+
+  private void begin(boolean usesHazelcast) throws IOException {
+    beganNanos = System.nanoTime();
+    Map<String, String> settings =
+        IS_TIMED
+            ? Map.of("min-instances", "1")
+            : Map.of("min-instances", "1", "voter-timeout", "6s");
+    fleet = servers.closeLater(new Fleet(servers.directory(), usesHazelcast, settings));
+    fleet.add(1);
+    settled("founded");
+  }
+
+  private void scaleTo(int count) throws IOException {
+    List<Instance> before = fleet.running();
+    if (count > before.size()) {
+      fleet.add(count - before.size());
+    } else { // The oldest have the votes.
+      stopGracefully(before.subList(0, before.size() - count));
+    }
+    settled("scaled from " + before.size() + " to " + count);
+  }
+
+  /** As a Deployment does: paced by readiness alone. */
+  private void rollOut() throws IOException {
+    for (Instance old : fleet.running()) {
+      fleet.add(1);
+      stopGracefully(List.of(old));
+    }
+    settled("rolled out " + fleet.running().size());
+  }
+
+  private void wipeDisk() throws IOException {
+    replaceDisk("wiped a disk", instance -> Servers.deleteAll(instance.disk()));
+  }
+
+  private void corruptDisk() throws IOException {
+    Instance healed =
+        replaceDisk(
+            "corrupted a log",
+            instance -> {
+              Path segment = new WalFiles(instance.disk()).lastSegment();
+              WalFiles.flip(segment, WalFiles.lastForcedRecord(segment) + 24);
+            });
+    assertThat(healed.disk().resolve("member.damaged")).isDirectory();
+  }
+
+  private void revertDisk() throws IOException {
+    Instance instance = neverDamagedVoter();
+    Path copy = instance.home.resolve("copy");
+    fleet.kill(instance);
+    Servers.copyAll(instance.disk(), copy);
+    fleet.start(List.of(instance));
+    settled("copied a disk");
+    String id = instance.id();
+    fleet.kill(instance);
+    Servers.deleteAll(instance.disk());
+    Files.move(copy, instance.disk());
+    fleet.start(List.of(instance));
+    settled("reverted a disk");
+    assertThat(instance.id()).isNotEqualTo(id);
+  }
+
+  private void cloneDisk() throws IOException {
+    Instance original = neverDamagedVoter();
+    Instance clone = fleet.create();
+    fleet.kill(original);
+    Servers.copyAll(original.disk(), clone.disk());
+    fleet.start(List.of(original));
+    String id = original.id();
+    fleet.start(List.of(clone));
+    settled("cloned a disk");
+    assertThat(original.id()).isEqualTo(id).isNotEqualTo(clone.id());
+  }
+
+  private void loseNode() throws IOException {
+    assertThat(fleet.running()).as("three voters and a spare").hasSize(4);
+    long killedNanos = System.nanoTime();
+    fleet.kill(leader());
+    awaitVoters(fleet.running());
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNanos);
+    aim("full redundancy " + millis + " ms after a kill", millis <= REDUNDANCY_MILLIS_MAX);
+    settled("lost a node");
+  }
+
+  private void partition() throws IOException {
+    Instance cut = leader();
+    String id = cut.id();
+    fleet.partition(cut, true);
+    awaitVoters(fleet.running().stream().filter(instance -> instance != cut).toList());
+    fleet.partition(cut, false);
+    settled("healed a long partition");
+    assertThat(cut.id()).as("it keeps its data").isEqualTo(id);
+  }
+
+  private void restartAll() throws IOException {
+    List<Instance> instances = fleet.running();
+    List<String> ids = instances.stream().map(Instance::id).toList();
+    fleet.stop(instances);
+    fleet.start(instances);
+    settled("restarted all");
+    assertThat(instances).map(Instance::id).isEqualTo(ids);
+  }
+
+  private void finish() throws IOException {
+    YearJournal journal = journalOf(fleet.all());
+    Map<String, Long> stored = new HashMap<>();
+    try (BalsaStore store = BalsaStore.connect(fleet.running().get(0).port().base().toString());
+        Stream<Item> items = store.scan("year/")) {
+      items.forEach(item -> stored.put(item.key(), item.modRevision()));
+    }
+    journal.verify(stored);
+    report(
+        "%d acknowledged writes, %d holds, %d failed calls"
+            .formatted(
+                journal.of("put").size(), journal.of("held").size(), journal.of("failed").size()));
+    for (Instance instance : fleet.all()) {
+      assertThat(Files.readAllLines(instance.journal()))
+          .noneMatch(line -> line.startsWith("ended "));
+    }
+    if (IS_TIMED) {
+      assertThat(missedAims).isEmpty();
+    }
+  }
+
+  // ---- Parts of events
+
+  private interface Vandal {
+    void harm(Instance instance) throws IOException;
+  }
+
+  private Instance replaceDisk(String event, Vandal vandal) throws IOException {
+    Instance instance = neverDamagedVoter();
+    String id = instance.id();
+    fleet.kill(instance);
+    vandal.harm(instance);
+    fleet.start(List.of(instance));
+    settled(event);
+    assertThat(instance.id()).isNotEqualTo(id);
+    return instance;
+  }
+
+  /** A second damage within a day stops a member. */
+  private Instance neverDamagedVoter() {
+    Set<String> voters = voters(leader());
+    List<Instance> sound =
+        fleet.running().stream()
+            .filter(
+                each ->
+                    voters.contains(each.id())
+                        && !Files.exists(each.disk().resolve("member.damaged")))
+            .toList();
+    return sound.get(random.nextInt(sound.size()));
+  }
+
+  private void stopGracefully(List<Instance> instances) throws IOException {
+    long beginNanos = System.nanoTime();
+    fleet.stop(instances);
+    long endNanos = System.nanoTime();
+    awaitWrites(endNanos);
+    YearJournal stayed = journalOf(fleet.running()).during(beginNanos, endNanos);
+    aim(
+        "stopped %s in %d ms: longest write %d ms, failed calls %s"
+            .formatted(
+                instances,
+                TimeUnit.NANOSECONDS.toMillis(endNanos - beginNanos),
+                stayed.longestPutMillis(),
+                stayed.of("failed")),
+        stayed.longestPutMillis() <= PAUSE_MILLIS_MAX && stayed.of("failed").isEmpty());
+  }
+
+  /** Waits until all instances are ready and write, and the votes are where they should be. */
+  private void settled(String event) {
+    awaitVoters(fleet.running());
+    fleet.running().forEach(fleet::awaitReady);
+    awaitWrites(System.nanoTime());
+    report(event);
+  }
+
+  private void awaitVoters(List<Instance> living) {
+    until(
+        "the votes are with " + living,
+        Fleet.LIMIT,
+        () -> {
+          Set<String> voters = voters(living.get(0));
+          Set<String> ids = living.stream().map(Instance::id).collect(Collectors.toSet());
+          long alive = voters.stream().filter(ids::contains).count();
+          return ids.size() == living.size()
+              && (living.size() >= 3
+                  ? alive == 3 && voters.size() == 3
+                  : 2 * alive > voters.size());
+        });
+  }
+
+  private void awaitWrites(long sinceNanos) {
+    for (Instance instance : fleet.running()) {
+      until(
+          instance + " writes",
+          Fleet.LIMIT,
+          () ->
+              journalOf(List.of(instance)).of("put").stream()
+                  .anyMatch(put -> put.beginNanos() > sinceNanos));
+    }
+  }
+
+  private static Set<String> voters(Instance asked) {
+    Answer answer = asked.port().get("/v1/members");
+    return !answer.isApplied()
+        ? Set.of()
+        : answer.json().getJsonArray("members").stream()
+            .map(JsonObject.class::cast)
+            .filter(member -> !member.getBoolean("learner"))
+            .map(member -> member.getString("id"))
+            .collect(Collectors.toSet());
+  }
+
+  private Instance leader() {
+    return Await.value(
+        "a leader",
+        Fleet.LIMIT,
+        () ->
+            fleet.running().stream()
+                .filter(
+                    each ->
+                        each.status()
+                            .map(MemberStatus::of)
+                            .filter(MemberStatus::isLeader)
+                            .isPresent())
+                .findFirst());
+  }
+
+  private static YearJournal journalOf(List<Instance> instances) {
+    try {
+      return YearJournal.of(instances.stream().map(Instance::journal).toList());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void aim(String figure, boolean isMet) {
+    report(figure);
+    if (!isMet) {
+      missedAims.add(figure);
+    }
+  }
+
+  private void report(String line) {
+    System.out.printf(
+        "YearTest: %4d s  %s%n",
+        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos), line);
+  }
+}
