@@ -26,7 +26,9 @@ public interface Balsa {
    *
    * <p>The future completes when the member serves clients. The cluster may not have a leader yet;
    * requests wait for one. With Hazelcast discovery, a founder without data first waits for all
-   * other founders.
+   * other founders. With {@code membership=managed}, the future also completes after a few seconds
+   * of waiting to found, join or heal: calls then wait until their deadline, and fail with the
+   * reason.
    *
    * <p>The future fails if Vert.x is older than 5.1, an option is invalid, or the data directory or
    * a port cannot be used. The exception's message gives the reason, and all resources have been
@@ -59,9 +61,20 @@ public interface Balsa {
   Future<Void> ended();
 
   /**
+   * Tells a managed cluster that this member will stop soon, so that it hands over leadership and
+   * its vote. Call it when the application begins to shut down. The member serves calls until
+   * {@link #stop}. An announcement cannot be withdrawn, and repeating it has no effect.
+   *
+   * <p>The future succeeds when the other members no longer need this one, or after 10 s. Without
+   * {@code membership=managed}, it succeeds at once.
+   */
+  Future<Void> announceStop();
+
+  /**
    * Stops the member gracefully: closes its client, lets requests in flight finish, transfers
    * leadership, syncs its data, and releases the data directory and the ports. The member still
-   * belongs to the cluster, and catches up when it restarts.
+   * belongs to the cluster, and catches up when it restarts. A managed member first waits for
+   * {@link #announceStop}.
    *
    * <p>Inside a state machine's command or query, the future fails with an {@link
    * IllegalStateException} and the member keeps running.

@@ -145,11 +145,18 @@ final class StartedMember implements Balsa {
   }
 
   @Override
+  public Future<Void> announceStop() {
+    return member.announceStop();
+  }
+
+  @Override
   public Future<Void> stop() {
     if (MachineThreads.isCurrent()) {
       return Future.failedFuture(MachineThreads.callRefused());
     }
-    return inTime(client.close())
+    return member
+        .announceStop()
+        .compose(none -> inTime(client.close()))
         .compose(none -> member.stop())
         .eventually(afterStop)
         .onComplete(none -> vertx.removeCloseHook(hook));

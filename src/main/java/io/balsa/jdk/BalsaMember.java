@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * A member of a Balsa cluster in this JVM, and an in-process client of it. The member also serves
@@ -15,17 +16,20 @@ import java.util.concurrent.CompletionStage;
  * closed or has {@link #ended}.
  *
  * <p>{@link #close} also transfers leadership, and releases the ports and the data directory. No
- * acknowledged write is lost if the JVM exits without it.
+ * acknowledged write is lost if the JVM exits without it. A managed member first waits for {@link
+ * #announceStop}.
  */
 public class BalsaMember extends BalsaStore {
   private final Loop loop;
   private final List<Integer> clientPorts;
+  private final Supplier<Future<Void>> announcement;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   private BalsaMember(Loop loop, Balsa balsa) {
     super(loop, balsa.client(), () -> loop.close(CLOSE_REASON, balsa::stop));
     this.loop = loop;
     this.clientPorts = List.copyOf(balsa.clientPorts());
+    this.announcement = balsa::announceStop;
   }
 
   /**
@@ -40,6 +44,7 @@ public class BalsaMember extends BalsaStore {
     super(loop);
     this.loop = loop;
     this.clientPorts = List.of();
+    this.announcement = Future::succeededFuture;
   }
 
   /**
@@ -54,7 +59,9 @@ public class BalsaMember extends BalsaStore {
   /**
    * Starts a member: recovers it from its data directory, or bootstraps or joins its cluster. It
    * returns when the member serves clients; calls wait for a leader. With Hazelcast discovery, a
-   * founder without data first waits for all other founders.
+   * founder without data first waits for all other founders. With {@code membership=managed}, it
+   * also returns after a few seconds of waiting to found, join or heal: calls then wait until their
+   * deadline, and fail with the reason.
    *
    * @throws IllegalArgumentException if a setting is invalid
    * @throws IllegalStateException if the member cannot start, as when its port is in use
@@ -153,6 +160,19 @@ public class BalsaMember extends BalsaStore {
   /** Returns the ports on which the member serves clients, in the order of its client URLs. */
   public List<Integer> clientPorts() {
     return clientPorts;
+  }
+
+  /**
+   * Tells a managed cluster that this member will stop soon, so that it hands over leadership and
+   * its vote. Call it when the application begins to shut down. It does not block, and the member
+   * serves calls until {@link #close}. An announcement cannot be withdrawn, and repeating it has no
+   * effect.
+   *
+   * @return completes when the other members no longer need this one, or after 10 s; at once
+   *     without {@code membership=managed}, or if the member is closed
+   */
+  public CompletionStage<Void> announceStop() {
+    return loop.threads().stage(loop.release(announcement));
   }
 
   /**

@@ -242,6 +242,11 @@ public final class Member {
     return config.listenClientUrls();
   }
 
+  /** Succeeds when the other members no longer need this one. */
+  public Future<Void> announceStop() {
+    return Future.succeededFuture();
+  }
+
   /**
    * Lets requests under way finish, hands leadership over, makes everything durable and gives the
    * data directory back.
