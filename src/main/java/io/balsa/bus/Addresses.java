@@ -6,9 +6,11 @@ import io.vertx.core.tracing.TracingPolicy;
 
 /**
  * The local addresses of one member's verticles. The member's id is in each, so that several
- * members can live in one Vert.x.
+ * members can live in one Vert.x. A managed member may change its id, and has a number instead.
+ *
+ * @param standIn takes the calls of clients in place of {@link #replica}; null for none
  */
-public record Addresses(String prefix) {
+public record Addresses(String prefix, StandIn standIn) {
   /** Local only, with the codec that passes values as they are. */
   public static final DeliveryOptions LOCAL =
       new DeliveryOptions()
@@ -16,9 +18,25 @@ public record Addresses(String prefix) {
           .setCodecName(PassThroughCodec.NAME)
           .setTracingPolicy(TracingPolicy.IGNORE); // Batches belong to many requests.
 
+  /** Addresses whose clients send to the replica itself. */
+  public Addresses(String prefix) {
+    this(prefix, null);
+  }
+
   /** The addresses of the member with this id. */
   public static Addresses of(long member) {
     return new Addresses("balsa." + Long.toHexString(member));
+  }
+
+  /** New addresses for a managed member, which no other member in this Vert.x has. */
+  public static Addresses ofManaged(Vertx vertx) {
+    // Shared data, because several copies of this class may use one Vert.x.
+    long number =
+        vertx
+            .sharedData()
+            .<String, Long>getLocalMap("balsa.numbers")
+            .merge("managed", 1L, Long::sum);
+    return new Addresses("balsa.m" + number);
   }
 
   /** Takes {@code RaftInput}. */

@@ -45,6 +45,7 @@ public final class ReplicaClient {
   private final Credentials usual;
   private final CallTracer tracer; // Null if nothing is traced.
   private final String replica;
+  private final StandIn standIn; // Null unless the member is managed.
   private final String peerStatus;
   private final String answers;
   private final MessageConsumer<Answers> consumer;
@@ -54,7 +55,8 @@ public final class ReplicaClient {
   private Answers.Header header;
   private int writeShare = Answers.ANY_NUMBER;
   private Future<Reply> ping; // Null before the first.
-  private Watch unannounced; // Takes probes. The replica learns of it with the first watch.
+  private Watch probes; // Null unless this client answers probes.
+  private Watch unannounced; // The same, until the replica learns of it with the first watch.
   private long nextNumber;
   private boolean isAbandoned;
 
@@ -77,6 +79,7 @@ public final class ReplicaClient {
     this.tracer = CallTracer.of(vertx);
     this.context = vertx.getOrCreateContext();
     this.replica = addresses.replica();
+    this.standIn = addresses.standIn();
     this.peerStatus = addresses.peerStatus();
     this.answers = addresses.answers(NUMBERS.incrementAndGet());
     this.consumer = QuietConsumer.of(vertx, answers, this::take);
@@ -157,6 +160,7 @@ public final class ReplicaClient {
     // Unlike a task, a timer runs only after the writes and flushes that the events have caused.
     watches.put(
         all.number, probe -> loop.nettyEventLoop().schedule(answer, 0, TimeUnit.NANOSECONDS));
+    probes = all;
     unannounced = all;
   }
 
@@ -205,7 +209,7 @@ public final class ReplicaClient {
 
   /** Tells the replica that nobody waits here any more. */
   public Future<Void> close() {
-    Addresses.send(vertx, replica, new ReplicaInput.ClientGone(answers));
+    send(new ReplicaInput.ClientGone(answers));
     return consumer.unregister();
   }
 
@@ -219,10 +223,21 @@ public final class ReplicaClient {
   private void flush() {
     List<Call> calls = turn;
     turn = new ArrayList<>();
-    Addresses.send(vertx, replica, new ReplicaInput.Calls(answers, calls, System.nanoTime()));
+    send(new ReplicaInput.Calls(answers, calls, System.nanoTime()));
+  }
+
+  private void send(ReplicaInput input) {
+    if (standIn == null) {
+      Addresses.send(vertx, replica, input);
+    } else {
+      standIn.take(input);
+    }
   }
 
   private void take(Answers batch) {
+    if (header != null && header.memberId() != batch.header().memberId()) {
+      unannounced = probes; // To the new replica of a managed member.
+    }
     header = batch.header();
     writeShare = batch.writeShare();
     for (Answers.Answer answer : batch.answers()) {

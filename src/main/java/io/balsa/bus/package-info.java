@@ -2,6 +2,9 @@
  * How the verticles of one member find and talk to each other: addresses with the member's name in
  * them, a codec that passes immutable values as they are, and the client side of the replica.
  *
+ * <p>The clients of a managed member send through its {@link io.balsa.bus.StandIn}, which answers
+ * while no replica runs.
+ *
  * <p>All traffic here is local to the JVM, also when the event bus is clustered. Start with {@link
  * io.balsa.bus.Addresses}, then {@link io.balsa.bus.ReplicaClient}. The event-bus API and the
  * embedded client use it through a {@link io.balsa.bus.Collector}.

@@ -9,7 +9,6 @@ import io.balsa.engine.membership.PeerAnswer;
 import io.balsa.engine.membership.Sight;
 import io.balsa.net.ForeignText;
 import io.balsa.verticle.peer.PeerDirectory;
-import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.peer.PeerPort;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -31,6 +30,7 @@ final class JoinDriver {
   private static final Logger LOG = LoggerFactory.getLogger(JoinDriver.class);
   private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  private final MemberContext member;
   private final Vertx vertx;
   private final MemberTls tls;
   private final Discovery discovery;
@@ -44,24 +44,24 @@ final class JoinDriver {
   private long loggedNanos;
 
   /**
-   * @param discovery null if the settings list the members
    * @param aborted fails if the start must not go on
    */
-  JoinDriver(Vertx vertx, MemberTls tls, Discovery discovery, Joining joining, Future<?> aborted) {
-    this.vertx = vertx;
-    this.tls = tls;
-    this.discovery = discovery;
+  JoinDriver(MemberContext member, Joining joining, Future<?> aborted) {
+    this.member = member;
+    this.vertx = member.vertx();
+    this.tls = member.tls();
+    this.discovery = member.discovery();
     this.joining = joining;
     aborted.onFailure(last::tryFail);
   }
 
   /** For a process without a transport: answers on its peer port while it asks others. */
-  JoinDriver answering(PeerOptions options, Optional<KeptGrants> grants) {
+  JoinDriver answering(Optional<KeptGrants> grants) {
     beforeAsking =
         () -> {
           if (port == null) {
             port =
-                PeerPort.open(vertx, options, grants, () -> granting, Optional::empty)
+                PeerPort.open(vertx, member.options().peers(tls), grants, () -> granting, Optional::empty)
                     .onSuccess(open -> endRenewal = tls.useForPeers(open::renew));
           }
           return port;

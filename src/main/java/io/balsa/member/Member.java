@@ -7,52 +7,26 @@ import io.balsa.data.Bookings;
 import io.balsa.data.Endpoint;
 import io.balsa.data.InvariantException;
 import io.balsa.data.Text;
-import io.balsa.discovery.AddressBook;
 import io.balsa.discovery.Discovery;
 import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.discovery.Sighting;
-import io.balsa.engine.PeerInput;
-import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.disk.KeptGrants;
-import io.balsa.engine.disk.MembershipNotes;
-import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.machine.MachineCode;
-import io.balsa.engine.membership.ClusterDescription;
-import io.balsa.engine.membership.JoinSettings;
-import io.balsa.engine.membership.JoinStep;
-import io.balsa.engine.membership.Joining;
-import io.balsa.engine.membership.PeerGate;
-import io.balsa.engine.replica.snapshot.AdvertisedUrls;
-import io.balsa.engine.replica.snapshot.MemberStart;
-import io.balsa.engine.replica.snapshot.Recovery;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
-import io.balsa.raft.message.EntryType;
-import io.balsa.storage.DataDir;
-import io.balsa.storage.Identity;
-import io.balsa.storage.MemberStore;
-import io.balsa.storage.file.DamagedException;
-import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
-import io.balsa.storage.wal.WalOptions;
-import io.balsa.verticle.DiscoveryVerticle;
-import io.balsa.verticle.MemberVerticles;
-import io.balsa.verticle.SurroundingsVerticle;
+import io.balsa.verticle.ClientVerticles;
 import io.balsa.verticle.peer.PeerMetrics;
-import io.balsa.verticle.peer.PeerOptions;
 import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.shareddata.LocalMap;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,13 +34,11 @@ import org.slf4j.LoggerFactory;
 /**
  * One member in a Vert.x, from its data directory to its client port. Any thread.
  *
- * <p>A start takes the listen addresses and the data directory, finds out which member this is, and
- * deploys the verticles. A stop gives all of it back in the opposite order.
+ * <p>A start takes the listen addresses, starts a {@link Life} on the data directory, and opens the
+ * client ports. A stop gives all of it back in the opposite order.
  */
 public final class Member {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
-  private static final long FAILED_STOP_MILLIS_MAX = 10_000;
-  private static final long LEADER_MILLIS_MAX = 2_000;
 
   private final Vertx vertx;
   private volatile MemberConfig config; // Gets its ports when the addresses are taken.
@@ -80,9 +52,8 @@ public final class Member {
   private final Closeable vertxCloses = this::vertxCloses;
   private MemberTls tls;
   private final Bookings bookings = new Bookings();
-  private Addresses addresses;
-  private boolean isRegistered; // In runningHere.
-  private volatile MemberVerticles verticles;
+  private volatile Life life; // Null until the certificates are read.
+  private volatile ClientVerticles clients; // Null until the life has started.
   private Future<Void> stopped;
 
   private Member(Vertx vertx, MemberConfig config, Discovery discovery) {
@@ -167,13 +138,10 @@ public final class Member {
 
   private void vertxCloses(Completable<Void> done) {
     aborted.tryFail(vertxClosed(config));
-    if (verticles != null) {
-      verticles.vertxCloses();
-    }
+    Future<Void> quiet = life == null ? Future.succeededFuture() : life.vertxCloses();
     // Once Vert.x is closed, a start could neither fail nor release its addresses and its
     // directory.
-    started
-        .future()
+    Future.join(started.future(), quiet)
         .onComplete(
             over -> {
               if (listening != null) { // Even if nobody stops this member.
@@ -203,14 +171,39 @@ public final class Member {
         .compose(
             opened -> {
               tls = opened;
-              return open()
-                  .compose(
-                      data ->
-                          failingOnThrow(() -> deploy(data))
-                              .recover(failure -> undo(data, failure)))
-                  .onFailure(failure -> tls.close());
+              MemberContext member =
+                  new MemberContext(vertx, context, config, tls, bookings, discovery);
+              life = new ConfiguredLife(member, aborted.future(), new Ending());
+              return failingOnThrow(life::start)
+                  .compose(done -> deployClients(member.options()))
+                  .recover(failure -> stopAtOnce().transform(done -> Future.failedFuture(failure)));
             })
         .onFailure(failure -> leaveAddresses());
+  }
+
+  private Future<Void> deployClients(MemberOptions options) {
+    clients = new ClientVerticles(vertx, life.addresses());
+    return (config.eventBus() == MemberConfig.EventBus.OFF
+            ? ((ContextInternal) context).<Void>succeededFuture()
+            : clients.deployEventBusApi(options.eventBus(), bookings))
+        // After an outage all clients come at once. Before there is a leader they would only take
+        // the time in which the members find each other.
+        .compose(done -> life.awaitLeader())
+        .compose(done -> deployApis(options))
+        .compose(done -> aborted.future().failed() ? aborted.future() : Future.succeededFuture());
+  }
+
+  private Future<Void> deployApis(MemberOptions options) {
+    boolean hasClientUrls = !config.listenClientUrls().isEmpty();
+    if (!hasClientUrls && config.listenMetricsUrls().isEmpty()) {
+      return Future.succeededFuture();
+    }
+    int instances = hasClientUrls ? Runtime.getRuntime().availableProcessors() : 1;
+    ApiOptions api = options.api(tls, instances).withMoreMetrics(new PeerMetrics(life::peerStats));
+    return clients
+        .deployApis(api, instances)
+        .onSuccess(done -> tls.useForClients(clients.api()::renew))
+        .compose(done -> clients.deployMetrics(api, config.listenMetricsUrls()));
   }
 
   /**
@@ -224,7 +217,7 @@ public final class Member {
 
   /** The event bus addresses of its verticles in this Vert.x. */
   public Addresses addresses() {
-    return addresses;
+    return life.addresses();
   }
 
   /** Where a client in its process books memory. */
@@ -242,27 +235,31 @@ public final class Member {
     return config.listenClientUrls();
   }
 
-  /** Succeeds when the other members no longer need this one. */
+  /**
+   * Tells a managed cluster that this member will stop. It serves calls until then.
+   *
+   * @return succeeds when the other members no longer need this one, or after a bounded time
+   */
   public Future<Void> announceStop() {
-    return Future.succeededFuture();
+    return life.announceStop();
   }
 
   /**
-   * Lets requests under way finish, hands leadership over, makes everything durable and gives the
-   * data directory back.
+   * Waits for {@link #announceStop}, lets requests under way finish, hands leadership over, makes
+   * everything durable and gives the data directory back.
    */
-  public synchronized Future<Void> stop() {
+  public Future<Void> stop() {
+    return announceStop().compose(done -> stopAtOnce());
+  }
+
+  private synchronized Future<Void> stopAtOnce() {
     if (stopped == null) {
       tls.close();
+      life.beginStop();
       stopped =
-          (verticles == null ? Future.<Void>succeededFuture() : verticles.undeploy())
-              .onComplete(
-                  done -> {
-                    leaveAddresses();
-                    if (isRegistered) {
-                      runningHere().remove(addresses.prefix());
-                    }
-                  });
+          (clients == null ? Future.<Void>succeededFuture() : clients.undeploy())
+              .eventually(life::stop)
+              .onComplete(done -> leaveAddresses());
     }
     return stopped;
   }
@@ -272,327 +269,34 @@ public final class Member {
     ((VertxInternal) vertx).removeCloseHook(vertxCloses);
   }
 
-  /** The data directories of the members in this Vert.x, by the prefix of their addresses. */
-  private LocalMap<String, String> runningHere() {
-    return vertx.sharedData().getLocalMap("balsa.members");
-  }
-
-  // ---- Data directory
-
-  /**
-   * The opened data directory.
-   *
-   * @param discovered null if the configuration lists the members
-   * @param cluster as it was described to a member that has just joined
-   */
-  private record Data(
-      MemberStore store,
-      MemberStart start,
-      Discovered discovered,
-      Optional<ClusterDescription> cluster,
-      boolean peerUrlsChanged) {
-    Recovery recovery() {
-      return start.recovery();
+  /** Stops the member when its life has ended. */
+  private final class Ending implements Life.End {
+    @Override
+    public void removed() {
+      LOG.info("removed from the cluster name={}", config.name());
+      stopByItself().onComplete(done -> ended.tryComplete());
     }
-  }
 
-  /** What the data directory keeps about members that are discovered. */
-  private record Discovered(KeptGrants grants, AddressBook addresses) {
-    static Discovered open(DataDir directory) throws StorageException {
-      return new Discovered(
-          KeptGrants.open(directory), AddressBook.open(directory.note("addresses")));
-    }
-  }
-
-  private Future<Data> open() {
-    return vertx
-        .executeBlocking(() -> DataDir.open(new LocalFileSystem(), config.dataDir()))
-        .compose(directory -> open(directory).recover(failure -> closed(directory, failure)))
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    failure instanceof DamagedException damage
-                        ? Replacement.explain(damage, config)
-                        : failure));
-  }
-
-  private Future<Data> open(DataDir directory) {
-    return vertx
-        .executeBlocking(() -> discovery == null ? null : Discovered.open(directory))
-        .compose(
-            discovered ->
-                vertx
-                    .executeBlocking(directory::identity)
-                    .compose(
-                        stored ->
-                            stored.map(this::own).orElseGet(() -> join(directory, discovered)))
-                    .compose(
-                        admitted ->
-                            vertx.executeBlocking(() -> open(directory, admitted, discovered))));
-  }
-
-  private Future<JoinStep.Admitted> own(Identity stored) {
-    if (!stored.name().equals(config.name())) {
-      return Future.failedFuture(
-          new StorageException(
-              Text.format(
-                  "data directory %s belongs to member %s, not to %s",
-                  config.dataDir(), stored.name(), config.name())));
-    }
-    return Future.succeededFuture(new JoinStep.Admitted(stored, Optional.empty()));
-  }
-
-  private Future<JoinStep.Admitted> join(DataDir directory, Discovered discovered) {
-    MembershipNotes notes = new MembershipNotes(directory);
-    Optional<KeptGrants> grants = Optional.ofNullable(discovered).map(Discovered::grants);
-    PeerOptions port = new MemberOptions(config, new Identity(0, 0, config.name())).peers(tls);
-    return vertx
-        .executeBlocking(
-            () ->
-                Joining.ofEmpty(
-                    joinSettings(),
-                    grants.isPresent() ? grants.get().nonce(new SecureRandom()) : 0,
-                    notes.declined()))
-        .compose(joining -> drive(joining).answering(port, grants).run())
-        .compose(
-            last ->
-                last instanceof JoinStep.Refused refused
-                    ? vertx
-                        .executeBlocking(() -> notes.refuse(refused))
-                        .compose(Future::failedFuture)
-                    : Future.succeededFuture((JoinStep.Admitted) last));
-  }
-
-  private JoinDriver drive(Joining joining) {
-    return new JoinDriver(vertx, tls, discovery, joining, aborted.future());
-  }
-
-  private JoinSettings joinSettings() {
-    return new JoinSettings(
-        config.name(),
-        config.dataDir().toString(),
-        config.hasPeerUrl() ? config.advertisePeerUrls() : List.of(),
-        config.initialCluster().clusterId(),
-        config.initialCluster().members(),
-        config.isNew(),
-        discovery != null);
-  }
-
-  private Data open(DataDir directory, JoinStep.Admitted admitted, Discovered discovered)
-      throws StorageException {
-    Identity identity = admitted.identity();
-    WalOptions wal = WalOptions.forStoreOf(config.limits().quotaBytes());
-    MemberStore store = MemberStore.open(directory, identity, wal, System::nanoTime);
-    try {
-      store
-          .recovered()
-          .report()
-          .tornTail()
-          .ifPresent(torn -> LOG.warn("truncated a torn tail of the log: {}", torn));
-      store.recovered().report().quarantined().forEach(why -> LOG.warn("{}", why));
-      MemberStart start =
-          MemberStart.of(
-                  store, joinSettings(), ValueOptions.ofBudget(config.budget()), new SecureRandom())
-              .withLeaseTimes(store, MachineClock.name(), System.nanoTime());
-      Recovery recovery = start.recovery();
-      if (!config.hasPeerUrl() && mayHavePeers(recovery)) {
-        throw new StorageException(
-            Text.format(
-                "members were added to the cluster of data directory %s: listenPeerUrls must not be none",
-                config.dataDir()));
+    @Override
+    public void failed(Throwable cause) {
+      if (cause instanceof StorageException || cause instanceof InvariantException) {
+        LOG.error("must stop name={} reason={}", config.name(), cause.getMessage());
+      } else { // A bug: log where it is.
+        LOG.error("must stop name={} reason={}", config.name(), cause.toString(), cause);
       }
-      LOG.info(
-          "recovered member={} name={} cluster={} snapshotIndex={} appliedIndex={} entries={}",
-          Long.toHexString(identity.memberId()),
-          identity.name(),
-          Long.toHexString(identity.clusterId()),
-          recovery.recovered().snapshot().last().index(),
-          recovery.replayed().state().last().index(),
-          recovery.recovered().entries().size());
-      return new Data(
-          store,
-          start,
-          discovered,
-          admitted.cluster(),
-          AdvertisedUrls.haveChanged(
-              directory, recovery, identity.memberId(), config.advertisePeerUrls()));
-    } catch (StorageException | RuntimeException | Error e) {
-      store.close();
-      throw e;
+      // Without memory, a stop may neither succeed nor fail.
+      vertx.setTimer(Incarnation.FAILED_STOP_MILLIS_MAX, none -> ended.tryFail(cause));
+      context.runOnContext(none -> aborted.tryFail(cause));
+      stopByItself().onComplete(done -> ended.tryFail(cause));
     }
-  }
 
-  private static boolean mayHavePeers(Recovery recovery) {
-    return recovery.state().membership().members().size() > 1
-        || recovery.recovered().entries().stream()
-            .anyMatch(entry -> entry.type() != EntryType.NORMAL);
-  }
-
-  private <T> Future<T> closed(AutoCloseable opened, Throwable failure) {
-    return vertx
-        .executeBlocking(
-            () -> {
-              opened.close();
-              return null;
-            })
-        .onFailure(failure::addSuppressed)
-        .transform(done -> Future.failedFuture(failure));
-  }
-
-  // ---- Verticles
-
-  private Future<Void> deploy(Data data) {
-    if (aborted.future().failed()) {
-      return aborted.future();
+    /** Not before the start is over, which would go on to deploy verticles that nobody stops. */
+    private Future<Void> stopByItself() {
+      Promise<Void> done = Promise.promise();
+      started
+          .future()
+          .onComplete(over -> context.runOnContext(none -> stopAtOnce().onComplete(done)));
+      return done.future();
     }
-    Identity identity = data.store().identity();
-    addresses = Addresses.of(identity.memberId());
-    String other = runningHere().putIfAbsent(addresses.prefix(), config.dataDir().toString());
-    if (other != null) { // Each would get messages for the other.
-      return Future.failedFuture(
-          new StorageException(
-              Text.format(
-                  "member %s (%x) already runs in this Vert.x, with data directory %s",
-                  identity.name(), identity.memberId(), other)));
-    }
-    isRegistered = true;
-    MemberOptions options = new MemberOptions(config, identity, bookings);
-    Optional<Discovered> discovered = Optional.ofNullable(data.discovered());
-    verticles =
-        new MemberVerticles(
-            vertx,
-            identity.memberId(),
-            config.timing().heartbeatMillis(),
-            this::removed,
-            this::fail);
-    PeerGate gate = data.start().gate(verticles.out()::toDisk);
-    return verticles
-        .deployStore(data.store())
-        .compose(
-            done ->
-                verticles.deployPeers(options.peers(tls), gate, discovered.map(Discovered::grants)))
-        .onSuccess(done -> tls.useForPeers(verticles.peers()::renew))
-        .compose(done -> introduceMembers(data))
-        .compose(
-            done ->
-                verticles.deployEngine(
-                    data.recovery(),
-                    options.replica().withPeerUrlsChanged(data.peerUrlsChanged()),
-                    options.raft()))
-        .compose(
-            done ->
-                verticles.deploy(
-                    new SurroundingsVerticle(
-                        addresses,
-                        config.dataDir().toAbsolutePath().normalize().toString(),
-                        config.hasPeerUrl() ? config.listenPeerUrl().toString() : "",
-                        tls::ends,
-                        verticles.peers()::stats,
-                        () -> gate.foreign(System.nanoTime()),
-                        discovery == null ? Optional::empty : discovery::failure)))
-        .compose(
-            done ->
-                discovered.isEmpty()
-                    ? Future.succeededFuture()
-                    : verticles.deploy(
-                        new DiscoveryVerticle(addresses, discovery, discovered.get().addresses())))
-        .compose(
-            done ->
-                config.eventBus() == MemberConfig.EventBus.OFF
-                    ? Future.succeededFuture()
-                    : verticles.deployEventBusApi(options.eventBus(), bookings))
-        // After an outage all clients come at once. Before there is a leader they would only take
-        // the time in which the members find each other.
-        .compose(done -> verticles.awaitLeader(leaderMillisMax()))
-        .compose(done -> deployApis(options))
-        .compose(done -> aborted.future().failed() ? aborted.future() : Future.succeededFuture());
-  }
-
-  /** Releases what a failed deployment has left. */
-  private Future<Void> undo(Data data, Throwable failure) {
-    return stop()
-        .transform(
-            done ->
-                verticles != null && verticles.closesStore()
-                    ? Future.failedFuture(failure)
-                    : closed(data.store(), failure));
-  }
-
-  private long leaderMillisMax() {
-    return Math.min(LEADER_MILLIS_MAX, config.timing().electionMillis());
-  }
-
-  /** A joining member has no state yet that lists the members, and could not answer its leader. */
-  private Future<Void> introduceMembers(Data data) {
-    verticles.out().toPeers(new PeerInput.Listed(joinSettings().listedPeers()));
-    if (data.recovery().knowsMembers()) {
-      return Future.succeededFuture();
-    }
-    return data.cluster()
-        .map(Future::succeededFuture)
-        .orElseGet(() -> askForMembers(data.store().identity()))
-        .onSuccess(cluster -> verticles.out().toPeers(cluster.introduction()))
-        .mapEmpty();
-  }
-
-  private Future<ClusterDescription> askForMembers(Identity identity) {
-    return drive(Joining.ofAdmitted(joinSettings(), identity))
-        .run()
-        .compose(
-            last ->
-                last instanceof JoinStep.Refused refused
-                    ? Future.failedFuture(new StorageException(refused.reason()))
-                    : Future.succeededFuture(((JoinStep.Admitted) last).cluster().orElseThrow()));
-  }
-
-  private Future<Void> deployApis(MemberOptions options) {
-    boolean hasClientUrls = !config.listenClientUrls().isEmpty();
-    if (!hasClientUrls && config.listenMetricsUrls().isEmpty()) {
-      return Future.succeededFuture();
-    }
-    int instances = hasClientUrls ? Runtime.getRuntime().availableProcessors() : 1;
-    ApiOptions api =
-        options
-            .api(tls, instances)
-            .withMoreMetrics(new PeerMetrics(() -> verticles.peers().stats()));
-    return verticles
-        .deployApis(api, instances)
-        .onSuccess(done -> tls.useForClients(verticles.api()::renew))
-        .compose(done -> verticles.deployMetrics(api, config.listenMetricsUrls()));
-  }
-
-  // ---- End
-
-  private void removed() {
-    LOG.info("removed from the cluster name={}", config.name());
-    // No other member answers it any more: requests must not wait for that.
-    verticles.out().toReplica(new ReplicaInput.Stop());
-    stopByItself().onComplete(done -> ended.tryComplete());
-  }
-
-  private void fail(Throwable found) {
-    Throwable cause =
-        found instanceof DamagedException damage
-                && damage.file().equals(MembershipNotes.DISQUALIFIED)
-            ? Replacement.explain(damage, config)
-            : found;
-    if (cause instanceof StorageException || cause instanceof InvariantException) {
-      LOG.error("must stop name={} reason={}", config.name(), cause.getMessage());
-    } else { // A bug: log where it is.
-      LOG.error("must stop name={} reason={}", config.name(), cause.toString(), cause);
-    }
-    // Without memory, a stop may neither succeed nor fail.
-    vertx.setTimer(FAILED_STOP_MILLIS_MAX, none -> ended.tryFail(cause));
-    // Otherwise requests that cannot be served would keep their clients here until they time out.
-    verticles.out().toReplica(new ReplicaInput.Stop());
-    context.runOnContext(none -> aborted.tryFail(cause));
-    stopByItself().onComplete(done -> ended.tryFail(cause));
-  }
-
-  /** Not before the start is over, which would go on to deploy verticles that nobody stops. */
-  private Future<Void> stopByItself() {
-    Promise<Void> done = Promise.promise();
-    started.future().onComplete(over -> context.runOnContext(none -> stop().onComplete(done)));
-    return done.future();
   }
 }

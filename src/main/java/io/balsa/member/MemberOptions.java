@@ -31,10 +31,6 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
   private static final long SNAPSHOT_LOG_BYTES_MIN = 8L << 20;
   private static final long SNAPSHOT_LOG_BYTES_MAX = 64L << 20;
 
-  MemberOptions(MemberConfig config, Identity identity) {
-    this(config, identity, new Bookings());
-  }
-
   RaftLoopOptions raft() {
     MemberConfig.Timing timing = config.timing();
     return new RaftLoopOptions(

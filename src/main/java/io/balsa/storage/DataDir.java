@@ -12,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,6 +34,9 @@ public final class DataDir implements AutoCloseable {
 
   /** The new data of a {@link #replaceBy} that the next {@link #open} completes. */
   public static final String NEXT = "member.next";
+
+  /** What {@link #setAsideDamaged} keeps of the earlier data. */
+  public static final String DAMAGED = "member.damaged";
 
   private static final String SEGMENT = "[0-9a-f]{16}\\.wal";
   private static final String ETCD_SEGMENT = "[0-9a-f]{16}-" + SEGMENT;
@@ -93,6 +97,46 @@ public final class DataDir implements AutoCloseable {
       completeReplacement();
     } catch (IOException e) {
       throw new StorageException("storage: cannot replace " + root.resolve("member"), e);
+    }
+  }
+
+  /**
+   * Moves the member's data to {@link #DAMAGED}, in place of older data there. The directory is
+   * fresh then. After a crash the member's data is complete under one of the two names.
+   *
+   * @return false if there was no data to move; older data stays then
+   */
+  public boolean setAsideDamaged() throws StorageException {
+    Path member = root.resolve("member");
+    try {
+      if (!files.exists(member)) {
+        return false;
+      }
+      if (hasDamaged()) {
+        deleteTree(root.resolve(DAMAGED));
+        files.syncDirectory(root);
+      }
+      files.renameDurably(member, root.resolve(DAMAGED));
+      return true;
+    } catch (IOException e) {
+      throw new StorageException(Text.format("storage: cannot move %s to %s", member, DAMAGED), e);
+    }
+  }
+
+  /** Whether it has data that was {@linkplain #setAsideDamaged set aside}. */
+  public boolean hasDamaged() throws IOException {
+    return files.exists(root.resolve(DAMAGED));
+  }
+
+  /** Deletes a link, and not what it points to. */
+  private void deleteTree(Path path) throws IOException {
+    try {
+      files.delete(path);
+    } catch (DirectoryNotEmptyException e) {
+      for (String name : files.list(path)) {
+        deleteTree(path.resolve(name));
+      }
+      files.delete(path);
     }
   }
 

@@ -24,6 +24,7 @@ final class BusOutbox implements Outbox {
   private final String replica;
   private final Runnable removed;
   private final Promise<Void> firstLeader = Promise.promise();
+  private volatile Leadership last; // Null before the first.
   private boolean hasLeader; // Used by the replica alone.
 
   BusOutbox(Vertx vertx, Addresses addresses, Runnable removed) {
@@ -86,7 +87,19 @@ final class BusOutbox implements Outbox {
         firstLeader.tryComplete();
       }
     }
+    last = leadership;
     Addresses.send(vertx, addresses.leadership(), leadership);
+  }
+
+  /** The event bus API of a managed member outlives the engine, and must not keep its leader. */
+  void engineStopped() {
+    Leadership told = last;
+    if (told != null && told.leader() != null) {
+      Addresses.send(
+          vertx,
+          addresses.leadership(),
+          new Leadership(told.clusterId(), told.member(), null, told.term()));
+    }
   }
 
   @Override

@@ -1,9 +1,6 @@
 package io.balsa.verticle;
 
-import io.balsa.api.eventbus.EventBusOptions;
 import io.balsa.bus.Addresses;
-import io.balsa.data.Bookings;
-import io.balsa.data.Endpoint;
 import io.balsa.engine.Outbox;
 import io.balsa.engine.RaftInput;
 import io.balsa.engine.ReplicaOptions;
@@ -15,8 +12,6 @@ import io.balsa.engine.disk.ValueKeeper;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.replica.Replica;
 import io.balsa.engine.replica.snapshot.Recovery;
-import io.balsa.net.ListenAddresses;
-import io.balsa.port.ApiOptions;
 import io.balsa.storage.MemberStore;
 import io.balsa.verticle.peer.PeerOptions;
 import io.balsa.verticle.trace.TracedOutbox;
@@ -28,20 +23,15 @@ import io.vertx.core.Handler;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import java.security.SecureRandom;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /**
- * Makes and deploys the verticles of one member. Each must be deployed after those that it sends
- * to: store, peers, engine, APIs. They are undeployed in the opposite order, so that requests under
- * way can finish. Any thread, one call at a time.
+ * Makes and deploys the verticles of one member ID. Each must be deployed after those that it sends
+ * to: store, peers, engine. They are undeployed in the opposite order. Any thread, one call at a
+ * time.
  */
 public final class MemberVerticles {
   // With fewer, a separate event loop for the replica only adds thread switches.
@@ -55,11 +45,10 @@ public final class MemberVerticles {
   private final BusOutbox bus;
   private final Outbox out;
   private final SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
-  private final Deque<Supplier<Future<Void>>> undeployments = new ArrayDeque<>(); // In order.
-  private final List<ApiVerticle> apis = new ArrayList<>();
+  private final Deployments deployments;
   // Raft does nothing that does not pass through the peers' loop, so it has none of its own.
   private final SharedLoop sharedLoop = new SharedLoop();
-  private PeerVerticle peers;
+  private volatile PeerVerticle peers;
   private volatile ReplicaVerticle replicaVerticle; // Null before the engine is deployed.
   private volatile boolean closesStore;
 
@@ -70,10 +59,15 @@ public final class MemberVerticles {
    * @param failed called when a verticle cannot go on
    */
   public MemberVerticles(
-      Vertx vertx, long member, long tickMillis, Runnable removed, Handler<Throwable> failed) {
-
+      Vertx vertx,
+      Addresses addresses,
+      long member,
+      long tickMillis,
+      Runnable removed,
+      Handler<Throwable> failed) {
     this.vertx = vertx;
-    this.addresses = Addresses.of(member);
+    this.addresses = addresses;
+    this.deployments = new Deployments(vertx);
     this.tickMillis = tickMillis;
     this.failed = failed;
     this.traces = Traces.of(vertx, member);
@@ -109,7 +103,8 @@ public final class MemberVerticles {
             .setThreadingModel(ThreadingModel.WORKER)
             .setWorkerPoolName(thread)
             .setWorkerPoolSize(1);
-    return deploy(new DiskThread(thread)).compose(done -> deploy(() -> verticle, oneWorker));
+    return deploy(new DiskThread(thread))
+        .compose(done -> deployments.deploy(() -> verticle, oneWorker));
   }
 
   /**
@@ -162,77 +157,31 @@ public final class MemberVerticles {
     bus.vertxCloses();
   }
 
-  public Future<Void> deployEventBusApi(EventBusOptions options, Bookings bookings) {
-    return deploy(new EventBusApiVerticle(options, addresses, bookings));
-  }
-
-  /** Deploys the client port, with its connections spread over {@code instances} event loops. */
-  public Future<Void> deployApis(ApiOptions options, int instances) {
-    return deploy(
-            () -> {
-              ApiVerticle api = new ApiVerticle(options, addresses);
-              apis.add(api);
-              return api;
-            },
-            new DeploymentOptions().setInstances(instances))
-        .map(done -> deployed(this::closeClientPorts));
-  }
-
-  /**
-   * Before any instance stops. Otherwise a client that one of them sends away would reconnect just
-   * as the last one closes, and not know whether its request was served.
-   */
-  private Future<Void> closeClientPorts() {
-    apis.forEach(ApiVerticle::closePorts);
-    return ListenAddresses.closedPortsAreReleased(vertx);
-  }
-
-  /** Deploys the addresses for metrics and health checks only, if there are any. */
-  public Future<Void> deployMetrics(ApiOptions options, List<Endpoint> listen) {
-    return listen.isEmpty()
-        ? Future.succeededFuture()
-        : deploy(new MetricsVerticle(options, listen, addresses));
-  }
-
-  /** One for all instances: they share their sockets. */
-  public ApiVerticle api() {
-    return apis.get(0);
-  }
-
   public PeerVerticle peers() {
     return peers;
   }
 
   private Future<Void> deployShared(Deployable verticle) {
-    return sharedLoop.deploy(verticle).map(done -> deployed(() -> sharedLoop.undeploy(verticle)));
+    return sharedLoop
+        .deploy(verticle)
+        .map(done -> deployments.add(() -> sharedLoop.undeploy(verticle)));
   }
 
   /** Deploys a verticle on an event loop. */
   public Future<Void> deploy(Deployable verticle) {
-    return deploy(() -> verticle, new DeploymentOptions());
+    return deployments.deploy(verticle);
   }
 
-  private Future<Void> deploy(Supplier<Deployable> verticle, DeploymentOptions options) {
-    return vertx
-        .deployVerticle(verticle, options)
-        .map(deployment -> deployed(() -> vertx.undeploy(deployment)));
-  }
-
-  private synchronized Void deployed(Supplier<Future<Void>> undeployment) {
-    undeployments.push(undeployment);
-    return null;
-  }
-
-  /** Undeploys all, one after the other, the last deployed first. */
-  public synchronized Future<Void> undeploy() {
-    out.toRaft(new RaftInput.Stopping()); // The raft loop stops only after the APIs have drained.
+  /** Must precede {@link #undeploy}, and the draining of the APIs, which the raft loop outlasts. */
+  public void beginStop() {
+    out.toRaft(new RaftInput.Stopping());
     if (replicaVerticle != null) {
       replicaVerticle.stopsInOrder();
     }
-    Future<Void> undeployed = Future.succeededFuture();
-    for (Supplier<Future<Void>> undeployment : undeployments) {
-      undeployed = undeployed.eventually(undeployment);
-    }
-    return undeployed;
+  }
+
+  /** Undeploys all, one after the other, the last deployed first. */
+  public Future<Void> undeploy() {
+    return deployments.undeploy().andThen(done -> bus.engineStopped());
   }
 }

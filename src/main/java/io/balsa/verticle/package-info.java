@@ -6,8 +6,8 @@
  * without a consumer is lost, so receivers are deployed before senders and undeployed in the
  * opposite order.
  *
- * <p>Start with {@link io.balsa.verticle.MemberVerticles}; then {@link
- * io.balsa.verticle.ApiVerticle} for client requests, and {@link io.balsa.verticle.PeerVerticle}
- * for messages of other members.
+ * <p>Start with {@link io.balsa.verticle.MemberVerticles} and {@link
+ * io.balsa.verticle.ClientVerticles}; then {@link io.balsa.verticle.ApiVerticle} for client
+ * requests, and {@link io.balsa.verticle.PeerVerticle} for messages of other members.
  */
 package io.balsa.verticle;

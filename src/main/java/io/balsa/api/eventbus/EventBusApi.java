@@ -67,7 +67,8 @@ public final class EventBusApi {
         .call(new Request.Status(), options.requestTimeoutMillis(), Credentials.TRUSTED)
         .onSuccess(
             reply -> {
-              if (reply instanceof Reply.Status found) {
+              // A managed member that still waits to join has no ID.
+              if (reply instanceof Reply.Status found && found.status().self().id() != 0) {
                 status.found(found.status());
               }
             });

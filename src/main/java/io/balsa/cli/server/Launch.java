@@ -4,6 +4,7 @@ import io.balsa.config.MemberConfig;
 import io.balsa.config.ProcessConfig;
 import io.balsa.data.Endpoint;
 import io.balsa.discovery.HazelcastDiscovery;
+import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.logging.ServerLog;
 import io.balsa.member.Member;
 import io.vertx.core.Future;
@@ -38,6 +39,7 @@ public final class Launch {
   private final Logger log;
   private final List<Running> running = new CopyOnWriteArrayList<>();
   private State state = State.RUNNING;
+  private volatile Duration stopMax = STOP_MAX;
 
   private enum State {
     RUNNING,
@@ -156,6 +158,9 @@ public final class Launch {
    * @throws Failure when one cannot start, or had to stop
    */
   void await(List<MemberConfig> configs, Runnable serving) throws Failure {
+    if (configs.stream().anyMatch(config -> config.managed().isPresent())) {
+      stopMax = STOP_MAX.plusMillis(ManagedSettings.HANDOVER_MILLIS_MAX);
+    }
     try {
       get(
           Future.all(
@@ -183,10 +188,10 @@ public final class Launch {
           .eventually(vertx::close)
           .toCompletionStage()
           .toCompletableFuture()
-          .get(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+          .get(stopMax.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
-      log.error("could not stop within seconds={}", STOP_MAX.toSeconds());
+      log.error("could not stop within seconds={}", stopMax.toSeconds());
     } catch (InterruptedException | ExecutionException e) {
       log.error("could not stop cleanly reason={}", reason(e));
     }

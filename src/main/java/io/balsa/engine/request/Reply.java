@@ -610,6 +610,7 @@ public sealed interface Reply {
     public static final String MACHINE_CLOCK_AHEAD = "machine-clock-ahead";
     public static final String MACHINE_OVERLOADED = "machine-overloaded";
     public static final String TIMERS_PARKED = "timers-parked";
+    public static final String WAITING = "waiting";
 
     /** All that there are. */
     public static final List<String> NAMES =
@@ -632,7 +633,8 @@ public sealed interface Reply {
             MACHINE_NEWER,
             MACHINE_CLOCK_AHEAD,
             MACHINE_OVERLOADED,
-            TIMERS_PARKED);
+            TIMERS_PARKED,
+            WAITING);
   }
 
   /**

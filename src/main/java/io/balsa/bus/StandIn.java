@@ -1,0 +1,162 @@
+package io.balsa.bus;
+
+import io.balsa.data.Refusal;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.replica.store.RequestPolicy;
+import io.balsa.engine.request.Answers;
+import io.balsa.engine.request.Call;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.mvcc.auth.Credentials;
+import io.balsa.mvcc.command.WatchEvent;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Stands between the clients of a managed member and its replica, which may not run yet, or be
+ * replaced. While there is none, calls wait for the next one, or are refused with the reason. Any
+ * thread.
+ *
+ * <p>It is no consumer on the event bus: a second consumer would reorder or lose calls whenever the
+ * two change places, and a relay would cost each batch a change of threads.
+ */
+public final class StandIn {
+  // The revision and the term are unknown as well.
+  private static final Answers.Header NO_MEMBER = new Answers.Header(0, 0, 0, 0);
+
+  private final String replica;
+  private final BiConsumer<String, Object> bus;
+  private final LongSupplier nanoClock;
+  private final Function<String, Reply.MemberStatus> status;
+  private final HeldCalls held;
+  private State state = State.WAITING;
+  private String reason = "the member is starting";
+
+  private enum State {
+    WAITING,
+    SERVING,
+    STOPPED
+  }
+
+  /**
+   * Begins without a replica.
+   *
+   * @param replica its address
+   * @param bus sends a value to an address
+   * @param heldBytesMax the memory for calls that wait
+   * @param status gives the status of a member that waits for this reason
+   */
+  public StandIn(
+      String replica,
+      BiConsumer<String, Object> bus,
+      LongSupplier nanoClock,
+      long heldBytesMax,
+      Function<String, Reply.MemberStatus> status) {
+    this.replica = replica;
+    this.bus = bus;
+    this.nanoClock = nanoClock;
+    this.status = status;
+    this.held = new HeldCalls(heldBytesMax);
+  }
+
+  /** Takes the calls of a client, or its end. */
+  synchronized void take(ReplicaInput input) {
+    if (state == State.SERVING) {
+      bus.accept(replica, input);
+    } else if (input instanceof ReplicaInput.ClientGone gone) {
+      held.drop(gone.answerTo());
+    } else if (input instanceof ReplicaInput.Calls calls) {
+      for (Call call : calls.calls()) {
+        Reply reply = answerOrHold(calls.answerTo(), call);
+        if (reply != null) {
+          answer(calls.answerTo(), call, reply);
+        }
+      }
+    }
+  }
+
+  /** Null for a call that is held, or has no reply. */
+  private Reply answerOrHold(String address, Call call) {
+    Request request = call.request();
+    if (request instanceof Request.WatchClose close) {
+      held.dropWatch(address, close.watch());
+      return null;
+    }
+    if (request instanceof Request.WatchCredit || request instanceof Request.WatchProgress) {
+      held.addToWatch(address, call);
+      return null;
+    }
+    if (state == State.STOPPED) {
+      return stopping();
+    }
+    if (RequestPolicy.of(request).path() == RequestPolicy.Path.LOCAL) {
+      return aboutMember(call);
+    }
+    return held.add(address, call, nanoClock.getAsLong())
+        ? null
+        : new Reply.Refused(Refusal.TOO_MANY_REQUESTS, "too many calls are waiting: " + reason);
+  }
+
+  /** Without a state, no user is known: only what the probes show is open to everybody. */
+  private Reply aboutMember(Call call) {
+    if (call.request() instanceof Request.Status) {
+      return new Reply.Status(status.apply(reason));
+    }
+    if (call.request() instanceof Request.History) {
+      return new Reply.History(0, List.of());
+    }
+    if (call.request() instanceof Request.RootCheck && call.by().equals(Credentials.TRUSTED)) {
+      return new Reply.Permitted();
+    }
+    return waiting();
+  }
+
+  /** Refuses the calls whose deadline has passed. */
+  public synchronized void tick() {
+    held.takeExpired(nanoClock.getAsLong())
+        .forEach(expired -> answer(expired.address(), expired.call(), waiting()));
+  }
+
+  /** A replica runs: it gets the calls that wait, and all later ones. */
+  public synchronized void serve() {
+    if (state == State.WAITING) {
+      tick();
+      state = State.SERVING;
+      held.handOver(nanoClock.getAsLong()).forEach(calls -> bus.accept(replica, calls));
+    }
+  }
+
+  /** Holds calls from now on. The replica has been sent all earlier ones, and must answer them. */
+  public synchronized void hold(String reason) {
+    if (state != State.STOPPED) {
+      this.state = State.WAITING;
+      this.reason = reason;
+    }
+  }
+
+  /** No replica will run again: refuses the calls that wait, and all later ones. */
+  public synchronized void stop() {
+    state = State.STOPPED;
+    held.takeAll().forEach(each -> answer(each.address(), each.call(), stopping()));
+  }
+
+  private Reply.Refused waiting() {
+    return new Reply.Refused(Refusal.NO_LEADER, reason);
+  }
+
+  private static Reply.Refused stopping() {
+    return new Reply.Refused(Refusal.STOPPING, "the member is stopping");
+  }
+
+  private void answer(String address, Call call, Reply reply) {
+    if (call.request() instanceof Request.WatchOpen open) {
+      WatchEvent end = new WatchEvent.Ended(open.watch(), ((Reply.Refused) reply).detail());
+      bus.accept(address, new Answers(NO_MEMBER, List.of(), List.of(end)));
+    } else {
+      Answers.Answer answer = new Answers.Answer(call.number(), reply);
+      bus.accept(address, new Answers(NO_MEMBER, List.of(answer), List.of()));
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package io.balsa.member;
+
+import io.balsa.bus.Addresses;
+import io.balsa.config.MemberConfig;
+import io.balsa.data.Text;
+import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.Joining;
+import io.balsa.engine.replica.snapshot.MemberStart;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.Identity;
+import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.DamagedException;
+import io.balsa.storage.file.StorageException;
+import io.balsa.verticle.peer.PeerStats;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.LocalMap;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The life of a member without {@code membership=managed}: its name gives it an ID, and it has one
+ * incarnation. The start lasts until that runs.
+ */
+final class ConfiguredLife implements Life {
+  private final MemberContext member;
+  private final Vertx vertx;
+  private final MemberConfig config;
+  private final Future<Void> aborted;
+  private final End end;
+  private Addresses addresses;
+  private volatile Incarnation incarnation; // Null until it is registered in runningHere.
+
+  /**
+   * @param aborted fails if the start must not go on
+   */
+  ConfiguredLife(MemberContext member, Future<Void> aborted, End end) {
+    this.member = member;
+    this.vertx = member.vertx();
+    this.config = member.config();
+    this.aborted = aborted;
+    this.end = end;
+  }
+
+  /**
+   * @param cluster as it was described to a member that has just joined
+   */
+  private record Opened(
+      MemberData data, Optional<Discovered> discovered, Optional<ClusterDescription> cluster) {}
+
+  @Override
+  public Future<Void> start() {
+    return member
+        .openDirectory(this::open)
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    failure instanceof DamagedException damage
+                        ? Replacement.explain(damage, config)
+                        : failure))
+        .compose(this::deploy);
+  }
+
+  private Future<Opened> open(DataDir directory) {
+    return vertx
+        .executeBlocking(
+            () ->
+                Optional.ofNullable(member.discovery() == null ? null : Discovered.open(directory)))
+        .compose(
+            discovered ->
+                vertx
+                    .executeBlocking(directory::identity)
+                    .compose(
+                        stored ->
+                            stored.map(this::own).orElseGet(() -> join(directory, discovered)))
+                    .compose(
+                        admitted ->
+                            vertx.executeBlocking(
+                                () ->
+                                    new Opened(
+                                        read(directory, admitted.identity()),
+                                        discovered,
+                                        admitted.cluster()))));
+  }
+
+  private MemberData read(DataDir directory, Identity identity) throws StorageException {
+    return MemberData.open(
+        config,
+        directory,
+        identity,
+        (store, values) ->
+            MemberStart.of(store, member.joinSettings(), values, new SecureRandom()));
+  }
+
+  private Future<JoinStep.Admitted> own(Identity stored) {
+    if (!stored.name().equals(config.name())) {
+      return Future.failedFuture(
+          new StorageException(
+              Text.format(
+                  "data directory %s belongs to member %s, not to %s",
+                  config.dataDir(), stored.name(), config.name())));
+    }
+    return Future.succeededFuture(new JoinStep.Admitted(stored, Optional.empty()));
+  }
+
+  private Future<JoinStep.Admitted> join(DataDir directory, Optional<Discovered> discovered) {
+    MembershipNotes notes = new MembershipNotes(directory);
+    Optional<KeptGrants> grants = discovered.map(Discovered::grants);
+    return vertx
+        .executeBlocking(
+            () ->
+                Joining.ofEmpty(
+                    member.joinSettings(),
+                    grants.isPresent() ? grants.get().nonce(new SecureRandom()) : 0,
+                    notes.declined()))
+        .compose(joining -> new JoinDriver(member, joining, aborted).answering(grants).run())
+        .compose(
+            last ->
+                last instanceof JoinStep.Refused refused
+                    ? vertx
+                        .executeBlocking(() -> notes.refuse(refused))
+                        .compose(Future::failedFuture)
+                    : Future.succeededFuture((JoinStep.Admitted) last));
+  }
+
+  private Future<Void> deploy(Opened opened) {
+    MemberStore store = opened.data().store();
+    return member
+        .closingOnFailure(store, () -> register(store))
+        .compose(
+            done ->
+                incarnation.deploy(
+                    opened.data(),
+                    opened.discovered(),
+                    () ->
+                        opened
+                            .cluster()
+                            .map(Future::succeededFuture)
+                            .orElseGet(() -> askForMembers(store.identity()))));
+  }
+
+  private Future<Void> register(MemberStore store) {
+    if (aborted.failed()) {
+      return aborted;
+    }
+    Identity identity = store.identity();
+    addresses = Addresses.of(identity.memberId());
+    Incarnation only = new Incarnation(member, addresses, store, this::removed, this::failed);
+    String other = runningHere().putIfAbsent(addresses.prefix(), config.dataDir().toString());
+    if (other != null) { // Each would get messages for the other.
+      return Future.failedFuture(
+          new StorageException(
+              Text.format(
+                  "member %s (%x) already runs in this Vert.x, with data directory %s",
+                  identity.name(), identity.memberId(), other)));
+    }
+    incarnation = only;
+    return Future.succeededFuture();
+  }
+
+  /** The data directories of the members in this Vert.x, by the prefix of their addresses. */
+  private LocalMap<String, String> runningHere() {
+    return vertx.sharedData().getLocalMap("balsa.members");
+  }
+
+  private Future<ClusterDescription> askForMembers(Identity identity) {
+    return new JoinDriver(member, Joining.ofAdmitted(member.joinSettings(), identity), aborted)
+        .run()
+        .compose(
+            last ->
+                last instanceof JoinStep.Refused refused
+                    ? Future.failedFuture(new StorageException(refused.reason()))
+                    : Future.succeededFuture(((JoinStep.Admitted) last).cluster().orElseThrow()));
+  }
+
+  private void removed() {
+    incarnation.refuseCalls();
+    end.removed();
+  }
+
+  private void failed(Throwable found) {
+    incarnation.refuseCalls();
+    end.failed(
+        found instanceof DamagedException damage
+                && damage.file().equals(MembershipNotes.DISQUALIFIED)
+            ? Replacement.explain(damage, config)
+            : found);
+  }
+
+  @Override
+  public Addresses addresses() {
+    return addresses;
+  }
+
+  @Override
+  public Future<Void> awaitLeader() {
+    return incarnation.awaitLeader();
+  }
+
+  @Override
+  public List<PeerStats> peerStats() {
+    return incarnation.peerStats();
+  }
+
+  @Override
+  public Future<Void> announceStop() {
+    return Future.succeededFuture();
+  }
+
+  @Override
+  public void beginStop() {
+    if (incarnation != null) {
+      incarnation.beginStop();
+    }
+  }
+
+  @Override
+  public Future<Void> stop() {
+    return incarnation == null
+        ? Future.succeededFuture()
+        : incarnation.stop().andThen(done -> runningHere().remove(addresses.prefix()));
+  }
+
+  @Override
+  public Future<Void> vertxCloses() {
+    if (incarnation != null) {
+      incarnation.vertxCloses();
+    }
+    return Future.succeededFuture();
+  }
+}

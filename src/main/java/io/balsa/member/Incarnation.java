@@ -1,0 +1,161 @@
+package io.balsa.member;
+
+import io.balsa.bus.Addresses;
+import io.balsa.config.MemberConfig;
+import io.balsa.engine.PeerInput;
+import io.balsa.engine.ReplicaInput;
+import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.PeerGate;
+import io.balsa.storage.MemberStore;
+import io.balsa.verticle.DiscoveryVerticle;
+import io.balsa.verticle.MemberVerticles;
+import io.balsa.verticle.SurroundingsVerticle;
+import io.balsa.verticle.peer.PeerStats;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * One run of a member on one opened data directory: the verticles of its store, its transport and
+ * its engine. It owns the store, and is used once.
+ */
+final class Incarnation {
+  /** How long the stop of one that has failed may take. */
+  static final long FAILED_STOP_MILLIS_MAX = 10_000;
+
+  private static final long LEADER_MILLIS_MAX = 2_000;
+
+  private final MemberContext member;
+  private final Addresses addresses;
+  private final MemberStore store;
+  private final MemberVerticles verticles;
+  private Runnable endRenewal = () -> {};
+  private volatile boolean hasTransport;
+
+  /**
+   * @param removed called when the member was removed from its cluster; on any thread
+   * @param failed called when a verticle cannot go on; on any thread
+   */
+  Incarnation(
+      MemberContext member,
+      Addresses addresses,
+      MemberStore store,
+      Runnable removed,
+      Handler<Throwable> failed) {
+    this.member = member;
+    this.addresses = addresses;
+    this.store = store;
+    this.verticles =
+        new MemberVerticles(
+            member.vertx(),
+            addresses,
+            store.identity().memberId(),
+            member.config().timing().heartbeatMillis(),
+            removed,
+            failed);
+  }
+
+  /**
+   * Deploys the verticles. The caller must {@link #stop} them, also after a failure.
+   *
+   * @param data is not kept, because its log and its first state are large
+   * @param discovered present if members are discovered by their names
+   * @param cluster is asked if the log does not list the members yet
+   */
+  Future<Void> deploy(
+      MemberData data,
+      Optional<Discovered> discovered,
+      Supplier<Future<ClusterDescription>> cluster) {
+    MemberTls tls = member.tls();
+    MemberOptions options = member.options(store.identity());
+    PeerGate gate = data.start().gate(verticles.out()::toDisk);
+    return verticles
+        .deployStore(store)
+        .compose(
+            done ->
+                verticles.deployPeers(options.peers(tls), gate, discovered.map(Discovered::grants)))
+        .onSuccess(
+            done -> {
+              hasTransport = true;
+              endRenewal = tls.useForPeers(verticles.peers()::renew);
+            })
+        .compose(done -> introduceMembers(data, cluster))
+        .compose(
+            done ->
+                verticles.deployEngine(
+                    data.recovery(),
+                    options.replica().withPeerUrlsChanged(data.peerUrlsChanged()),
+                    options.raft()))
+        .compose(done -> verticles.deploy(surroundings(gate)))
+        .compose(
+            done ->
+                discovered.isEmpty()
+                    ? Future.succeededFuture()
+                    : verticles.deploy(
+                        new DiscoveryVerticle(
+                            addresses, member.discovery(), discovered.get().addresses())));
+  }
+
+  /** A joining member has no state yet that lists the members, and could not answer its leader. */
+  private Future<Void> introduceMembers(
+      MemberData data, Supplier<Future<ClusterDescription>> cluster) {
+    if (member.config().managed().isEmpty()) {
+      verticles.out().toPeers(new PeerInput.Listed(member.joinSettings().listedPeers()));
+    }
+    if (data.recovery().knowsMembers()) {
+      return Future.succeededFuture();
+    }
+    return cluster
+        .get()
+        .onSuccess(described -> verticles.out().toPeers(described.introduction()))
+        .mapEmpty();
+  }
+
+  private SurroundingsVerticle surroundings(PeerGate gate) {
+    MemberConfig config = member.config();
+    return new SurroundingsVerticle(
+        addresses,
+        config.dataDir().toAbsolutePath().normalize().toString(),
+        config.hasPeerUrl() ? config.listenPeerUrl().toString() : "",
+        member.tls()::ends,
+        verticles.peers()::stats,
+        () -> gate.foreign(System.nanoTime()),
+        member::discoveryTrouble);
+  }
+
+  /** Completes when the member knows a leader, or after a short time without one. */
+  Future<Void> awaitLeader() {
+    return verticles.awaitLeader(
+        Math.min(LEADER_MILLIS_MAX, member.config().timing().electionMillis()));
+  }
+
+  /** Any thread. */
+  void vertxCloses() {
+    verticles.vertxCloses();
+  }
+
+  /** Any thread. */
+  List<PeerStats> peerStats() {
+    return hasTransport ? verticles.peers().stats() : List.of();
+  }
+
+  /** Refuses the calls under way, which would otherwise wait until they time out. Any thread. */
+  void refuseCalls() {
+    verticles.out().toReplica(new ReplicaInput.Stop());
+  }
+
+  /** Precedes {@link #stop}; calls are still served. */
+  void beginStop() {
+    verticles.beginStop();
+  }
+
+  /** Hands leadership over, makes everything durable and gives the data directory back. */
+  Future<Void> stop() {
+    endRenewal.run();
+    return verticles
+        .undeploy()
+        .eventually(() -> verticles.closesStore() ? Future.succeededFuture() : member.close(store));
+  }
+}

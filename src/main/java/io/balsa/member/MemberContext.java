@@ -1,0 +1,84 @@
+package io.balsa.member;
+
+import io.balsa.config.MemberConfig;
+import io.balsa.data.Bookings;
+import io.balsa.discovery.Discovery;
+import io.balsa.engine.membership.JoinSettings;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.Identity;
+import io.balsa.storage.file.LocalFileSystem;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * What a member keeps from its start to its stop, whichever ID it has.
+ *
+ * @param context runs the steps of its life. Not that of a verticle, whose thread may end before
+ *     the last verticle has stopped
+ * @param config with the ports that were taken
+ * @param discovery null if the configuration lists the members, or the member is alone
+ */
+record MemberContext(
+    Vertx vertx,
+    Context context,
+    MemberConfig config,
+    MemberTls tls,
+    Bookings bookings,
+    Discovery discovery) {
+  MemberOptions options(Identity identity) {
+    return new MemberOptions(config, identity, bookings);
+  }
+
+  /** For a process that has no member ID. */
+  MemberOptions options() {
+    return options(new Identity(0, 0, config.name()));
+  }
+
+  JoinSettings joinSettings() {
+    return new JoinSettings(
+        config.name(),
+        config.dataDir().toString(),
+        config.hasPeerUrl() ? config.advertisePeerUrls() : List.of(),
+        config.initialCluster().clusterId(),
+        config.initialCluster().members(),
+        config.isNew(),
+        discovery != null);
+  }
+
+  /** Why discovery is down; empty if it works or is not used. */
+  Optional<String> discoveryTrouble() {
+    return discovery == null ? Optional.empty() : discovery.failure();
+  }
+
+  /** Takes the data directory for {@code use}, and gives it back if that fails. */
+  <T> Future<T> openDirectory(Function<DataDir, Future<T>> use) {
+    return vertx
+        .executeBlocking(() -> DataDir.open(new LocalFileSystem(), config.dataDir()))
+        .compose(directory -> closingOnFailure(directory, () -> use.apply(directory)));
+  }
+
+  /** Runs a step, and closes {@code opened} if it throws or fails. */
+  <T> Future<T> closingOnFailure(AutoCloseable opened, Supplier<Future<T>> step) {
+    return Future.succeededFuture()
+        .compose(none -> step.get())
+        .recover(
+            failure ->
+                close(opened)
+                    .onFailure(failure::addSuppressed)
+                    .transform(done -> Future.failedFuture(failure)));
+  }
+
+  /** Closes something that waits for the disk. */
+  Future<Void> close(AutoCloseable opened) {
+    return vertx.executeBlocking(
+        () -> {
+          opened.close();
+          return null;
+        });
+  }
+}

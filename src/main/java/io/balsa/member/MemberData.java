@@ -1,0 +1,82 @@
+package io.balsa.member;
+
+import io.balsa.config.MemberConfig;
+import io.balsa.data.Text;
+import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.replica.snapshot.AdvertisedUrls;
+import io.balsa.engine.replica.snapshot.MemberStart;
+import io.balsa.engine.replica.snapshot.Recovery;
+import io.balsa.raft.message.EntryType;
+import io.balsa.storage.DataDir;
+import io.balsa.storage.Identity;
+import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.StorageException;
+import io.balsa.storage.wal.WalOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The data directory of a member, opened and read. Closing the store gives the directory back. */
+record MemberData(MemberStore store, MemberStart start, boolean peerUrlsChanged) {
+  private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+
+  /** Founds the cluster in a store, or recovers it. */
+  interface Reader {
+    MemberStart read(MemberStore store, ValueOptions values) throws StorageException;
+  }
+
+  /** Creates or recovers the member. Waits for the disk. */
+  static MemberData open(MemberConfig config, DataDir directory, Identity identity, Reader reader)
+      throws StorageException {
+    WalOptions wal = WalOptions.forStoreOf(config.limits().quotaBytes());
+    MemberStore store = MemberStore.open(directory, identity, wal, System::nanoTime);
+    try {
+      store
+          .recovered()
+          .report()
+          .tornTail()
+          .ifPresent(torn -> LOG.warn("truncated a torn tail of the log: {}", torn));
+      store.recovered().report().quarantined().forEach(why -> LOG.warn("{}", why));
+      MemberStart start =
+          reader
+              .read(store, ValueOptions.ofBudget(config.budget()))
+              .withLeaseTimes(store, MachineClock.name(), System.nanoTime());
+      Recovery recovery = start.recovery();
+      if (!config.hasPeerUrl() && mayHavePeers(recovery)) {
+        throw new StorageException(
+            Text.format(
+                "members were added to the cluster of data directory %s: listenPeerUrls must not be none",
+                config.dataDir()));
+      }
+      LOG.info(
+          "recovered member={} name={} cluster={} snapshotIndex={} appliedIndex={} entries={}",
+          Long.toHexString(identity.memberId()),
+          config.name(),
+          Long.toHexString(identity.clusterId()),
+          recovery.recovered().snapshot().last().index(),
+          recovery.replayed().state().last().index(),
+          recovery.recovered().entries().size());
+      return new MemberData(
+          store,
+          start,
+          AdvertisedUrls.haveChanged(
+              directory, recovery, identity.memberId(), config.advertisePeerUrls()));
+    } catch (StorageException | RuntimeException | Error e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  private static boolean mayHavePeers(Recovery recovery) {
+    return recovery.state().membership().members().size() > 1
+        || recovery.recovered().entries().stream()
+            .anyMatch(entry -> entry.type() != EntryType.NORMAL);
+  }
+
+  Recovery recovery() {
+    return start.recovery();
+  }
+
+  Identity identity() {
+    return store.identity();
+  }
+}

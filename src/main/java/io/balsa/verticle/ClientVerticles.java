@@ -1,0 +1,73 @@
+package io.balsa.verticle;
+
+import io.balsa.api.eventbus.EventBusOptions;
+import io.balsa.bus.Addresses;
+import io.balsa.data.Bookings;
+import io.balsa.data.Endpoint;
+import io.balsa.net.ListenAddresses;
+import io.balsa.port.ApiOptions;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Makes and deploys the verticles by which clients reach one member. They are undeployed before its
+ * {@link MemberVerticles}, so that requests under way can finish. Any thread, one call at a time.
+ */
+public final class ClientVerticles {
+  private final Vertx vertx;
+  private final Addresses addresses;
+  private final Deployments deployments;
+  private final List<ApiVerticle> apis = new ArrayList<>();
+
+  public ClientVerticles(Vertx vertx, Addresses addresses) {
+    this.vertx = vertx;
+    this.addresses = addresses;
+    this.deployments = new Deployments(vertx);
+  }
+
+  public Future<Void> deployEventBusApi(EventBusOptions options, Bookings bookings) {
+    return deployments.deploy(new EventBusApiVerticle(options, addresses, bookings));
+  }
+
+  /** Deploys the client port, with its connections spread over {@code instances} event loops. */
+  public Future<Void> deployApis(ApiOptions options, int instances) {
+    return deployments
+        .deploy(
+            () -> {
+              ApiVerticle api = new ApiVerticle(options, addresses);
+              apis.add(api);
+              return api;
+            },
+            new DeploymentOptions().setInstances(instances))
+        .map(done -> deployments.add(this::closeClientPorts));
+  }
+
+  /**
+   * Before any instance stops. Otherwise a client that one of them sends away would reconnect just
+   * as the last one closes, and not know whether its request was served.
+   */
+  private Future<Void> closeClientPorts() {
+    apis.forEach(ApiVerticle::closePorts);
+    return ListenAddresses.closedPortsAreReleased(vertx);
+  }
+
+  /** Deploys the addresses for metrics and health checks only, if there are any. */
+  public Future<Void> deployMetrics(ApiOptions options, List<Endpoint> listen) {
+    return listen.isEmpty()
+        ? Future.succeededFuture()
+        : deployments.deploy(new MetricsVerticle(options, listen, addresses));
+  }
+
+  /** One for all instances: they share their sockets. */
+  public ApiVerticle api() {
+    return apis.get(0);
+  }
+
+  /** Undeploys all, the last deployed first. */
+  public Future<Void> undeploy() {
+    return deployments.undeploy();
+  }
+}
