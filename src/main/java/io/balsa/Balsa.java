@@ -68,7 +68,9 @@ public interface Balsa {
    * <p>The future succeeds when the other members no longer need this one, or after 10 s. Without
    * {@code membership=managed}, it succeeds at once.
    */
-  Future<Void> announceStop();
+  default Future<Void> announceStop() {
+    return Future.succeededFuture();
+  }
 
   /**
    * Stops the member gracefully: closes its client, lets requests in flight finish, transfers

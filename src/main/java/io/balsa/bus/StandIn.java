@@ -2,7 +2,6 @@ package io.balsa.bus;
 
 import io.balsa.data.Refusal;
 import io.balsa.engine.ReplicaInput;
-import io.balsa.engine.replica.store.RequestPolicy;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
@@ -91,15 +90,19 @@ public final class StandIn {
     if (state == State.STOPPED) {
       return stopping();
     }
-    if (RequestPolicy.of(request).path() == RequestPolicy.Path.LOCAL) {
-      return aboutMember(call);
+    Reply atOnce = aboutMember(call);
+    if (atOnce != null) {
+      return atOnce;
     }
     return held.add(address, call, nanoClock.getAsLong())
         ? null
         : new Reply.Refused(Refusal.TOO_MANY_REQUESTS, "too many calls are waiting: " + reason);
   }
 
-  /** Without a state, no user is known: only what the probes show is open to everybody. */
+  /**
+   * Answers what concerns this member alone; null for other calls. No user is known without a
+   * state, so the status is as open as the probes are.
+   */
   private Reply aboutMember(Call call) {
     if (call.request() instanceof Request.Status) {
       return new Reply.Status(status.apply(reason));
@@ -110,7 +113,19 @@ public final class StandIn {
     if (call.request() instanceof Request.RootCheck && call.by().equals(Credentials.TRUSTED)) {
       return new Reply.Permitted();
     }
-    return waiting();
+    return needsPresentState(call.request()) ? waiting() : null;
+  }
+
+  /** The next replica may begin empty, and knows nothing that the last one has opened. */
+  private static boolean needsPresentState(Request request) {
+    return (request instanceof Request.MemberList list && !list.linearizable())
+        || request instanceof Request.RootCheck
+        || request instanceof Request.Hash
+        || request instanceof Request.BackupOpen
+        || request instanceof Request.BackupNext
+        || request instanceof Request.BackupClose
+        || request instanceof Request.AnswerNext
+        || request instanceof Request.AnswerClose;
   }
 
   /** Refuses the calls whose deadline has passed. */
