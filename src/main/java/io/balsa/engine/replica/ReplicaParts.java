@@ -96,7 +96,7 @@ final class ReplicaParts implements ReplicaPart {
     this.watches = new WatchDesk(state, answers, contact);
     this.lockWaits = new LockWaits(state, answers, contact);
     this.duties = new LeaderDuties(state, index, recovery.leases());
-    this.reader = new StateReader(state, memory, duties::leases);
+    this.reader = new StateReader(state, memory, duties::leases, firstNumber);
     this.tokens = new Tokens(state);
     this.admission = new Admission(state, cluster, quota, index, proposals, keptBytes, random);
     this.machines =
@@ -104,7 +104,7 @@ final class ReplicaParts implements ReplicaPart {
             state, answers, slow, admission, index, reader, proposals, random, this::serves);
     this.files = new StateFiles(state, values, installed);
     this.hashes = new Hashes(answers);
-    this.backups = new Backups(state, index);
+    this.backups = new Backups(state, index, firstNumber);
     this.reads = new ReadDesk(state, answers, slow, reader, unanswered, backups, checks);
     this.transfers = new TransferDesk(state, answers, reader);
     this.status =

@@ -44,7 +44,11 @@ public final class Backups implements ReplicaPart {
   private final Map<Long, Open> open = new LinkedHashMap<>();
   private long last;
 
-  public Backups(ReplicaState replica, IndexQuota index) {
+  /**
+   * @param firstNumber of this run: a client may still ask for a backup of the replica before
+   */
+  public Backups(ReplicaState replica, IndexQuota index, long firstNumber) {
+    this.last = firstNumber;
     this.replica = replica;
     this.index = index;
   }

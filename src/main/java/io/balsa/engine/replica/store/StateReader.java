@@ -30,7 +30,12 @@ public final class StateReader {
   private final Supplier<LeaseClock> leases;
   private long lastAnswer;
 
-  public StateReader(ReplicaState state, AnswerMemory memory, Supplier<LeaseClock> leases) {
+  /**
+   * @param firstNumber of this run: a client may still ask for an answer of the replica before
+   */
+  public StateReader(
+      ReplicaState state, AnswerMemory memory, Supplier<LeaseClock> leases, long firstNumber) {
+    this.lastAnswer = firstNumber;
     this.state = state;
     this.memory = memory;
     this.leases = leases;
