@@ -314,6 +314,7 @@ class LayeringTest {
       List.of(
           "port.netty",
           "StartedMember",
+          "member.ManagedLife",
           "member.Member",
           "bus",
           "client.core.VertxScheduler",

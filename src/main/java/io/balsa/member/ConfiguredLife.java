@@ -26,7 +26,7 @@ import java.util.Optional;
  * The life of a member without {@code membership=managed}: its name gives it an ID, and it has one
  * incarnation. The start lasts until that runs.
  */
-final class ConfiguredLife implements Life {
+final class ConfiguredLife implements Life, Incarnation.Events {
   private final MemberContext member;
   private final Vertx vertx;
   private final MemberConfig config;
@@ -149,7 +149,7 @@ final class ConfiguredLife implements Life {
     }
     Identity identity = store.identity();
     addresses = Addresses.of(identity.memberId());
-    Incarnation only = new Incarnation(member, addresses, store, this::removed, this::failed);
+    Incarnation only = new Incarnation(member, addresses, store, this);
     String other = runningHere().putIfAbsent(addresses.prefix(), config.dataDir().toString());
     if (other != null) { // Each would get messages for the other.
       return Future.failedFuture(
@@ -177,12 +177,17 @@ final class ConfiguredLife implements Life {
                     : Future.succeededFuture(((JoinStep.Admitted) last).cluster().orElseThrow()));
   }
 
-  private void removed() {
+  @Override
+  public void dismissed() {} // It never announces a stop.
+
+  @Override
+  public void removed() {
     incarnation.refuseCalls();
     end.removed();
   }
 
-  private void failed(Throwable found) {
+  @Override
+  public void failed(Throwable found) {
     incarnation.refuseCalls();
     end.failed(
         found instanceof DamagedException damage

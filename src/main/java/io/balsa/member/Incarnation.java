@@ -5,6 +5,8 @@ import io.balsa.config.MemberConfig;
 import io.balsa.engine.PeerInput;
 import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.membership.ClusterDescription;
+import io.balsa.engine.membership.Joining;
+import io.balsa.engine.membership.Lookout;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.storage.MemberStore;
 import io.balsa.verticle.DiscoveryVerticle;
@@ -12,7 +14,6 @@ import io.balsa.verticle.MemberVerticles;
 import io.balsa.verticle.SurroundingsVerticle;
 import io.balsa.verticle.peer.PeerStats;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -31,19 +32,24 @@ final class Incarnation {
   private final Addresses addresses;
   private final MemberStore store;
   private final MemberVerticles verticles;
+  private PeerGate gate;
   private Runnable endRenewal = () -> {};
   private volatile boolean hasTransport;
+  private volatile boolean isStopping;
 
-  /**
-   * @param removed called when the member was removed from its cluster; on any thread
-   * @param failed called when a verticle cannot go on; on any thread
-   */
-  Incarnation(
-      MemberContext member,
-      Addresses addresses,
-      MemberStore store,
-      Runnable removed,
-      Handler<Throwable> failed) {
+  /** What its verticles report, on any thread. */
+  interface Events {
+    /** The other members no longer need this one, which has announced its stop. */
+    void dismissed();
+
+    /** The member was removed from its cluster. */
+    void removed();
+
+    /** A verticle cannot go on. */
+    void failed(Throwable cause);
+  }
+
+  Incarnation(MemberContext member, Addresses addresses, MemberStore store, Events events) {
     this.member = member;
     this.addresses = addresses;
     this.store = store;
@@ -53,8 +59,9 @@ final class Incarnation {
             addresses,
             store.identity().memberId(),
             member.config().timing().heartbeatMillis(),
-            removed,
-            failed);
+            events::dismissed,
+            events::removed,
+            events::failed);
   }
 
   /**
@@ -70,7 +77,7 @@ final class Incarnation {
       Supplier<Future<ClusterDescription>> cluster) {
     MemberTls tls = member.tls();
     MemberOptions options = member.options(store.identity());
-    PeerGate gate = data.start().gate(verticles.out()::toDisk);
+    gate = data.start().gate(verticles.out()::toDisk);
     return verticles
         .deployStore(store)
         .compose(
@@ -88,7 +95,7 @@ final class Incarnation {
                     data.recovery(),
                     options.replica().withPeerUrlsChanged(data.peerUrlsChanged()),
                     options.raft()))
-        .compose(done -> verticles.deploy(surroundings(gate)))
+        .compose(done -> verticles.deploy(surroundings()))
         .compose(
             done ->
                 discovered.isEmpty()
@@ -113,7 +120,7 @@ final class Incarnation {
         .mapEmpty();
   }
 
-  private SurroundingsVerticle surroundings(PeerGate gate) {
+  private SurroundingsVerticle surroundings() {
     MemberConfig config = member.config();
     return new SurroundingsVerticle(
         addresses,
@@ -146,9 +153,27 @@ final class Incarnation {
     verticles.out().toReplica(new ReplicaInput.Stop());
   }
 
-  /** Precedes {@link #stop}; calls are still served. */
+  MemberStore store() {
+    return store;
+  }
+
+  /** For a managed member, after its deployment. */
+  Joining lookout() {
+    return new Lookout(
+        member.joinSettings(), member.managed(), store.identity(), gate, verticles.out()::toPeers);
+  }
+
+  /** Announces the stop to the other members. */
+  void leave() {
+    verticles.out().toReplica(new ReplicaInput.Leave());
+  }
+
+  /** Precedes {@link #stop}; calls are still served. Only the first call counts. */
   void beginStop() {
-    verticles.beginStop();
+    if (!isStopping) {
+      isStopping = true;
+      verticles.beginStop();
+    }
   }
 
   /** Hands leadership over, makes everything durable and gives the data directory back. */

@@ -2,6 +2,8 @@ package io.balsa.member;
 
 import io.balsa.discovery.Discovery;
 import io.balsa.engine.disk.KeptGrants;
+import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.JoinGrants;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Joining;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 final class JoinDriver {
   private static final Logger LOG = LoggerFactory.getLogger(JoinDriver.class);
-  private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long LOG_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
+  private static final long LOG_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
   private final MemberContext member;
   private final Vertx vertx;
@@ -38,10 +42,14 @@ final class JoinDriver {
   private final Promise<JoinStep> last = Promise.promise();
   private volatile JoinGrants.Callee granting = JoinGrants.Callee.NOBODY;
   private Supplier<Future<?>> beforeAsking = Future::succeededFuture;
+  private MembershipNotes notes; // Null unless it shows candidates.
+  private Consumer<String> waiting = line -> {};
+  private volatile Optional<Candidate> shown = Optional.empty();
   private Future<PeerPort> port; // Null unless it was opened.
   private Runnable endRenewal = () -> {};
   private String logged = "";
   private long loggedNanos;
+  private long repeatNanos = LOG_NANOS_MIN;
 
   /**
    * @param aborted fails if the start must not go on
@@ -61,11 +69,23 @@ final class JoinDriver {
         () -> {
           if (port == null) {
             port =
-                PeerPort.open(vertx, member.options().peers(tls), grants, () -> granting, Optional::empty)
+                PeerPort.open(
+                        vertx, member.options().peers(tls), grants, () -> granting, () -> shown)
                     .onSuccess(open -> endRenewal = tls.useForPeers(open::renew));
           }
           return port;
         };
+    return this;
+  }
+
+  /**
+   * For a managed process that is {@link #answering}: keeps each candidate, and then shows it.
+   *
+   * @param waiting gets the newest reason in each round, with the port open; empty before the first
+   */
+  JoinDriver asCandidate(MembershipNotes notes, Consumer<String> waiting) {
+    this.notes = notes;
+    this.waiting = waiting;
     return this;
   }
 
@@ -76,8 +96,14 @@ final class JoinDriver {
   }
 
   private Future<Void> closePort() {
-    endRenewal.run();
-    return port != null && port.succeeded() ? port.result().close() : Future.succeededFuture();
+    if (port == null) {
+      return Future.succeededFuture();
+    }
+    return port.transform( // An abort may come while it opens.
+        open -> {
+          endRenewal.run();
+          return open.succeeded() ? open.result().close() : Future.succeededFuture();
+        });
   }
 
   private void next(Map<String, PeerAnswer> answers) {
@@ -98,7 +124,7 @@ final class JoinDriver {
   }
 
   private Sight sight() {
-    if (discovery == null) {
+    if (discovery == null || !joining.needsSight(System.nanoTime())) {
       return Sight.NONE;
     }
     return new Sight(
@@ -112,10 +138,33 @@ final class JoinDriver {
   private Future<Map<String, PeerAnswer>> ask(JoinStep.Ask ask) {
     granting = ask.granting();
     log(ask.waitingFor());
-    return beforeAsking
-        .get()
-        .compose(open -> vertx.timer(Math.max(1, ask.pauseMillis())))
-        .compose(paused -> askAll(ask));
+    return show(ask.candidate())
+        .compose(kept -> unlessOver(() -> beforeAsking.get().mapEmpty()))
+        .compose(open -> unlessOver(() -> pause(ask)))
+        .compose(paused -> unlessOver(() -> askAll(ask)));
+  }
+
+  private <T> Future<T> unlessOver(Supplier<Future<T>> step) {
+    return last.future().isComplete() ? Future.failedFuture("over") : step.get();
+  }
+
+  private Future<?> show(Optional<Candidate> candidate) {
+    if (candidate.equals(shown)) {
+      return Future.succeededFuture();
+    }
+    return vertx.executeBlocking(
+        () -> {
+          if (candidate.isPresent()) {
+            notes.keep(candidate.get());
+          }
+          shown = candidate;
+          return null;
+        });
+  }
+
+  private Future<Void> pause(JoinStep.Ask ask) {
+    waiting.accept(ForeignText.of(logged));
+    return vertx.timer(Math.max(1, ask.pauseMillis()));
   }
 
   private Future<Map<String, PeerAnswer>> askAll(JoinStep.Ask ask) {
@@ -134,12 +183,16 @@ final class JoinDriver {
             });
   }
 
-  /** Repeats a line once in a while, not at every attempt. */
+  /** Repeats a line once in a while. A managed member may wait for days, and backs off. */
   private void log(String line) {
-    if (!line.isEmpty() && (!line.equals(logged) || System.nanoTime() - loggedNanos >= LOG_NANOS)) {
-      logged = line;
-      loggedNanos = System.nanoTime();
-      LOG.info("{}", ForeignText.of(line));
+    boolean isRepeated = line.equals(logged);
+    if (line.isEmpty() || (isRepeated && System.nanoTime() - loggedNanos < repeatNanos)) {
+      return;
     }
+    boolean backsOff = isRepeated && member.config().managed().isPresent();
+    repeatNanos = backsOff ? Math.min(2 * repeatNanos, LOG_NANOS_MAX) : LOG_NANOS_MIN;
+    logged = line;
+    loggedNanos = System.nanoTime();
+    LOG.info("{}", ForeignText.of(line));
   }
 }

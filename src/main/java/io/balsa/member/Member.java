@@ -2,6 +2,7 @@ package io.balsa.member;
 
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
+import io.balsa.config.ManagedConfig;
 import io.balsa.config.MemberConfig;
 import io.balsa.data.Bookings;
 import io.balsa.data.Endpoint;
@@ -9,6 +10,7 @@ import io.balsa.data.InvariantException;
 import io.balsa.data.Text;
 import io.balsa.discovery.Discovery;
 import io.balsa.discovery.HazelcastDiscovery;
+import io.balsa.discovery.SeedDiscovery;
 import io.balsa.discovery.Sighting;
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.net.ListenAddresses;
@@ -51,6 +53,7 @@ public final class Member {
   private ListenAddresses listening;
   private final Closeable vertxCloses = this::vertxCloses;
   private MemberTls tls;
+  private SeedDiscovery seeds; // Null without seeds.
   private final Bookings bookings = new Bookings();
   private volatile Life life; // Null until the certificates are read.
   private volatile ClientVerticles clients; // Null until the life has started.
@@ -172,13 +175,26 @@ public final class Member {
             opened -> {
               tls = opened;
               MemberContext member =
-                  new MemberContext(vertx, context, config, tls, bookings, discovery);
-              life = new ConfiguredLife(member, aborted.future(), new Ending());
+                  new MemberContext(vertx, context, config, tls, bookings, startDiscovery());
+              life =
+                  config.managed().isPresent()
+                      ? new ManagedLife(member, new Ending())
+                      : new ConfiguredLife(member, aborted.future(), new Ending());
               return failingOnThrow(life::start)
                   .compose(done -> deployClients(member.options()))
                   .recover(failure -> stopAtOnce().transform(done -> Future.failedFuture(failure)));
             })
         .onFailure(failure -> leaveAddresses());
+  }
+
+  /** Null if there is none. */
+  private Discovery startDiscovery() {
+    List<Endpoint> urls = config.managed().map(ManagedConfig::seeds).orElse(List.of());
+    if (urls.isEmpty()) {
+      return discovery;
+    }
+    seeds = SeedDiscovery.start(vertx, urls);
+    return seeds;
   }
 
   private Future<Void> deployClients(MemberOptions options) {
@@ -259,6 +275,7 @@ public final class Member {
       stopped =
           (clients == null ? Future.<Void>succeededFuture() : clients.undeploy())
               .eventually(life::stop)
+              .eventually(() -> seeds == null ? Future.succeededFuture() : seeds.close())
               .onComplete(done -> leaveAddresses());
     }
     return stopped;

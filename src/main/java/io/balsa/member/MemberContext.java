@@ -4,6 +4,7 @@ import io.balsa.config.MemberConfig;
 import io.balsa.data.Bookings;
 import io.balsa.discovery.Discovery;
 import io.balsa.engine.membership.JoinSettings;
+import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.LocalFileSystem;
@@ -47,7 +48,12 @@ record MemberContext(
         config.initialCluster().clusterId(),
         config.initialCluster().members(),
         config.isNew(),
-        discovery != null);
+        config.managed().isPresent() ? config.hazelcast().isPresent() : discovery != null);
+  }
+
+  /** Only of a managed member. */
+  ManagedSettings managed() {
+    return config.managed().orElseThrow().settings();
   }
 
   /** Why discovery is down; empty if it works or is not used. */

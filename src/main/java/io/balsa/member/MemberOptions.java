@@ -69,24 +69,26 @@ record MemberOptions(MemberConfig config, Identity identity, Bookings bookings) 
             identity.name(),
             config.advertisePeerUrls(),
             config.advertiseClientUrls());
-    return ReplicaOptions.of(identity.clusterId(), self)
-        .configured(
-            limits.quotaBytes(),
-            limits.historyBytes(),
-            limits.txnOpsMax(),
-            limits.snapshotCount(),
-            snapshotLogBytes(),
-            config.timing().electionMillis(),
-            config.autoCompaction())
-        .withBudget(config.budget())
-        .withBookings(bookings)
-        .withMachines(config.machines())
-        .withMachineTimeoutMillis(config.timing().machineMillis())
-        .withPromotion(
-            config.hazelcast().isPresent(),
-            config.votersMax() == Integer.MAX_VALUE ? 0 : config.votersMax(),
-            config.leaderPriority() != LeaderPriority.NEVER)
-        .withSlowRequestMillis(config.timing().slowRequestMillis());
+    ReplicaOptions options =
+        ReplicaOptions.of(identity.clusterId(), self)
+            .configured(
+                limits.quotaBytes(),
+                limits.historyBytes(),
+                limits.txnOpsMax(),
+                limits.snapshotCount(),
+                snapshotLogBytes(),
+                config.timing().electionMillis(),
+                config.autoCompaction())
+            .withBudget(config.budget())
+            .withBookings(bookings)
+            .withMachines(config.machines())
+            .withMachineTimeoutMillis(config.timing().machineMillis())
+            .withPromotion(
+                config.hazelcast().isPresent(),
+                config.votersMax() == Integer.MAX_VALUE ? 0 : config.votersMax(),
+                config.leaderPriority() != LeaderPriority.NEVER)
+            .withSlowRequestMillis(config.timing().slowRequestMillis());
+    return config.managed().map(managed -> options.withManaged(managed.settings())).orElse(options);
   }
 
   /** The log between two snapshots, which a start replays: less for a small member. */

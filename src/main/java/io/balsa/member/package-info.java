@@ -2,8 +2,13 @@
  * The life cycle of one member in a Vert.x: opens its data directory, founds or joins a cluster,
  * deploys its verticles, and stops. Callable from any thread.
  *
- * <p>For a member with an empty data directory, {@code JoinDriver} asks the questions of {@link
- * io.balsa.engine.membership.Joining}, which decides.
+ * <p>{@link io.balsa.member.Member} owns what lasts: addresses, certificates and client ports. An
+ * {@code Incarnation} runs the store, the transport and the engine under one member ID. Between
+ * them is a {@code Life}: a {@code ConfiguredLife} has one incarnation, and a {@code ManagedLife}
+ * begins another when the data is damaged, or the cluster has forgotten the member.
+ *
+ * <p>{@code JoinDriver} asks the questions of {@link io.balsa.engine.membership.Joining}, which
+ * decides.
  *
  * <p>Start with {@link io.balsa.member.Member}.
  */

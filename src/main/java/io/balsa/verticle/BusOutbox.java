@@ -22,18 +22,20 @@ final class BusOutbox implements Outbox {
   private final String disk;
   private final String peer;
   private final String replica;
+  private final Runnable dismissed;
   private final Runnable removed;
   private final Promise<Void> firstLeader = Promise.promise();
   private volatile Leadership last; // Null before the first.
   private boolean hasLeader; // Used by the replica alone.
 
-  BusOutbox(Vertx vertx, Addresses addresses, Runnable removed) {
+  BusOutbox(Vertx vertx, Addresses addresses, Runnable dismissed, Runnable removed) {
     this.vertx = vertx;
     this.addresses = addresses;
     this.raft = addresses.raft();
     this.disk = addresses.disk();
     this.peer = addresses.peer();
     this.replica = addresses.replica();
+    this.dismissed = dismissed;
     this.removed = removed;
   }
 
@@ -100,6 +102,11 @@ final class BusOutbox implements Outbox {
           addresses.leadership(),
           new Leadership(told.clusterId(), told.member(), null, told.term()));
     }
+  }
+
+  @Override
+  public void dismissed() {
+    dismissed.run();
   }
 
   @Override

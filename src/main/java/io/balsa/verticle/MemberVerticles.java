@@ -55,6 +55,7 @@ public final class MemberVerticles {
   /**
    * The verticles of a member.
    *
+   * @param dismissed called when the others no longer need a member that has announced its stop
    * @param removed called when the member was removed from its cluster
    * @param failed called when a verticle cannot go on
    */
@@ -63,6 +64,7 @@ public final class MemberVerticles {
       Addresses addresses,
       long member,
       long tickMillis,
+      Runnable dismissed,
       Runnable removed,
       Handler<Throwable> failed) {
     this.vertx = vertx;
@@ -71,7 +73,7 @@ public final class MemberVerticles {
     this.tickMillis = tickMillis;
     this.failed = failed;
     this.traces = Traces.of(vertx, member);
-    this.bus = new BusOutbox(vertx, addresses, removed);
+    this.bus = new BusOutbox(vertx, addresses, dismissed, removed);
     this.out = traces == null ? bus : new TracedOutbox(bus, traces, member);
   }
 

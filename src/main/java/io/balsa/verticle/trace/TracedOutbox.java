@@ -80,6 +80,11 @@ public final class TracedOutbox implements Outbox {
   }
 
   @Override
+  public void dismissed() {
+    out.dismissed();
+  }
+
+  @Override
   public void removed() {
     out.removed();
   }
