@@ -9,6 +9,10 @@ import java.util.List;
 final class Instances {
   private Instances() {}
 
+  static BalsaMember managed(MemberSettings settings, String seeds, String date) {
+    return BalsaMember.start(settings.managed(seeds).set("found", date));
+  }
+
   static MemberSettings own(String name, Path dataDir, String peerUrl, String clientUrl) {
     return new MemberSettings()
         .name(name)

@@ -12,6 +12,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +74,19 @@ class InstancesTest {
     List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
     startAll(i -> Instances.byHazelcast(own(i).set("hazelcast-port", ports.get(i)), addresses));
     members.get(0).put("k", "v");
+
+    members.get(0).close();
+
+    assertThat(members.get(2).get("k")).map(Item::text).contains("v");
+  }
+
+  @Test
+  void threeManagedInstancesFoundOneClusterAndOutliveOne() {
+    String seeds = String.join(",", peerUrls);
+    String date = LocalDate.now(ZoneOffset.UTC).plusDays(1).toString();
+    startAll(i -> Instances.managed(own(i), seeds, date));
+    members.get(0).put("k", "v");
+    members.forEach(member -> assertThat(member.get("k")).isPresent());
 
     members.get(0).close();
 

@@ -16,6 +16,11 @@
  * <tr><td>propose a change</td><td>the member that was asked; a learner for itself</td>
  * <td>{@link io.balsa.engine.membership.Changes}, {@link io.balsa.engine.membership.Promotion}
  * </td></tr>
+ * <tr><td>in managed mode: swap, promote, dismiss or forget</td><td>the leader</td>
+ * <td>{@link io.balsa.engine.membership.Steward}, by the {@link io.balsa.engine.membership.Roster}
+ * </td></tr>
+ * <tr><td>in managed mode: find the cluster again</td><td>a member without a leader</td>
+ * <td>{@link io.balsa.engine.membership.Lookout}</td></tr>
  * <tr><td>let it into the log, by the members' {@link io.balsa.engine.membership.Health}</td>
  * <td>the leader</td><td>{@link io.balsa.engine.membership.ChangeGuard}</td></tr>
  * <tr><td>let it take effect</td><td>every member, when it applies the entry</td>
