@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.OptionalInt;
@@ -73,6 +74,16 @@ public final class MemberStatus {
    */
   public List<ForeignMember> foreignMembers() {
     return JsonBytes.list(json, "foreignMembers", ForeignMember::of);
+  }
+
+  /**
+   * Returns why the member should get no traffic, as {@code /readyz} does. Empty if it is ready, or
+   * if its release does not report this.
+   */
+  public List<String> notReadyReasons() {
+    return json.getJsonArray("notReadyReasons", JsonArray.of()).stream()
+        .map(String::valueOf)
+        .toList();
   }
 
   /** Returns descriptions of problems that need an operator. The member may still be serving. */

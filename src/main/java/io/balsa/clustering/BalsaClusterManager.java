@@ -5,6 +5,7 @@ import io.balsa.BalsaOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.client.BalsaException;
+import io.vertx.core.Closeable;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -48,8 +49,8 @@ import java.util.function.Supplier;
  * release is committed, so a request on another node with a timeout of a few milliseconds can still
  * time out.
  *
- * <p>Applications call only the factories, {@link #isConnected}, {@link #client()} and {@link
- * #ended()}; the other methods are for Vert.x. This class is thread-safe.
+ * <p>Applications call only the factories, {@link #isConnected}, {@link #isReady}, {@link
+ * #client()} and {@link #ended()}; the other methods are for Vert.x. This class is thread-safe.
  */
 public final class BalsaClusterManager implements ClusterManager {
   private final Function<Vertx, Future<Connection>> connect;
@@ -57,6 +58,7 @@ public final class BalsaClusterManager implements ClusterManager {
   private final String nodeId = UUID.randomUUID().toString();
   private final Nodes nodes = new Nodes();
   private final Promise<Void> ended = Promise.promise();
+  private final Closeable stopHook = this::announceStop; // Vert.x holds its hooks weakly.
   private volatile Vertx vertx;
   private volatile Context context; // The application's: Vert.x must not go on in the private loop.
   private volatile RegistrationListener registrationListener;
@@ -64,6 +66,7 @@ public final class BalsaClusterManager implements ClusterManager {
   private volatile PrivateLoop loop;
   private volatile Routes routes;
   private volatile Node node; // Null until it begins to join.
+  private volatile FirstReadiness readiness; // Null without a managed member.
   private volatile boolean isActive;
 
   private BalsaClusterManager(
@@ -82,7 +85,9 @@ public final class BalsaClusterManager implements ClusterManager {
 
   /**
    * Creates a manager for a node that runs a member, which starts and stops with the node. Both
-   * options are copied. If the member cannot start, {@code buildClustered} fails.
+   * options are copied. If the member cannot start, {@code buildClustered} fails. It also waits, up
+   * to the join timeout, while a managed member waits for its peers. A managed member announces its
+   * stop when Vert.x begins to close.
    */
   public static BalsaClusterManager member(BalsaOptions member, BalsaClusterOptions options) {
     BalsaOptions copy = new BalsaOptions(member);
@@ -109,6 +114,18 @@ public final class BalsaClusterManager implements ClusterManager {
    */
   public boolean isConnected() {
     return isActive && node.isConnected();
+  }
+
+  /**
+   * Returns whether the application should get traffic. With a managed member, that is from the
+   * first time that the member is ready until it ends, even without a quorum: a platform that
+   * replaces unready instances would destroy the survivors of an outage. For any other node, it is
+   * {@link #isConnected}. Does no I/O.
+   */
+  public boolean isReady() {
+    return readiness == null
+        ? isConnected()
+        : isActive && readiness.isReached() && !ended.future().isComplete();
   }
 
   /**
@@ -170,11 +187,22 @@ public final class BalsaClusterManager implements ClusterManager {
   }
 
   private void activate() {
+    if (node.connection().isManaged()) {
+      readiness = new FirstReadiness(loop, node.connection().client());
+      readiness.follow();
+      // Vert.x calls leave() only after it has undeployed all verticles.
+      ((VertxInternal) vertx).addCloseHook(stopHook);
+    }
     isActive = true;
     Balsa member = node.connection().member();
     if (member != null) {
       answer(member.ended(), ended);
     }
+  }
+
+  private void announceStop(Completable<Void> done) {
+    node.connection().announceStop();
+    done.succeed();
   }
 
   @Override

@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
  * A node's way to the store.
  *
  * @param member null if the node is only a client
+ * @param isManaged whether it has a member with {@code membership=managed}
  */
-record Connection(InternalClient client, Balsa member) {
+record Connection(InternalClient client, Balsa member, boolean isManaged) {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   // Long enough for an election. A lease that is not revoked in time expires.
@@ -26,13 +27,15 @@ record Connection(InternalClient client, Balsa member) {
 
   static Future<Connection> ofClient(Vertx vertx, BalsaClientOptions options) {
     return Future.succeededFuture(
-        new Connection(InternalClient.of(BalsaClient.create(vertx, options)), null));
+        new Connection(InternalClient.of(BalsaClient.create(vertx, options)), null, false));
   }
 
   static Future<Connection> ofMember(Vertx vertx, BalsaOptions options) {
+    Object membership = options.toJson().getValue("membership");
+    boolean isManaged = "managed".equalsIgnoreCase(String.valueOf(membership));
     return Balsa.start(vertx, options)
         .onSuccess(member -> member.ended().onComplete(Connection::logEnd))
-        .map(member -> new Connection(InternalClient.of(member.client()), member));
+        .map(member -> new Connection(InternalClient.of(member.client()), member, isManaged));
   }
 
   private static void logEnd(AsyncResult<Void> how) {
@@ -45,11 +48,24 @@ record Connection(InternalClient client, Balsa member) {
   Future<String> memberId() {
     return member == null
         ? Future.succeededFuture()
-        : client.admin().status().map(MemberStatus::id).otherwiseEmpty();
+        : client.admin().status().map(Connection::idOf).otherwiseEmpty();
+  }
+
+  /** Every member that waits or heals reports the ID 0, which must not make them predecessors. */
+  private static String idOf(MemberStatus status) {
+    return status.id().matches("0+") ? null : status.id();
+  }
+
+  /** Lets a managed member hand over its vote while the application stops. Any thread. */
+  void announceStop() {
+    if (isManaged) {
+      member.announceStop();
+    }
   }
 
   /** Revokes the client's leases, then stops the member. */
   Future<Void> close() {
+    announceStop();
     return client
         .close()
         .timeout(REVOKE_MILLIS_MAX, TimeUnit.MILLISECONDS)

@@ -101,6 +101,14 @@ public final class Status {
         .toList();
   }
 
+  /**
+   * Returns why the member should get no traffic, as {@code /readyz} does. Empty if it is ready, or
+   * if its release does not report this.
+   */
+  public List<String> notReadyReasons() {
+    return status.notReadyReasons();
+  }
+
   /** Returns problems that need an operator. The member may still serve. */
   public List<String> warnings() {
     return status.warnings();

@@ -1,5 +1,6 @@
 package io.balsa.protocol;
 
+import io.balsa.data.Bytes;
 import io.balsa.data.Text;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Reply.MemberStatus;
@@ -75,6 +76,11 @@ public final class StatusJson {
       json.endObject();
     }
     json.endArray();
+    if (!status.ready().isEmpty()) {
+      json.array("notReadyReasons");
+      status.ready().forEach(reason -> json.text(Bytes.utf8(reason)));
+      json.endArray();
+    }
     json.text("version", version);
     json.endObject();
   }

@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import io.balsa.jdk.BalsaStore;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
@@ -30,8 +31,10 @@ final class AdaptersAutoConfiguration {
       "org.springframework.boot.health.contributor.HealthIndicator";
   private static final String HEALTH = "balsaHealthIndicator";
 
-  private static QuorumProbe probe(BalsaStore balsa, Environment environment) {
-    return new QuorumProbe(balsa, new BalsaProperties(environment).healthTimeout());
+  private static QuorumProbe probe(
+      BalsaStore balsa, Environment environment, ObjectProvider<MemberReadiness> readiness) {
+    return new QuorumProbe(
+        balsa, new BalsaProperties(environment).healthTimeout(), readiness.getIfAvailable());
   }
 
   @ConditionalOnClass(name = BOOT_4_HEALTH)
@@ -39,8 +42,9 @@ final class AdaptersAutoConfiguration {
   static final class Boot4Health {
     @Bean(HEALTH)
     @ConditionalOnMissingBean(name = {HEALTH, "balsaHealthContributor"})
-    HealthIndicator indicator(BalsaStore balsa, Environment environment) {
-      QuorumProbe probe = probe(balsa, environment);
+    HealthIndicator indicator(
+        BalsaStore balsa, Environment environment, ObjectProvider<MemberReadiness> readiness) {
+      QuorumProbe probe = probe(balsa, environment, readiness);
       return () -> {
         QuorumProbe.Result result = probe.run();
         return Health.status(result.status()).withDetails(result.details()).build();
@@ -55,8 +59,8 @@ final class AdaptersAutoConfiguration {
     @Bean(HEALTH)
     @ConditionalOnMissingBean(name = {HEALTH, "balsaHealthContributor"})
     org.springframework.boot.actuate.health.HealthIndicator indicator(
-        BalsaStore balsa, Environment environment) {
-      QuorumProbe probe = probe(balsa, environment);
+        BalsaStore balsa, Environment environment, ObjectProvider<MemberReadiness> readiness) {
+      QuorumProbe probe = probe(balsa, environment, readiness);
       return () -> {
         QuorumProbe.Result result = probe.run();
         return org.springframework.boot.actuate.health.Health.status(result.status())

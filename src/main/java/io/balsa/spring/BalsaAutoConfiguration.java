@@ -107,6 +107,17 @@ public final class BalsaAutoConfiguration {
     return new EndedEventPublisher(context);
   }
 
+  @Bean
+  StopAnnouncer balsaStopAnnouncer(ApplicationContext context) {
+    return new StopAnnouncer(context);
+  }
+
+  @Bean
+  LivenessBreaker balsaLivenessBreaker(ApplicationContext context) {
+    return new LivenessBreaker(
+        context, new BalsaProperties(context.getEnvironment()).breaksLiveness());
+  }
+
   /** An executor with await-termination runs its last tasks while the beans are destroyed. */
   private static void outliveExecutors(String bean, ConfigurableListableBeanFactory beans) {
     for (Class<?> type : List.of(Executor.class, TaskScheduler.class)) {

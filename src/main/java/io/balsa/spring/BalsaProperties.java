@@ -135,6 +135,11 @@ final class BalsaProperties {
     return member.get("discovery", way -> way.strip().equalsIgnoreCase("hazelcast")).orElse(false);
   }
 
+  boolean isManaged() {
+    return Role.MEMBER.name().equalsIgnoreCase(environment.getProperty(SWITCH))
+        && member.get("membership", mode -> mode.strip().equalsIgnoreCase("managed")).orElse(false);
+  }
+
   /** Translates Spring's spellings. The member reads or refuses all others. */
   private static String flagValue(String name, String value) {
     if (value.contains("${")) { // Or every instance would be named ${HOSTNAME}.
@@ -183,17 +188,39 @@ final class BalsaProperties {
   }
 
   Optional<Duration> lockTtl() {
-    return onlyDuration("balsa.lock", "ttl");
+    return new PropertyGroup(environment, "balsa.lock", List.of("ttl"))
+        .withoutUnknown()
+        .get("ttl", BalsaProperties::duration);
   }
 
   Duration healthTimeout() {
-    return onlyDuration("balsa.health", "timeout").orElse(HEALTH_TIMEOUT);
+    return health()
+        .withoutUnknown()
+        .get("timeout", BalsaProperties::duration)
+        .orElse(HEALTH_TIMEOUT);
   }
 
-  private Optional<Duration> onlyDuration(String prefix, String name) {
-    return new PropertyGroup(environment, prefix, List.of(name))
-        .withoutUnknown()
-        .get(name, BalsaProperties::duration);
+  /** Whether a managed member without a quorum is down and not ready. */
+  boolean isHealthStrict() {
+    return health().withoutUnknown().get("strict", BalsaProperties::bool).orElse(false);
+  }
+
+  /** Whether a member that has failed breaks the application's liveness. */
+  boolean breaksLiveness() {
+    return health().get("break-liveness", BalsaProperties::bool).orElse(isManaged());
+  }
+
+  private PropertyGroup health() {
+    return new PropertyGroup(
+        environment, "balsa.health", List.of("timeout", "strict", "break-liveness"));
+  }
+
+  private static boolean bool(String text) {
+    String word = text.strip();
+    if (!word.matches("(?i)true|on|yes|1|false|off|no|0")) {
+      throw new IllegalArgumentException("found '" + text + "', expected true or false");
+    }
+    return word.matches("(?i)true|on|yes|1");
   }
 
   private static Duration duration(String text) {

@@ -7,7 +7,9 @@ import io.balsa.jdk.ForeignMember;
 import io.balsa.jdk.SilentMember;
 import io.balsa.jdk.Status;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +26,10 @@ final class QuorumProbe {
 
   private final BalsaStore balsa;
   private final Duration timeout;
+  private final MemberReadiness readiness; // Null unless the member is managed.
 
-  QuorumProbe(BalsaStore balsa, Duration timeout) {
+  QuorumProbe(BalsaStore balsa, Duration timeout, MemberReadiness readiness) {
+    this.readiness = readiness;
     this.balsa = balsa;
     this.timeout = timeout;
   }
@@ -33,11 +37,20 @@ final class QuorumProbe {
   /** Blocks for at most the timeout. In WebFlux, Spring Boot calls it off the event loops. */
   Result run() {
     long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
-    CompletableFuture<?> read = balsa.getAsync(KEY).toCompletableFuture();
+    // A check that waits for a lost quorum may fail by the platform's own timeout.
+    boolean needsQuorum = readiness == null || readiness.isStrict();
+    CompletableFuture<?> read =
+        needsQuorum
+            ? balsa.getAsync(KEY).toCompletableFuture()
+            : CompletableFuture.completedFuture(null);
     CompletableFuture<Status> status = balsa.statusAsync().toCompletableFuture();
     Map<String, Object> details = new LinkedHashMap<>();
     try {
-      describe(await(status, deadline), details);
+      Status known = await(status, deadline);
+      describe(known, details);
+      if (readiness != null && !admits(known, details)) {
+        return new Result("DOWN", details);
+      }
       awaitQuorum(read, deadline);
       return new Result("UP", details);
     } catch (TimeoutException e) {
@@ -50,6 +63,20 @@ final class QuorumProbe {
       details.put("error", "the health check was interrupted");
     }
     return new Result("DOWN", details);
+  }
+
+  /** Whether the managed member counts as ready. Adds why it is not, or would not be. */
+  private boolean admits(Status status, Map<String, Object> details) {
+    readiness.observe(status);
+    boolean isReady = readiness.isReady();
+    List<String> reasons = new ArrayList<>(status.notReadyReasons());
+    if (reasons.isEmpty() && status.failuresTolerated().orElse(0) < 0) {
+      reasons.add("the member reaches no quorum");
+    }
+    if (!reasons.isEmpty()) {
+      details.put(isReady ? "warning" : "error", String.join("; ", reasons));
+    }
+    return isReady;
   }
 
   private static void describe(Status status, Map<String, Object> details) {

@@ -19,6 +19,10 @@
  *   <li>{@code balsa.lock.ttl}: the TTL of the lock registry's locks; 10 s by default.
  *   <li>{@code balsa.health.timeout}: how long the health indicator waits for a quorum; 2 s by
  *       default.
+ *   <li>{@code balsa.health.strict}: whether a managed member without a quorum is {@code DOWN} and
+ *       not ready; false by default.
+ *   <li>{@code balsa.health.break-liveness}: whether a member that has failed breaks the
+ *       application's liveness; by default only a managed one does.
  * </ul>
  *
  * <p>Relaxed binding applies: {@code BALSA_MEMBER_DATA_DIR}, YAML lists, {@code PT2S} and {@code
@@ -43,6 +47,12 @@
  * <p>A member stops on its own if it is removed from the cluster or its disk fails. The application
  * keeps running, its health turns {@code DOWN} with the reason, and a {@link
  * io.balsa.spring.BalsaMemberEndedEvent} is published.
+ *
+ * <p>With {@code balsa.member.membership=managed}, the member announces its stop when the context
+ * begins to close. The application refuses traffic until the member has been ready once, and after
+ * it has ended; a lost quorum in between is only a warning. A failure breaks liveness, and a
+ * removal does not. The application starts while the member waits for its peers, so a call in a
+ * constructor may fail: make it when it is needed.
  *
  * <p>AOT processing and a CDS training run ({@code -Dspring.context.exit=onRefresh}) start no
  * member. In a training run, beans can obtain locks and counters, but requests are refused as

@@ -55,7 +55,7 @@ class ReportedStatusTest {
         StatusMetrics metrics = new StatusMetrics(balsa)) {
       metrics.bindTo(registry);
       until(() -> gauge("balsa.revision") == 7);
-      checkDetails.accept(new QuorumProbe(balsa, Duration.ofSeconds(30)).run().details());
+      checkDetails.accept(new QuorumProbe(balsa, Duration.ofSeconds(30), null).run().details());
     }
   }
 

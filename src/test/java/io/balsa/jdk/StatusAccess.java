@@ -1,0 +1,13 @@
+package io.balsa.jdk;
+
+import io.balsa.client.MemberStatus;
+import io.vertx.core.json.JsonObject;
+
+/** Lets tests of other packages make up a status. */
+public final class StatusAccess {
+  private StatusAccess() {}
+
+  public static Status of(JsonObject json) {
+    return new Status(new MemberStatus(json));
+  }
+}
