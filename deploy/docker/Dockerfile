@@ -19,7 +19,7 @@ LABEL org.opencontainers.image.title="Balsa" \
 COPY --from=build /layout/opt/balsa /opt/balsa
 RUN ln -s /opt/balsa/balsa /usr/local/bin/balsa && balsa archive
 COPY --from=build --chown=10001:10001 /layout/var/lib/balsa /var/lib/balsa
-# Defaults for one member with clients on this host. For a cluster, set the URLs for peers too.
+# Defaults for one member with clients on this host. For a cluster, see compose.yaml.
 ENV BALSA_DATA_DIR=/var/lib/balsa/data \
     BALSA_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \
     BALSA_ADVERTISE_CLIENT_URLS=http://127.0.0.1:2379

@@ -1,18 +1,17 @@
-# Three members with Hazelcast discovery: docker compose -f deploy/docker/compose.yaml up
+# Three members that manage themselves. Only the first start needs the variable:
+#   BALSA_FOUND=$(date -u +%F) docker compose -f deploy/docker/compose.yaml up
 name: balsa
 
 x-member: &member
   image: balsa:0.5.0
   pull_policy: never
   environment:
+    BALSA_MEMBERSHIP: managed
+    BALSA_SEEDS: n1,n2,n3
+    BALSA_FOUND: ${BALSA_FOUND:-}
     BALSA_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
-    BALSA_LISTEN_PEER_URLS: http://0.0.0.0:2380
     BALSA_INITIAL_CLUSTER_TOKEN: compose
     BALSA_QUOTA_BACKEND_BYTES: 512MiB
-    BALSA_DISCOVERY: hazelcast
-    BALSA_FOUNDERS: n1,n2,n3
-    BALSA_HAZELCAST_JOIN: tcp-ip
-    BALSA_HAZELCAST_MEMBERS: n1:5701,n2:5701,n3:5701
   healthcheck:
     test: ["CMD", "/opt/balsa/probe.sh", "2379", "/readyz"]
     interval: 5s
@@ -41,7 +40,6 @@ services:
       - server
       - --name=n1
       - --advertise-client-urls=http://n1:2379
-      - --initial-advertise-peer-urls=http://n1:2380
     ports:
       - "127.0.0.1:2379:2379"
     volumes:
@@ -52,7 +50,6 @@ services:
       - server
       - --name=n2
       - --advertise-client-urls=http://n2:2379
-      - --initial-advertise-peer-urls=http://n2:2380
     ports:
       - "127.0.0.1:22379:2379"
     volumes:
@@ -63,7 +60,6 @@ services:
       - server
       - --name=n3
       - --advertise-client-urls=http://n3:2379
-      - --initial-advertise-peer-urls=http://n3:2380
     ports:
       - "127.0.0.1:32379:2379"
     volumes:

@@ -1,5 +1,7 @@
-# A Spring Boot application whose three instances each embed a member. Replace "app" by its name,
-# and set its image. It is not part of the kustomization: kubectl apply -f application.yaml
+# A Spring Boot application whose instances each embed a member, on persistent volumes.
+# Replace "app" by its name, and set its image. It is not part of the kustomization:
+#   kubectl create configmap app-founding --from-literal=found=$(date -u +%F)
+#   kubectl apply -f application.yaml
 apiVersion: v1
 kind: Service
 metadata:
@@ -21,13 +23,13 @@ metadata:
   name: app
 spec:
   serviceName: app-peers
-  # As many as BALSA_MEMBER_INITIAL_CLUSTER has. Further instances are clients, in a Deployment.
   replicas: 3
   # No pod is ready without a quorum, so they must start together.
   podManagementPolicy: Parallel
-  # Update with STATEFULSET=app rollout.sh, which never stops a pod while another is down.
   updateStrategy:
-    type: OnDelete
+    type: RollingUpdate
+  # Lets the cluster settle before the next pod stops.
+  minReadySeconds: 10
   selector:
     matchLabels:
       app.kubernetes.io/name: app
@@ -36,67 +38,105 @@ spec:
       labels:
         app.kubernetes.io/name: app
     spec:
+      # Service links could add variables that begin with BALSA_, like the settings.
+      enableServiceLinks: false
+      # 5 s of preStop, Spring's drain of up to 30 s, during which the member hands over, and its stop.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: app
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: app
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: app
       containers:
         - name: app
           image: app:1
           env:
             - name: BALSA_AUTOCONFIGURE
               value: member
-            - name: BALSA_MEMBER_NAME
+            - name: BALSA_MEMBER_MEMBERSHIP
+              value: managed
+            - name: BALSA_MEMBER_SEEDS
+              value: app-peers
+            # Only the first deployment needs it, and it is harmless once the day has passed.
+            - name: BALSA_MEMBER_FOUND
+              valueFrom:
+                configMapKeyRef:
+                  name: app-founding
+                  key: found
+                  optional: true
+            # Votes are spread over zones if the pods have this label. Without it, the value is empty.
+            - name: BALSA_MEMBER_ZONE
               valueFrom:
                 fieldRef:
-                  fieldPath: metadata.name
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # Pods of another application may get the address of one that has gone.
+            - name: BALSA_MEMBER_INITIAL_CLUSTER_TOKEN
+              value: $(NAMESPACE)-app
             - name: BALSA_MEMBER_DATA_DIR
               value: /var/lib/balsa/data
-            - name: BALSA_MEMBER_LISTEN_PEER_URLS
-              value: http://0.0.0.0:2380
-            - name: BALSA_MEMBER_INITIAL_ADVERTISE_PEER_URLS
-              value: http://$(BALSA_MEMBER_NAME).app-peers:2380
-            - name: BALSA_MEMBER_INITIAL_CLUSTER
-              value: app-0=http://app-0.app-peers:2380,app-1=http://app-1.app-peers:2380,app-2=http://app-2.app-peers:2380
             - name: BALSA_MEMBER_QUOTA_BACKEND_BYTES
               value: 512MiB
-            # Readiness needs a quorum. Liveness must not, for a restart does not bring one back.
-            - name: MANAGEMENT_ENDPOINT_HEALTH_GROUP_READINESS_INCLUDE
-              value: readinessState,balsa
+            # The member may use a quarter of the heap.
+            - name: JAVA_TOOL_OPTIONS
+              value: -XX:MaxRAMPercentage=60
+            - name: MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED
+              value: "true"
           ports:
             - name: http
               containerPort: 8080
             - name: peer
               containerPort: 2380
+          # Services keep routing to a terminating pod for a few seconds. The image needs "sleep".
+          lifecycle:
+            preStop:
+              exec:
+                command: ["sleep", "5"]
           startupProbe:
             httpGet:
               path: /actuator/health/liveness
               port: http
             periodSeconds: 2
+            timeoutSeconds: 3
             failureThreshold: 300
+          # Fails when the member has ended by a failure, and never for a lost quorum.
           livenessProbe:
             httpGet:
               path: /actuator/health/liveness
               port: http
             timeoutSeconds: 3
             failureThreshold: 6
+          # Passes once the member has caught up, and has taken any vote that waits for it.
           readinessProbe:
             httpGet:
               path: /actuator/health/readiness
               port: http
             periodSeconds: 5
             timeoutSeconds: 3
+          resources:
+            requests:
+              cpu: 500m
+              memory: 3200Mi
+            limits:
+              memory: 3200Mi
           volumeMounts:
             - name: data
               mountPath: /var/lib/balsa

@@ -1,5 +1,5 @@
-# The client port is open to all. Members can use all ports of each other: those for peers and
-# Hazelcast, and with --event-bus clustered a random one. Applications on that event bus need the same
+# The client port is open to all. Members can use all ports of each other: the peer port,
+# and with --event-bus clustered a random one. Applications on that event bus need the same
 # access to members, and members to them.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -1,4 +1,5 @@
-# The headless Service gives each member a DNS name. Members must find each other before any of them is ready.
+# The seeds: the headless Service resolves to all pods, and gives each a DNS name.
+# Members must find each other before any of them is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -17,9 +18,6 @@ spec:
     - name: peer
       port: 2380
       targetPort: peer
-    - name: hazelcast
-      port: 5701
-      targetPort: hazelcast
 ---
 # For clients: any member that is ready.
 apiVersion: v1

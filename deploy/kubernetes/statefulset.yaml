@@ -7,12 +7,12 @@ metadata:
 spec:
   serviceName: balsa-peers
   replicas: 3
-  # The founders wait for each other, so they must start together.
+  # No pod is ready without a quorum, so they must start together.
   podManagementPolicy: Parallel
-  # rollout.sh replaces the pods. A RollingUpdate of parallel pods would stop one while another is down.
   updateStrategy:
-    type: OnDelete
-    rollingUpdate: null # Removes the defaults that an earlier RollingUpdate has left.
+    type: RollingUpdate
+  # Lets clients reconnect before the next pod stops.
+  minReadySeconds: 10
   selector:
     matchLabels:
       app.kubernetes.io/name: balsa
@@ -25,6 +25,7 @@ spec:
       automountServiceAccountToken: false
       # Service links would add variables that begin with BALSA_, like the settings.
       enableServiceLinks: false
+      # 5 s of preStop, up to 10 s for the handover, and up to 10 s to stop.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -34,32 +35,32 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: balsa
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: balsa
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: balsa
       containers:
         - name: balsa
           image: balsa:0.5.0
           args:
             - server
-            - --name=$(POD_NAME)
+            - --membership=managed
+            - --seeds=balsa-peers.$(NAMESPACE).svc
             - --listen-client-urls=http://0.0.0.0:2379
             - --advertise-client-urls=http://$(POD_NAME).balsa-peers.$(NAMESPACE).svc:2379
-            - --listen-peer-urls=http://0.0.0.0:2380
-            - --initial-advertise-peer-urls=http://$(POD_NAME).balsa-peers.$(NAMESPACE).svc:2380
             - --initial-cluster-token=$(NAMESPACE)-balsa
             - --quota-backend-bytes=512MiB
-            - --discovery=hazelcast
-            # These members bootstrap the cluster. Replicas that are added later join it.
-            - --founders=balsa-0,balsa-1,balsa-2
-            - --hazelcast-join=kubernetes
-            - --hazelcast-service-dns=balsa-peers.$(NAMESPACE).svc
           env:
             - name: POD_NAME
               valueFrom:
@@ -69,20 +70,30 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # Only the first deployment needs it, and it is harmless once the day has passed.
+            - name: BALSA_FOUND
+              valueFrom:
+                configMapKeyRef:
+                  name: balsa-founding
+                  key: found
+                  optional: true
+            # Votes are spread over zones if the pods have this label. Without it, the value is empty.
+            - name: BALSA_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
           ports:
             - name: client
               containerPort: 2379
             - name: peer
               containerPort: 2380
-            - name: hazelcast
-              containerPort: 5701
           # The Service keeps routing to a terminating pod for a few seconds. After this delay the member
-          # transfers leadership and completes in-flight requests.
+          # hands over leadership and its vote, and completes in-flight requests.
           lifecycle:
             preStop:
               exec:
                 command: ["sleep", "5"]
-          # A member with a large log starts slowly.
+          # A member with a large log starts slowly. One that waits for its peers is live, but not ready.
           startupProbe:
             httpGet:
               path: /livez

@@ -2,6 +2,7 @@ package io.balsa;
 
 import io.balsa.config.BadSettingException;
 import io.balsa.config.MemberConfig;
+import io.balsa.config.Settings;
 
 /** Opens to tests in other packages what {@link BalsaOptions} does not make public. */
 public final class BalsaOptionsAccess {
@@ -14,5 +15,10 @@ public final class BalsaOptionsAccess {
     } catch (BadSettingException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /** The settings that these options stand for. */
+  public static Settings settings(BalsaOptions options) {
+    return options.settings();
   }
 }

@@ -3,8 +3,12 @@ package io.balsa.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.config.MadeUpHost;
+import io.balsa.config.ManagedConfig;
 import io.balsa.config.MemberConfig;
+import io.balsa.data.Endpoint;
 import io.balsa.deploy.ComposeFile.Service;
+import io.balsa.engine.membership.ManagedSettings;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,8 +47,7 @@ class ComposeTest {
               assertThat(config.name()).isEqualTo(name);
               assertThat(config.advertiseClientUrls())
                   .hasToString("[http://%s:2379]".formatted(name));
-              assertThat(config.advertisePeerUrls())
-                  .hasToString("[http://%s:2380]".formatted(name));
+              assertThat(config.advertisePeerUrls()).containsExactly(MadeUpHost.url(2380));
               assertThat(service.volumes())
                   .containsExactly(name + ":" + image.last("VOLUME").rest());
               assertThat(service.ports())
@@ -57,13 +60,14 @@ class ComposeTest {
   }
 
   @Test
-  void theMembersFindEachOtherByHazelcast() {
+  void theMembersFindEachOtherAndFoundOnlyWithTheVariable() {
     for (Service service : file.services().values()) {
-      assertThat(service.environment())
-          .containsEntry("BALSA_DISCOVERY", "hazelcast")
-          .containsEntry("BALSA_FOUNDERS", "n1,n2,n3")
-          .containsEntry("BALSA_HAZELCAST_JOIN", "tcp-ip")
-          .containsEntry("BALSA_HAZELCAST_MEMBERS", "n1:5701,n2:5701,n3:5701");
+      ManagedConfig managed = config(service).managed().orElseThrow();
+      assertThat(managed.seeds())
+          .map(Endpoint::host)
+          .containsExactlyInAnyOrderElementsOf(file.services().keySet());
+      assertThat(managed.settings().foundsUntilMillis()).isEqualTo(ManagedSettings.FOUNDS_NEVER);
+      assertThat(service.environment()).containsEntry("BALSA_FOUND", "${BALSA_FOUND:-}");
     }
   }
 
@@ -104,6 +108,7 @@ class ComposeTest {
   private MemberConfig config(Service service) {
     Map<String, String> environment = new HashMap<>(image.environment());
     environment.putAll(service.environment());
+    environment.replaceAll((name, value) -> value.replaceAll("\\$\\{\\w+:-}", "")); // Unset.
     return ServerFlags.config(service.command(), environment);
   }
 }

@@ -191,7 +191,9 @@ class DockerfileTest {
     }
     Set<String> ports =
         Set.of(
-            port(Flag.LISTEN_CLIENT_URLS), port(Flag.LISTEN_PEER_URLS), ServerFlags.HAZELCAST_PORT);
+            port(Flag.LISTEN_CLIENT_URLS),
+            port(Flag.LISTEN_PEER_URLS),
+            Flag.HAZELCAST_PORT.standard().orElseThrow());
     if (!Set.copyOf(file.last("EXPOSE").words()).equals(ports)) {
       complaints.add("ports are not the defaults " + ports + ": " + file.last("EXPOSE"));
     }

@@ -3,12 +3,14 @@ package io.balsa.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.config.MadeUpHost;
+import io.balsa.config.ManagedConfig;
 import io.balsa.config.MemberConfig;
 import io.balsa.deploy.Manifests.Image;
 import io.balsa.deploy.Manifests.Kustomization;
+import io.balsa.engine.membership.ManagedSettings;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
-import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -31,7 +33,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,6 @@ import org.junit.jupiter.api.Test;
 class KubernetesTest {
   private static final String FOLDER = "kubernetes/";
   private static final String MAINTENANCE = "maintenance-pod.yaml";
-  private static final String NAMESPACE = "storage";
 
   private static final Kustomization kustomization =
       StrictYaml.model(
@@ -81,7 +81,11 @@ class KubernetesTest {
                 .map(file -> file.getFileName().toString())
                 .filter(
                     file ->
-                        !Set.of("kustomization.yaml", "application.yaml", MAINTENANCE)
+                        !Set.of(
+                                "kustomization.yaml",
+                                "application.yaml",
+                                "application-deployment.yaml",
+                                MAINTENANCE)
                             .contains(file))
                 .toList());
     assertThat(kustomization.images()).containsExactly(new Image("balsa", DeployFiles.version()));
@@ -96,12 +100,8 @@ class KubernetesTest {
             set.getSpec().getSelector(),
             manifests.only(PodDisruptionBudget.class).getSpec().getSelector(),
             manifests.only(NetworkPolicy.class).getSpec().getPodSelector(),
-            pod.getAffinity()
-                .getPodAntiAffinity()
-                .getPreferredDuringSchedulingIgnoredDuringExecution()
-                .get(0)
-                .getPodAffinityTerm()
-                .getLabelSelector())
+            pod.getTopologySpreadConstraints().get(0).getLabelSelector(),
+            pod.getTopologySpreadConstraints().get(1).getLabelSelector())
         .map(LabelSelector::getMatchLabels)
         .forEach(labels -> assertThat(labels).isEqualTo(podLabels));
     for (Service service : manifests.all(Service.class)) {
@@ -118,7 +118,7 @@ class KubernetesTest {
         container.getPorts().stream()
             .collect(Collectors.toMap(ContainerPort::getName, ContainerPort::getContainerPort));
     assertThat(ports.values().stream().map(String::valueOf))
-        .containsExactlyInAnyOrderElementsOf(image.last("EXPOSE").words());
+        .isSubsetOf(image.last("EXPOSE").words());
     for (Service service : manifests.all(Service.class)) {
       for (ServicePort port : service.getSpec().getPorts()) {
         assertThat(port.getTargetPort().getStrVal()).isEqualTo(port.getName());
@@ -128,7 +128,6 @@ class KubernetesTest {
     MemberConfig config = config(0);
     assertThat(config.listenClientUrls().get(0).port()).isEqualTo(ports.get("client"));
     assertThat(config.listenPeerUrl().port()).isEqualTo(ports.get("peer"));
-    assertThat(ServerFlags.HAZELCAST_PORT).isEqualTo(ports.get("hazelcast").toString());
   }
 
   @Test
@@ -148,27 +147,21 @@ class KubernetesTest {
   }
 
   @Test
-  void eachPodIsTheMemberOfItsName() {
+  void podsFindEachOtherBehindTheHeadlessService() {
     Service peers = service(set.getSpec().getServiceName());
     assertThat(peers.getSpec().getClusterIP()).isEqualTo("None");
     assertThat(peers.getSpec().getPublishNotReadyAddresses()).isTrue();
+    String domain = peers.getMetadata().getName() + ".storage.svc";
     for (int i = 0; i < set.getSpec().getReplicas(); i++) {
       MemberConfig config = config(i);
-      String host = "balsa-%d.%s.storage.svc".formatted(i, peers.getMetadata().getName());
-      assertThat(config.name()).isEqualTo("balsa-" + i);
-      assertThat(config.advertiseClientUrls()).hasToString("[http://" + host + ":2379]");
-      assertThat(config.advertisePeerUrls()).hasToString("[http://" + host + ":2380]");
+      ManagedConfig managed = config.managed().orElseThrow();
+      assertThat(config.advertiseClientUrls())
+          .containsExactly("http://balsa-%d.%s:2379".formatted(i, domain));
+      assertThat(config.advertisePeerUrls()).containsExactly(MadeUpHost.url(2380));
+      assertThat(managed.seeds()).hasToString("[http://" + domain + ":2380]");
+      assertThat(managed.settings().instancesMin()).isEqualTo(set.getSpec().getReplicas());
+      assertThat(managed.settings().foundsUntilMillis()).isEqualTo(ManagedSettings.FOUNDS_NEVER);
     }
-    String founders =
-        IntStream.range(0, set.getSpec().getReplicas())
-            .mapToObj(i -> set.getMetadata().getName() + "-" + i)
-            .collect(Collectors.joining(","));
-    assertThat(arguments(0))
-        .contains(
-            "--discovery=hazelcast",
-            "--founders=" + founders,
-            "--hazelcast-join=kubernetes",
-            "--hazelcast-service-dns=" + peers.getMetadata().getName() + ".storage.svc");
     assertThat(set.getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
   }
 
@@ -194,7 +187,8 @@ class KubernetesTest {
 
   @Test
   void oneMemberIsAwayAtATime() {
-    assertThat(set.getSpec().getUpdateStrategy().getType()).isEqualTo("OnDelete");
+    assertThat(set.getSpec().getUpdateStrategy().getType()).isEqualTo("RollingUpdate");
+    assertThat(set.getSpec().getMinReadySeconds()).isPositive();
 
     PodDisruptionBudgetSpec budget = manifests.only(PodDisruptionBudget.class).getSpec();
     assertThat(budget.getMaxUnavailable().getIntVal()).isEqualTo(1);
@@ -263,12 +257,6 @@ class KubernetesTest {
   }
 
   @Test
-  void oneMemberAtATimeMayBeAway() {
-    assertThat(manifests.only(PodDisruptionBudget.class).getSpec().getMaxUnavailable().getIntVal())
-        .isEqualTo(1);
-  }
-
-  @Test
   void theHeapHoldsTheStore() {
     Quantity memory = container.getResources().getLimits().get("memory");
     assertThat(container.getResources().getRequests()).containsEntry("memory", memory);
@@ -283,37 +271,9 @@ class KubernetesTest {
   }
 
   private MemberConfig config(int ordinal) {
+    Kubelet kubelet = new Kubelet(container, set.getMetadata().getName() + "-" + ordinal, Map.of());
     Map<String, String> environment = new TreeMap<>(image.environment());
-    environment.putAll(environment(ordinal));
-    return ServerFlags.config(arguments(ordinal), environment);
-  }
-
-  /** With the variables of the pod put in, as the kubelet does. */
-  private List<String> arguments(int ordinal) {
-    return container.getArgs().stream()
-        .map(
-            argument -> {
-              String text = argument;
-              for (Map.Entry<String, String> variable : environment(ordinal).entrySet()) {
-                text = text.replace("$(" + variable.getKey() + ")", variable.getValue());
-              }
-              assertThat(text).doesNotContain("$");
-              return text;
-            })
-        .toList();
-  }
-
-  private Map<String, String> environment(int ordinal) {
-    Map<String, String> fields =
-        Map.of(
-            "metadata.name",
-            set.getMetadata().getName() + "-" + ordinal,
-            "metadata.namespace",
-            NAMESPACE);
-    return container.getEnv().stream()
-        .collect(
-            Collectors.toMap(
-                EnvVar::getName,
-                variable -> fields.get(variable.getValueFrom().getFieldRef().getFieldPath())));
+    environment.putAll(kubelet.environment());
+    return ServerFlags.config(kubelet.arguments(), environment);
   }
 }

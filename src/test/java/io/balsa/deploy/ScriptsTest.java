@@ -18,7 +18,7 @@ class ScriptsTest {
 
   @Test
   void areBashThatStopsAtTheFirstError() throws IOException {
-    assertThat(scripts).hasSize(5);
+    assertThat(scripts).hasSize(3);
     for (Path script : scripts) {
       assertThat(script).isExecutable();
       assertThat(Files.readString(script))
@@ -39,7 +39,7 @@ class ScriptsTest {
 
   @Test
   void sayHowTheyAreUsed() {
-    for (String script : List.of("docker/layout.sh", "docker/probe.sh", "kubernetes/scale.sh")) {
+    for (String script : List.of("docker/layout.sh", "docker/probe.sh")) {
       Output bare = Subprocess.run(DeployFiles.path(script).toString());
       assertThat(bare.exitCode()).isEqualTo(2);
       assertThat(bare.out()).startsWith("usage: ");

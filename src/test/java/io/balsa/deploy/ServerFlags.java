@@ -2,6 +2,7 @@ package io.balsa.deploy;
 
 import io.balsa.config.BadSettingException;
 import io.balsa.config.Flag;
+import io.balsa.config.MadeUpHost;
 import io.balsa.config.MemberConfig;
 import io.balsa.config.Settings;
 import java.util.EnumMap;
@@ -10,13 +11,10 @@ import java.util.Map;
 
 /** What the server makes of a command line and variables in a file of {@code deploy/}. */
 final class ServerFlags {
-  /** The default of --hazelcast-port. */
-  static final String HAZELCAST_PORT = Flag.HAZELCAST_PORT.standard().orElseThrow();
-
   private ServerFlags() {}
 
   /**
-   * The configuration of a member.
+   * The configuration of a member on the {@link MadeUpHost}.
    *
    * @param arguments the word server, then flags, each with its value behind a sign of equality
    * @param environment all of its variables
@@ -42,7 +40,7 @@ final class ServerFlags {
       if (!settings.unknownVariables().isEmpty()) {
         throw new AssertionError("unknown variables: " + settings.unknownVariables());
       }
-      return MemberConfig.of(settings);
+      return MadeUpHost.config(settings);
     } catch (BadSettingException e) {
       throw new AssertionError(e.getMessage(), e);
     }

@@ -3,6 +3,7 @@ package io.balsa.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.config.MadeUpHost;
 import io.balsa.config.MemberConfig;
 import io.balsa.kit.Subprocess;
 import java.util.HashMap;
@@ -40,8 +41,10 @@ class SystemdTest {
     List<String> options = List.of(unit.get("Environment").split("_OPTS=|[ \"]"));
     assertThat(options).contains("-XX:+ExitOnOutOfMemoryError");
     MemberConfig config = config();
-    assertThat(config.name()).isEqualTo("n1");
-    assertThat(config.initialCluster().members()).hasSize(3);
+    assertThat(config.name()).isEqualTo(MadeUpHost.NAME);
+    assertThat(config.managed().orElseThrow().seeds()).hasSize(3);
+    assertThat(config.advertisePeerUrls()).containsExactly(MadeUpHost.url(2380));
+    assertThat(config.advertiseClientUrls()).containsExactly(MadeUpHost.url(2379));
     assertThat(config.dataDir()).hasToString("/var/lib/" + unit.get("StateDirectory"));
     assertThat(variables.get("JAVA_OPTS")).isEqualTo("-Xmx3456m");
     Heap.checkHeap(3_456L << 20, config.limits());

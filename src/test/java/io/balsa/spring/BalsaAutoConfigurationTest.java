@@ -180,7 +180,11 @@ class BalsaAutoConfigurationTest {
             context ->
                 assertThat(context.getBeanDefinitionNames())
                     .filteredOn(name -> name.startsWith("balsa"))
-                    .containsExactlyInAnyOrder("balsaStore", "balsaEndedEventPublisher"));
+                    .containsExactlyInAnyOrder(
+                        "balsaStore",
+                        "balsaEndedEventPublisher",
+                        "balsaStopAnnouncer",
+                        "balsaLivenessBreaker"));
   }
 
   @Test

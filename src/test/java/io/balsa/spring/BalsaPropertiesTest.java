@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.balsa.BalsaOptions;
 import io.balsa.BalsaOptionsAccess;
 import io.balsa.config.Flag;
+import io.balsa.config.MadeUpHost;
 import io.balsa.config.MemberConfig;
 import io.balsa.jdk.SettingsAccess;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,6 +176,20 @@ class BalsaPropertiesTest {
     assertThat(inCluster.initialCluster().members()).hasSize(3);
     assertThat(member(example("member"))).containsOnlyKeys("dataDir");
     assertThat(SettingsAccess.options(of(example("client")).client()).getEndpoints()).hasSize(3);
+  }
+
+  @Test
+  void theManagedExampleNeedsNothingOfItsInstance(@TempDir Path directory) throws Exception {
+    PropertySource<?> host =
+        variables(Map.of("FOUND", "2020-01-05", "BALSA_MEMBER_DATA_DIR", directory.toString()));
+
+    MemberConfig config =
+        MadeUpHost.config(BalsaOptionsAccess.settings(options(host, example("managed"))));
+
+    assertThat(config.advertisePeerUrls()).containsExactly(MadeUpHost.url(2380));
+    assertThat(Instant.ofEpochMilli(config.managed().orElseThrow().settings().foundsUntilMillis()))
+        .isEqualTo("2020-01-06T00:00:00Z");
+    assertThat(member(example("managed"))).doesNotContainKey("found");
   }
 
   private static PropertySource<?> example(String name) throws IOException {

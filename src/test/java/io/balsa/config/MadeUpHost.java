@@ -1,0 +1,39 @@
+package io.balsa.config;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.util.List;
+
+/** A host with one address and no name server, so that reading settings asks no network. */
+public final class MadeUpHost extends ThisHost {
+  public static final String NAME = "host-1";
+  private static final String ADDRESS = "10.1.0.7";
+
+  private MadeUpHost() {}
+
+  /** The configuration of a member on this host. */
+  public static MemberConfig config(Settings settings) throws BadSettingException {
+    return MemberConfig.of(settings, new MadeUpHost(), Instant.now());
+  }
+
+  /** The URL of one of its ports. */
+  public static String url(int port) {
+    return "http://" + ADDRESS + ":" + port;
+  }
+
+  @Override
+  String name() {
+    return NAME;
+  }
+
+  @Override
+  List<InetAddress> resolve(String host) {
+    return List.of();
+  }
+
+  @Override
+  List<InetAddress> addresses() {
+    return List.of(NetUtil.createInetAddressFromIpAddressString(ADDRESS));
+  }
+}

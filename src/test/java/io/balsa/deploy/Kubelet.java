@@ -1,0 +1,55 @@
+package io.balsa.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.ConfigMapKeySelector;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Fills in the variables and arguments of a container, in the namespace storage and without a zone.
+ *
+ * @param configMaps values by {@code name/key}
+ */
+record Kubelet(Container container, String pod, Map<String, String> configMaps) {
+  Map<String, String> environment() {
+    Map<String, String> fields =
+        Map.of(
+            "metadata.name", pod,
+            "metadata.namespace", "storage",
+            "metadata.labels['topology.kubernetes.io/zone']", "");
+    Map<String, String> environment = new LinkedHashMap<>();
+    for (EnvVar variable : container.getEnv()) {
+      if (variable.getValueFrom() == null) {
+        environment.put(variable.getName(), expanded(variable.getValue(), environment));
+      } else if (variable.getValueFrom().getFieldRef() != null) {
+        String path = variable.getValueFrom().getFieldRef().getFieldPath();
+        assertThat(fields).containsKey(path);
+        environment.put(variable.getName(), fields.get(path));
+      } else {
+        ConfigMapKeySelector key = variable.getValueFrom().getConfigMapKeyRef();
+        assertThat(key.getOptional()).as("a pod starts without " + key.getName()).isTrue();
+        Optional.ofNullable(configMaps.get(key.getName() + "/" + key.getKey()))
+            .ifPresent(value -> environment.put(variable.getName(), value));
+      }
+    }
+    return environment;
+  }
+
+  List<String> arguments() {
+    return container.getArgs().stream().map(each -> expanded(each, environment())).toList();
+  }
+
+  private static String expanded(String template, Map<String, String> environment) {
+    String text = template;
+    for (Map.Entry<String, String> variable : environment.entrySet()) {
+      text = text.replace("$(" + variable.getKey() + ")", variable.getValue());
+    }
+    assertThat(text).doesNotContain("$");
+    return text;
+  }
+}
