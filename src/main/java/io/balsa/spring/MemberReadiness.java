@@ -31,7 +31,9 @@ final class MemberReadiness implements AutoCloseable {
 
   /** Samples the member's status for as long as that can change the answer. */
   synchronized MemberReadiness follow(BalsaStore member) {
-    sampler.scheduleWithFixedDelay(() -> sample(member), 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+    var unused =
+        sampler.scheduleWithFixedDelay(
+            () -> sample(member), 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
     return this;
   }
 
