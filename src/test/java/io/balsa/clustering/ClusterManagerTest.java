@@ -170,7 +170,7 @@ class ClusterManagerTest {
     refused.forEach(call -> assertThat(failure(call)).isInstanceOf(RefusedException.class));
     assertThat(a.manager().isConnected()).isFalse();
 
-    TestMember.start(vertx, options);
+    TestMember restarted = TestMember.start(vertx, options);
 
     until(
         "the dead node has left",
@@ -184,6 +184,7 @@ class ClusterManagerTest {
     await(a.lock("job", 10_000));
     proxy.heal();
     await(Future.all(a.vertx().close(), b.vertx().close(), dying.vertx().close()));
+    restarted.stop(); // Or it writes while its directory is deleted.
   }
 
   @Test
