@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Managed members in this JVM, with real sockets and files, and no administrative call. */
 @Tag("extended")
 class ManagedMemberTest {
-  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final Duration LIMIT = Duration.ofSeconds(20);
 
   @TempDir Path directory;
   private final List<String> peerUrls = Stream.generate(Ports::freeUrl).limit(4).toList();
@@ -55,7 +55,7 @@ class ManagedMemberTest {
 
   private MemberSettings settings(String name, int address) {
     return new MemberSettings()
-        .managed(peerUrls.toArray(String[]::new))
+        .managed(peerUrls.subList(0, 3).toArray(String[]::new))
         .name(name)
         .dataDir(directory.resolve(name))
         .listenPeerUrl(peerUrls.get(address))
