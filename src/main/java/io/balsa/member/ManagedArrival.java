@@ -122,6 +122,9 @@ final class ManagedArrival {
         .executeBlocking(
             () -> {
               healings.check(directory, found.reason());
+              LOG.warn(
+                  "rejoining as a new member, the old files stay until it is admitted reason={}",
+                  found.reason());
               return new Newcomer.Damaged(found.former().or(() -> readable(directory)));
             })
         .compose(newcomer -> enroll(directory, newcomer))

@@ -108,7 +108,6 @@ final class ManagedLife implements Life {
   }
 
   private void heal(Damage damage) {
-    LOG.warn("the data cannot be used, rejoining as a new member reason={}", damage.reason());
     standIn.hold(damage.explain(""));
     begin(Optional.of(damage));
   }

@@ -4,14 +4,18 @@ import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.Balsa;
+import io.balsa.BalsaOptions;
 import io.balsa.client.RefusedException;
 import io.balsa.jdk.BalsaMember;
 import io.balsa.jdk.ClusterMember;
 import io.balsa.jdk.Hold;
 import io.balsa.jdk.MemberSettings;
 import io.balsa.jdk.Watch;
+import io.balsa.kit.Await;
 import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,6 +34,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -314,6 +320,82 @@ class ManagedMemberTest {
         .failsWithin(LIMIT)
         .withThrowableThat()
         .withMessageContaining("less than a day ago");
+  }
+
+  private BalsaOptions options(String name, int address) {
+    return new BalsaOptions()
+        .setMembership("managed")
+        .setSeeds(peerUrls.subList(0, 3))
+        .setName(name)
+        .setDataDir(directory.resolve(name).toString())
+        .setListenPeerUrl(peerUrls.get(address))
+        .setListenClientUrls(List.of("http://127.0.0.1:0"))
+        .setVoterTimeoutMillis(60_000)
+        .setHeartbeatIntervalMillis(50)
+        .setElectionTimeoutMillis(500);
+  }
+
+  @Test
+  void closingVertxEndsAWaitingMemberAndReleasesItsPortAndDirectory() {
+    Vertx vertx = Vertx.vertx();
+    Balsa waiting = Await.await(Balsa.start(vertx, options("a", 0)));
+    assertThat(Http.get(waiting.clientPorts().get(0), "/readyz").statusCode()).isEqualTo(503);
+
+    Await.await(vertx.close(), Duration.ofSeconds(3));
+
+    start(settings("a", 0));
+  }
+
+  @Test
+  void closingVertxHandsTheVoteOverFirst() {
+    List<BalsaMember> all = three();
+    all.get(2).close();
+    Vertx vertx = Vertx.vertx();
+    BalsaMember d;
+    try {
+      int port = Await.await(Balsa.start(vertx, options("c", 2))).clientPorts().get(0);
+      until("c is back", LIMIT, () -> Http.get(port, "/readyz").statusCode() == 200);
+      d = start(settings("d", 3));
+      until("d is ready", LIMIT, () -> get(d, "/readyz").statusCode() == 200);
+      assertThat(voters(d)).doesNotContain(d.status().id());
+    } finally {
+      Await.await(vertx.close(), Duration.ofSeconds(8));
+    }
+
+    assertThat(voters(d)).contains(d.status().id());
+  }
+
+  @Test
+  void aClusterWithHazelcastIsConvertedByARollingRestartAndThenAdmitsANewcomer() {
+    List<String> nodes = Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(4).toList();
+    List<String> names = List.of("a", "b", "c", "d");
+    IntFunction<MemberSettings> discovered =
+        i ->
+            new MemberSettings()
+                .name(names.get(i))
+                .dataDir(directory.resolve(names.get(i)))
+                .listenPeerUrl(peerUrls.get(i))
+                .listenClientUrls(Ports.freeUrl())
+                .set("discovery", "hazelcast")
+                .set("founders", names.subList(0, 3))
+                .set("hazelcastMembers", nodes)
+                .set("hazelcastPort", Integer.parseInt(nodes.get(i).replace("127.0.0.1:", "")));
+    List<BalsaMember> all =
+        new ArrayList<>(start(IntStream.range(0, 3).mapToObj(discovered).toList()));
+    awaitVoters(all);
+    all.get(0).put("k", "v");
+    List<String> ids = voters(all.get(0));
+
+    for (int i = 0; i < 3; i++) {
+      all.get(i).close();
+      all.set(i, start(discovered.apply(i).managed()));
+      awaitVoters(all);
+    }
+    BalsaMember d = start(discovered.apply(3).managed());
+
+    until("d is ready", LIMIT, () -> get(d, "/readyz").statusCode() == 200);
+    assertThat(value(d, "k")).isEqualTo("v");
+    assertThat(voters(d)).isEqualTo(ids);
   }
 
   @Test
