@@ -15,6 +15,7 @@ import io.balsa.jdk.Watch;
 import io.balsa.kit.Await;
 import io.balsa.kit.Http;
 import io.balsa.kit.Ports;
+import io.balsa.kit.TempVertx;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,6 +49,7 @@ class ManagedMemberTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   @TempDir Path directory;
+  @TempVertx private Vertx vertx;
   private final List<String> peerUrls = Stream.generate(Ports::freeUrl).limit(4).toList();
   private final List<BalsaMember> started = new CopyOnWriteArrayList<>();
 
@@ -337,7 +339,6 @@ class ManagedMemberTest {
 
   @Test
   void closingVertxEndsAWaitingMemberAndReleasesItsPortAndDirectory() {
-    Vertx vertx = Vertx.vertx();
     Balsa waiting = Await.await(Balsa.start(vertx, options("a", 0)));
     assertThat(Http.get(waiting.clientPorts().get(0), "/readyz").statusCode()).isEqualTo(503);
 
@@ -350,17 +351,13 @@ class ManagedMemberTest {
   void closingVertxHandsTheVoteOverFirst() {
     List<BalsaMember> all = three();
     all.get(2).close();
-    Vertx vertx = Vertx.vertx();
-    BalsaMember d;
-    try {
-      int port = Await.await(Balsa.start(vertx, options("c", 2))).clientPorts().get(0);
-      until("c is back", LIMIT, () -> Http.get(port, "/readyz").statusCode() == 200);
-      d = start(settings("d", 3));
-      until("d is ready", LIMIT, () -> get(d, "/readyz").statusCode() == 200);
-      assertThat(voters(d)).doesNotContain(d.status().id());
-    } finally {
-      Await.await(vertx.close(), Duration.ofSeconds(8));
-    }
+    int port = Await.await(Balsa.start(vertx, options("c", 2))).clientPorts().get(0);
+    until("c is back", LIMIT, () -> Http.get(port, "/readyz").statusCode() == 200);
+    BalsaMember d = start(settings("d", 3));
+    until("d is ready", LIMIT, () -> get(d, "/readyz").statusCode() == 200);
+    assertThat(voters(d)).doesNotContain(d.status().id());
+
+    Await.await(vertx.close(), Duration.ofSeconds(8));
 
     assertThat(voters(d)).contains(d.status().id());
   }
