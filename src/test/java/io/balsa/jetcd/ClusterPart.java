@@ -40,6 +40,11 @@ final class ClusterPart {
     return answer(cluster.listMember()).getMembers();
   }
 
+  private List<Member> currentMembers() {
+    deployment.awaitApplied();
+    return members();
+  }
+
   /** Asks until all members know each other, or the learner has caught up. */
   private static <T> T done(Supplier<CompletableFuture<T>> call) {
     return Await.value(
@@ -95,7 +100,7 @@ final class ClusterPart {
     assertThat(done(() -> cluster.promoteMember(id)).getMembers()).hasSize(4);
     assertThat(refused(() -> cluster.promoteMember(id)))
         .isEqualTo("FAILED_PRECONDITION etcdserver: can only promote a learner member");
-    assertThat(members()).noneMatch(Member::isLearner).hasSize(4);
+    assertThat(currentMembers()).noneMatch(Member::isLearner).hasSize(4);
 
     assertThat(done(() -> cluster.updateMember(id, elsewhere)).getMembers())
         .filteredOn(member -> member.getId() == id)
@@ -111,8 +116,8 @@ final class ClusterPart {
     assertThat(refused(() -> cluster.updateMember(id, urls))).isEqualTo(NOT_FOUND);
     assertThat(refused(() -> cluster.promoteMember(id))).isEqualTo(NOT_FOUND);
     long voter = done(() -> cluster.addMember(elsewhere)).getMember().getId();
-    assertThat(members()).hasSize(4).noneMatch(Member::isLearner);
+    assertThat(currentMembers()).hasSize(4).noneMatch(Member::isLearner);
     done(() -> cluster.removeMember(voter));
-    assertThat(members()).hasSize(3);
+    assertThat(currentMembers()).hasSize(3);
   }
 }

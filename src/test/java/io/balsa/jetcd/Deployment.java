@@ -1,5 +1,9 @@
 package io.balsa.jetcd;
 
+import static io.balsa.jetcd.Answers.answer;
+import static io.balsa.jetcd.Answers.bytes;
+
+import io.etcd.jetcd.Client;
 import java.net.URI;
 import java.util.List;
 
@@ -30,5 +34,18 @@ public record Deployment(List<Node> members, Node fourth) {
 
   List<URI> endpoints() {
     return members.stream().map(Node::clientUrl).toList();
+  }
+
+  /**
+   * Waits until every member has applied all that was acknowledged. jetcd sends each call to
+   * another member. As in etcd, a watch, a serializable read, a hash, an alarm and the member list
+   * come from that member's own state, which may be behind.
+   */
+  void awaitApplied() {
+    for (URI endpoint : endpoints()) {
+      try (Client alone = Client.builder().endpoints(endpoint).build()) {
+        answer(alone.getKVClient().get(bytes("any"))); // Linearizable.
+      }
+    }
   }
 }

@@ -37,10 +37,12 @@ final class KvPart {
       "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision";
 
   private final Client client;
+  private final Deployment deployment;
   private final KV kv;
 
-  KvPart(Client client) {
+  KvPart(Client client, Deployment deployment) {
     this.client = client;
+    this.deployment = deployment;
     this.kv = client.getKVClient();
   }
 
@@ -136,6 +138,7 @@ final class KvPart {
     assertThat(limited.getCount()).isEqualTo(3);
 
     assertThat(found(prefix().withRevision(c))).containsExactly("get/a=3", "get/c=2");
+    deployment.awaitApplied();
     assertThat(found(prefix().withSerializable(true).withRevision(b))).hasSize(3);
     assertThat(found(prefix().withKeysOnly(true))).containsExactly("get/a=", "get/b=", "get/c=");
     GetResponse counted = get("get/", prefix().withCountOnly(true));

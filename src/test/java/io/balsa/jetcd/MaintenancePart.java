@@ -37,6 +37,7 @@ final class MaintenancePart {
   private static final int FILL_BYTES = 1_000_000;
 
   private final Client client;
+  private final Deployment deployment;
   private final Recorder recorder;
   private final KV kv;
   private final Maintenance maintenance;
@@ -44,6 +45,7 @@ final class MaintenancePart {
 
   MaintenancePart(Client client, Deployment deployment, Recorder recorder) {
     this.client = client;
+    this.deployment = deployment;
     this.recorder = recorder;
     this.kv = client.getKVClient();
     this.maintenance = client.getMaintenanceClient();
@@ -94,6 +96,7 @@ final class MaintenancePart {
             .collect(Collectors.toSet());
     assertThat(hashes).hasSize(1);
     answer(kv.put(bytes("hash"), bytes("2")));
+    deployment.awaitApplied();
     HashKVResponse before = answer(maintenance.hashKV(endpoints.get(0), revision));
     assertThat(before.getHash()).isEqualTo(hashes.iterator().next());
     assertThat(before.getCompacted()).isPositive().isLessThan(revision);
@@ -158,7 +161,9 @@ final class MaintenancePart {
     }
     assertThat(refused.map(Answers::describe))
         .contains("RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded");
-    until("an alarm", LIMIT, () -> !answer(maintenance.listAlarms()).getAlarms().isEmpty());
+    for (String endpoint : endpoints) {
+      until("an alarm", LIMIT, () -> !status(endpoint).getErrorList().isEmpty());
+    }
     List<AlarmMember> alarms = answer(maintenance.listAlarms()).getAlarms();
     assertThat(alarms).allMatch(alarm -> alarm.getAlarmType() == AlarmType.NOSPACE);
     assertThat(ids()).containsAll(alarms.stream().map(AlarmMember::getMemberId).toList());
@@ -175,6 +180,9 @@ final class MaintenancePart {
     }
     for (AlarmMember alarm : answer(maintenance.listAlarms()).getAlarms()) {
       answer(maintenance.alarmDisarm(alarm));
+    }
+    for (String endpoint : endpoints) {
+      until("no alarm", LIMIT, () -> status(endpoint).getErrorList().isEmpty());
     }
     assertThat(answer(maintenance.listAlarms()).getAlarms()).isEmpty();
     answer(kv.put(bytes("fill/last"), bytes("1")));

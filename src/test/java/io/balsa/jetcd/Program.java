@@ -35,8 +35,8 @@ public final class Program implements AutoCloseable {
   public Stream<DynamicTest> parts() {
     LeaderKill kill = new LeaderKill(client, deployment);
     return Stream.of(
-        dynamicTest("keys", () -> new KvPart(client).run()),
-        dynamicTest("watches", () -> new WatchPart(client).run()),
+        dynamicTest("keys", () -> new KvPart(client, deployment).run()),
+        dynamicTest("watches", () -> new WatchPart(client, deployment).run()),
         dynamicTest("leases", () -> new LeasePart(client).run()),
         dynamicTest("locks", () -> new LockPart(client).run()),
         dynamicTest("the leader is killed", kill::run),

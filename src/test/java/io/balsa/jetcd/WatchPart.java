@@ -23,10 +23,12 @@ import java.util.List;
 final class WatchPart {
   private static final ByteSequence KEY = bytes("watch/k");
 
+  private final Deployment deployment;
   private final KV kv;
   private final Watch watch;
 
-  WatchPart(Client client) {
+  WatchPart(Client client, Deployment deployment) {
+    this.deployment = deployment;
     this.kv = client.getKVClient();
     this.watch = client.getWatchClient();
   }
@@ -170,6 +172,7 @@ final class WatchPart {
   }
 
   private void progress() {
+    deployment.awaitApplied();
     WatchLog one = new WatchLog();
     WatchLog other = new WatchLog();
     WatchOption option = WatchOption.builder().withCreateNotify(true).build();
@@ -205,14 +208,16 @@ final class WatchPart {
     put("watch/k", "2");
     long now = put("watch/k", "3");
     answer(kv.compact(now));
+    deployment.awaitApplied();
     WatchLog log = new WatchLog();
     Watcher watcher = watch.watch(KEY, WatchOption.builder().withRevision(old).build(), log);
-    until("told that it is compacted", LIMIT, () -> !log.errors.isEmpty());
+    until(
+        "told that it is compacted", LIMIT, () -> !log.errors.isEmpty() || !log.events().isEmpty());
+    assertThat(log.lines()).isEmpty();
     assertThat(log.errors.get(0))
         .isInstanceOfSatisfying(
             CompactedException.class,
             compacted -> assertThat(compacted.getCompactedRevision()).isEqualTo(now));
-    assertThat(log.events()).isEmpty();
     until("closed", LIMIT, watcher::isClosed);
   }
 }
