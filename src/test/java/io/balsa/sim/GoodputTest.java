@@ -59,6 +59,14 @@ class GoodputTest {
         new OpenLoop(seed, new Scenario(workload, 10, 300, true), GoodputFlaw.NONE).run());
   }
 
+  /** Commands leave the client's queue late, just after a quick answer. */
+  @Test
+  void aDistantClientGetsTheRefusalsOfCommandsInTime() {
+    Scenario distant = new Scenario(Workload.COMMANDS, 10, 300, true);
+
+    System.out.println(new OpenLoop(798_236_834, distant, GoodputFlaw.NONE).run());
+  }
+
   @ParameterizedTest
   @EnumSource
   void aBurstCostsInProportionToItsSize(Workload workload) {

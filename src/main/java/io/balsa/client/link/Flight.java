@@ -18,6 +18,7 @@ final class Flight {
   private static final long OVERLOADED_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
   private final int waitingMax;
+  private final long neededNanosMin;
   private final long neededNanosMax;
   private final Window window;
   private final Set<Place> waiting = new LinkedHashSet<>();
@@ -47,8 +48,14 @@ final class Flight {
     FULL
   }
 
-  Flight(int flyingMax, int waitingMax, long timeoutMillis) {
+  /**
+   * Without calls.
+   *
+   * @param neededMillisMin the time that a queued call must have left, however quick answers are
+   */
+  Flight(int flyingMax, int waitingMax, long timeoutMillis, long neededMillisMin) {
     this.waitingMax = waitingMax;
+    this.neededNanosMin = TimeUnit.MILLISECONDS.toNanos(neededMillisMin);
     // One stall of the cluster must not refuse all calls that have waited through it.
     this.neededNanosMax = TimeUnit.MILLISECONDS.toNanos(timeoutMillis / 3);
     long queueMillis = Math.min(timeoutMillis / QUEUES_PER_TIMEOUT, QUEUE_MILLIS_MAX);
@@ -130,7 +137,7 @@ final class Flight {
         isOverloaded
             ? Math.max(2 * latencyNanos, OVERLOADED_NANOS_MIN)
             : latencyNanos + latencyNanos / 8;
-    return Math.min(nanos, neededNanosMax);
+    return Math.max(neededNanosMin, Math.min(nanos, neededNanosMax));
   }
 
   private void board(Place place, long nowNanos) {

@@ -17,6 +17,10 @@ import java.util.function.Supplier;
  * Flight}s: a slow disk or a slow machine must not look like a queue in front of the others.
  */
 public abstract class RemoteLink implements Link {
+  // An attempt keeps a part of its time for the round trip, see memberMillis.
+  private static final long MARGIN_MILLIS_MAX = 250;
+  private static final int MARGINS_PER_ATTEMPT = 10;
+
   private final Supplier<Scheduler> callers;
   protected final long requestTimeoutMillis;
   protected final ClientLimits limits;
@@ -63,13 +67,14 @@ public abstract class RemoteLink implements Link {
       RepeatedCall.Gate gate,
       RepeatedCall.Starter<T> starter) {
     Scheduler scheduler = callers.get();
-    Flight flight = flight(new Lane(effect == Effect.READ, machine));
+    Lane lane = new Lane(effect == Effect.READ, machine);
+    Flight flight = flight(lane);
     long millis = Math.min(requestTimeoutMillis, deadline.remainingMillis());
     long deadlineNanos = scheduler.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     RepeatedCall<T> call =
         new RepeatedCall<>(
             scheduler,
-            new Repetition(effect, endpoints, renewsToken, deadlineNanos),
+            new Repetition(effect, endpoints, renewsToken, deadlineNanos, neededMillis(lane)),
             flight::latencyMillis,
             gate,
             starter);
@@ -101,7 +106,24 @@ public abstract class RemoteLink implements Link {
         ? known
         : flights.computeIfAbsent(
             lane,
-            first -> new Flight(limits.flyingMax(), limits.waitingMax(), requestTimeoutMillis));
+            first ->
+                new Flight(
+                    limits.flyingMax(),
+                    limits.waitingMax(),
+                    requestTimeoutMillis,
+                    neededMillis(lane)));
+  }
+
+  /**
+   * The time that an attempt needs even if answers are quick. A busy leader refuses a command
+   * shortly before the attempt ends. Without the full margin that refusal comes too late for a
+   * distant client, and the outcome is unknown.
+   */
+  private long neededMillis(Lane lane) {
+    boolean isCommand = lane.machine() != null && !lane.isRead();
+    return isCommand
+        ? Math.min(MARGINS_PER_ATTEMPT * MARGIN_MILLIS_MAX, requestTimeoutMillis / 3)
+        : 0;
   }
 
   private void enter(RepeatedCall<?> call, Flight flight, Flight.Place place, long nowNanos) {
@@ -167,6 +189,7 @@ public abstract class RemoteLink implements Link {
    * ends.
    */
   public static long memberMillis(long limitMillis) {
-    return Math.max(1, limitMillis - Math.max(1, Math.min(limitMillis / 10, 250)));
+    long marginMillis = Math.min(limitMillis / MARGINS_PER_ATTEMPT, MARGIN_MILLIS_MAX);
+    return Math.max(1, limitMillis - Math.max(1, marginMillis));
   }
 }

@@ -26,11 +26,12 @@ public final class Repetition {
   private final Effect effect;
   private final int endpoints;
   private final long deadlineNanos;
+  private final long neededMillis;
   private final Backoff backoff = Backoff.ofRounds();
   private final boolean renews;
   private boolean hasRenewed;
   private boolean wasStale;
-  private long attemptMillisMin = ATTEMPT_MILLIS_MIN;
+  private long latencyMillis;
   private long halfwayNanos; // Of the present attempt's time limit.
   private int failures;
   private Fault last;
@@ -41,8 +42,10 @@ public final class Repetition {
    *
    * @param endpoints how many can be asked, 1 or more
    * @param renews whether another token can be had for one that is not taken
+   * @param neededMillis the shortest attempt in which a busy member's refusal arrives; 0 for any
    */
-  Repetition(Effect effect, int endpoints, boolean renews, long deadlineNanos) {
+  Repetition(Effect effect, int endpoints, boolean renews, long deadlineNanos, long neededMillis) {
+    this.neededMillis = neededMillis;
     this.effect = effect;
     this.endpoints = endpoints;
     this.renews = renews;
@@ -60,7 +63,7 @@ public final class Repetition {
 
   /** Answers take about so long now: giving an attempt up earlier would only add to the load. */
   void expect(long latencyMillis) {
-    attemptMillisMin = Math.max(ATTEMPT_MILLIS_MIN, 2 * latencyMillis);
+    this.latencyMillis = latencyMillis;
   }
 
   long restMillis(long nowNanos) {
@@ -77,7 +80,8 @@ public final class Repetition {
    */
   long limitMillis(long nowNanos) {
     long rest = restMillis(nowNanos);
-    long limit = effect.isRepeatable() ? limitMillis(rest, endpoints, attemptMillisMin) : rest;
+    long millisMin = Math.max(ATTEMPT_MILLIS_MIN, Math.max(neededMillis, 2 * latencyMillis));
+    long limit = effect.isRepeatable() ? limitMillis(rest, endpoints, millisMin) : rest;
     halfwayNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(limit / 2);
     return limit;
   }
@@ -121,11 +125,12 @@ public final class Repetition {
   }
 
   /**
-   * Whether the request has queued at the member in vain. A shorter attempt would too, and its
-   * refusal might come too late, which would make the outcome unknown.
+   * Whether the request has queued at the member in vain, or has no time to queue again. The
+   * refusal of a shorter attempt might come too late, which would make the outcome unknown.
    */
   private boolean wasShed(Fault fault, long nowNanos) {
-    return fault.status() == TOO_MANY_REQUESTS && nowNanos - halfwayNanos > 0;
+    return fault.status() == TOO_MANY_REQUESTS
+        && (nowNanos - halfwayNanos > 0 || restMillis(nowNanos) < neededMillis);
   }
 
   private Step again(long delayMillis, long nowNanos) {

@@ -17,7 +17,7 @@ class FlightTest {
 
   @Test
   void startsSoManyAndTheOthersInTurn() {
-    Flight flight = new Flight(2, 2, 7_000);
+    Flight flight = new Flight(2, 2, 7_000, 0);
 
     assertThat(enter(flight, "a", 0)).isEqualTo(Admission.STARTED);
     assertThat(enter(flight, "b", 0)).isEqualTo(Admission.STARTED);
@@ -35,7 +35,7 @@ class FlightTest {
 
   @Test
   void refusesMoreThanMayWait() {
-    Flight flight = new Flight(1, 1, 7_000);
+    Flight flight = new Flight(1, 1, 7_000, 0);
     enter(flight, "a", 0);
     enter(flight, "b", 0);
 
@@ -48,7 +48,7 @@ class FlightTest {
 
   @Test
   void refusesACallWhoseTurnComesTooLateForAnAnswer() {
-    Flight flight = new Flight(1, 3, 7_000);
+    Flight flight = new Flight(1, 3, 7_000, 0);
     enter(flight, "a", 0);
     enter(flight, "b", 0);
     enter(flight, "late", 0);
@@ -58,6 +58,18 @@ class FlightTest {
     answer(flight, "b", 6_000);
 
     assertThat(turns).containsExactly("a", "b", "late is refused", "c");
+  }
+
+  @Test
+  void refusesACallWithLessThanTheNeededTimeThoughAnswersAreQuick() {
+    Flight flight = new Flight(1, 3, 7_000, 2_000);
+    enter(flight, "a", 5_000);
+    enter(flight, "late", 0);
+    enter(flight, "b", 1_000);
+
+    answer(flight, "a", 5_100);
+
+    assertThat(turns).containsExactly("a", "late is refused", "b");
   }
 
   private Admission enter(Flight flight, String name, long millis) {

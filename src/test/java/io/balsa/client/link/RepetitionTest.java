@@ -198,7 +198,7 @@ class RepetitionTest {
   @ParameterizedTest
   @EnumSource
   void aStaleTokenIsRenewedUntilTheDeadline(Effect effect) {
-    Repetition repetition = new Repetition(effect, 2, true, START + 7_000 * MILLIS);
+    Repetition repetition = new Repetition(effect, 2, true, START + 7_000 * MILLIS, 0);
     Fault stale = refused(401, "token-stale");
 
     assertThat(repetition.after(stale, START, random)).isEqualTo(new Repetition.Step(null, 0));
@@ -211,7 +211,7 @@ class RepetitionTest {
 
   @Test
   void anInvalidTokenIsRenewedOnceAlsoAfterAStaleOne() {
-    Repetition repetition = new Repetition(Effect.WRITE, 2, true, START + 7_000 * MILLIS);
+    Repetition repetition = new Repetition(Effect.WRITE, 2, true, START + 7_000 * MILLIS, 0);
     Fault invalid = refused(401, "token-invalid");
     repetition.after(refused(401, "token-stale"), START, random);
 
@@ -239,8 +239,29 @@ class RepetitionTest {
         .mapToObj(i -> repetition.after(fault, START, random).delayMillis());
   }
 
+  @Test
+  void anAttemptIsNotHalvedBelowTheNeededTime() {
+    Repetition repetition =
+        new Repetition(Effect.WRITE_ONCE, 2, false, START + 7_000 * MILLIS, 2_000);
+
+    assertThat(repetition.limitMillis(START)).isEqualTo(3_500);
+    assertThat(repetition.limitMillis(START + 4_500 * MILLIS)).isEqualTo(2_000);
+  }
+
+  @Test
+  void overloadIsFinalWithLessThanTheNeededTimeLeft() {
+    Repetition repetition =
+        new Repetition(Effect.WRITE_ONCE, 2, false, START + 7_000 * MILLIS, 2_000);
+    Fault busy = refused(429, "too-many-requests");
+    repetition.limitMillis(START + 4_500 * MILLIS);
+
+    assertThat(repetition.after(busy, START + 4_600 * MILLIS, random).failure()).isNull();
+    assertThat(repetition.after(busy, START + 5_100 * MILLIS, random).failure())
+        .isInstanceOf(RefusedException.class);
+  }
+
   private static Repetition of(Effect effect, int endpoints) {
-    return new Repetition(effect, endpoints, false, START + 7_000 * MILLIS);
+    return new Repetition(effect, endpoints, false, START + 7_000 * MILLIS, 0);
   }
 
   private static Fault refused(int status, String kind) {
