@@ -61,7 +61,7 @@ class SimulationTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(longs = {1, 22, 1_000, 20_086, 500_065, 14_257_681_072_265L})
+  @ValueSource(longs = {1, 22, 776, 1_000, 20_086, 500_065, 14_257_681_072_265L})
   @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
   void moreFixedSeeds(long seed) {
     repeat(seed);

@@ -5,7 +5,10 @@ import io.balsa.engine.replica.EngineInsight;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Reply;
 import io.balsa.mvcc.command.WatchEvent;
+import io.balsa.raft.tracker.Progress;
+import io.balsa.raft.tracker.ProgressState;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /**
@@ -17,6 +20,9 @@ final class Divergence {
   /** While all voters work and clients write, every member names it within this time. */
   private static final long FOUND_NANOS = 10 * Timeline.SECONDS;
 
+  /** After a tie has lasted so long, an operator replaces the member. */
+  private static final long TIE_NANOS = 10 * Timeline.SECONDS;
+
   private static final long LOOK_NANOS = 250 * Timeline.MILLIS;
 
   private final Simulation world;
@@ -25,6 +31,7 @@ final class Divergence {
   private long plantedIndex;
   private long workingSince;
   private long workingTerm;
+  private long untiedAt; // The last look that found no tie.
   private boolean isFound;
   private boolean refuses; // The victim, since its last turn.
   private long refusedIn; // Its incarnation when it last did; 0 for never.
@@ -56,6 +63,7 @@ final class Divergence {
     victim = member;
     plantedIndex = member.replica().appliedIndex();
     look();
+    lookForTie();
   }
 
   /** Whether its state may differ from the true one. */
@@ -99,7 +107,10 @@ final class Divergence {
     }
     long now = world.timeline.now();
     SimMember leader = world.leader();
-    if (!hasIt(victim) || !isWorking(leader) || leader.node().term() != workingTerm) {
+    if (!hasIt(victim)
+        || !isWorking(leader)
+        || isTied(leader)
+        || leader.node().term() != workingTerm) {
       workingSince = now;
       workingTerm = leader == null ? 0 : leader.node().term();
     } else if (isToldByAll()) {
@@ -114,6 +125,44 @@ final class Divergence {
         FOUND_NANOS / Timeline.SECONDS,
         world);
     world.timeline.after(LOOK_NANOS, this::look);
+  }
+
+  /** Follows the doctor's advice where the members cannot decide. Also after the faults. */
+  private void lookForTie() {
+    long now = world.timeline.now();
+    if (!isTied(world.leader())) {
+      untiedAt = now;
+    }
+    if (now - untiedAt < TIE_NANOS) {
+      world.timeline.after(LOOK_NANOS, this::lookForTie);
+      return;
+    }
+    world.coverage.count(Rare.DIVERGENCE_TIED);
+    Operator operator = new Operator(world, "cy", random.nextLong()); // The others may be stuck.
+    world.operators.add(operator);
+    world.add(operator);
+    operator.replace(victim);
+  }
+
+  /**
+   * Whether the victim and the voters that wait for a snapshot are a majority. The other members
+   * then cannot know that the victim is the wrong one, and must not send their state.
+   */
+  private boolean isTied(SimMember leader) {
+    List<Long> voters = world.oracle.configuration().voters();
+    if (leader == null
+        || !hasIt(victim)
+        || !voters.contains(victim.id)
+        || !EngineInsight.status(leader.replica()).agreement().undecided()) {
+      return false;
+    }
+    Map<Long, Progress> progress = leader.node().status().progress();
+    long waiting =
+        voters.stream()
+            .filter(id -> id != victim.id && progress.containsKey(id))
+            .filter(id -> progress.get(id).state() == ProgressState.SNAPSHOT)
+            .count();
+    return 1 + waiting > voters.size() / 2;
   }
 
   private boolean isWorking(SimMember leader) {

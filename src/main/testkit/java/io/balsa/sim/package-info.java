@@ -59,7 +59,8 @@
  * for one step or request</td><td>{@link io.balsa.sim.Budgets}</td><td></td></tr>
  * <tr><td>a member that diverges stops serving, and every voter names it, within 10 s in which all
  * voters work; it does not serve again with that state once it has read so in its log; no other
- * member is named</td><td>{@link io.balsa.sim.Divergence}</td>
+ * member is named; if it and the voters that wait for a snapshot are a majority, an operator
+ * replaces it</td><td>{@link io.balsa.sim.Divergence}</td>
  * <td>{@code engine.DivergedLeaderTest}</td></tr>
  * <tr><td>when faults stop, leadership settles on a voter of the highest priority and stays</td>
  * <td>{@link io.balsa.sim.Preference}</td>

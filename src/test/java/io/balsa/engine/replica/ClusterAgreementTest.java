@@ -27,7 +27,10 @@ import io.balsa.raft.message.Snapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The cluster version, the comparison of hashes and restored histories, as member 1 of three sees
@@ -315,6 +318,65 @@ class ClusterAgreementTest {
     check(98, 99);
     pass(100);
     assertThat(trustedIndex()).isEqualTo(agreed);
+  }
+
+  private void startAmong(int voterCount, long leader) {
+    List<Long> voters = LongStream.rangeClosed(1, voterCount).boxed().toList();
+    Snapshot genesis = new Snapshot(new EntryId(1, 1), ConfState.ofVoters(voters));
+    state = StateMachine.genesis(genesis, voters.stream().map(SoloReplica::info).toList(), values);
+    startAtLatest(leader);
+  }
+
+  /** Members 2, 3 and so on report; {@code =} stands for this member's hash. The rest is silent. */
+  private void checkWith(String hashes) {
+    solo.commitNotice(2, new Envelope.HashCheck());
+    long index = solo.index;
+    for (int i = 0; i < hashes.length(); i++) {
+      long hash = hashes.charAt(i) == '=' ? state.stateHash() : hashes.charAt(i);
+      solo.commitNotice(i + 2, new Envelope.HashReport(index, hash));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "4, =x, true",
+    "4, =xy, true",
+    "5, =xy, true",
+    "2, x, false",
+    "3, x, false",
+    "4, x, false",
+    "4, xx, false",
+    "4, xy, false",
+    "4, =xx, false",
+    "5, =x, false",
+    "5, =xx, false"
+  })
+  void aDisputedStateMayBeExportedOnlyIfItIsAheadAndCannotBeOutvoted(
+      int voterCount, String hashes, boolean isTrusted) {
+    startAmong(voterCount, 2);
+    long written = solo.index;
+
+    checkWith(hashes);
+    pass(35);
+
+    assertThat(agreement().undecided()).isTrue();
+    assertThat(trustedIndex() >= written).isEqualTo(isTrusted);
+  }
+
+  @Test
+  void anOutnumberedLeaderHandsOverOnceAMemberNeedsASnapshot() {
+    startAmong(4, 1);
+    pass(3);
+    checkWith("xx");
+    pass(5);
+    assertThat(solo.take(solo.raft, RaftInput.TransferLeader.class)).isEmpty();
+
+    solo.progress = List.of(new Reply.Progress(4, "snapshot", 0, 1, true, false));
+    solo.leader(1, 1);
+    solo.ticks(25);
+
+    assertThat(solo.take(solo.raft, RaftInput.TransferLeader.class))
+        .containsExactly(new RaftInput.TransferLeader(2), new RaftInput.TransferLeader(3));
   }
 
   @Test

@@ -81,6 +81,7 @@ public final class SoloReplica implements Outbox {
   // As the next view says.
   boolean voter = true;
   boolean transferring;
+  List<Reply.Progress> progress = List.of();
   long logBytesSinceSnapshot;
   boolean snapshotNeeded;
   boolean diskFull;
@@ -247,7 +248,7 @@ public final class SoloReplica implements Outbox {
         commitAtStart,
         voter,
         transferring,
-        List.of(),
+        progress,
         priorities,
         new DiskUse(3_000, 200, 1 << 30),
         lastSnapshot,

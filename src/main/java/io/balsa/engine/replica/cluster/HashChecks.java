@@ -1,6 +1,8 @@
 package io.balsa.engine.replica.cluster;
 
 import io.balsa.engine.Envelope;
+import io.balsa.engine.RaftInput;
+import io.balsa.engine.RaftView;
 import io.balsa.engine.ValueInput;
 import io.balsa.engine.replica.state.HashRounds;
 import io.balsa.engine.replica.state.HashRounds.Round;
@@ -10,6 +12,7 @@ import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.request.Reply;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -27,7 +30,9 @@ import org.slf4j.LoggerFactory;
  * another hash than it reported at the time; for that, a sole member makes checks too.
  *
  * <p>A state is <em>trusted</em> once a majority has confirmed it, or nobody has contradicted it
- * for three seconds. Only then may it leave the member as a snapshot.
+ * for three seconds. Only then may it leave the member as a snapshot. A verdict may need the vote
+ * of the member that waits for this snapshot. So a contradiction does not count against an
+ * {@linkplain HashVote#unbeatable unbeatable} hash, and a leader with another hash hands over.
  */
 public final class HashChecks implements ReplicaPart {
   private static final Logger LOG = LoggerFactory.getLogger(HashChecks.class);
@@ -41,6 +46,7 @@ public final class HashChecks implements ReplicaPart {
   private final long self;
   private final Resend check = new Resend();
   private final Resend verdict = new Resend();
+  private final Resend handover = new Resend();
   private final PastValue uncontradicted = new PastValue(VERDICT_NANOS_MAX);
   private long checkedTerm; // Of the last check.
   private boolean hasAsked; // With the state that it started from, or has installed.
@@ -51,6 +57,7 @@ public final class HashChecks implements ReplicaPart {
   private long divergedIndex; // 0 unless this process has found it.
   private boolean isReplayWrong;
   private Round disputed; // The last check without a majority; null after a later verdict.
+  private int handovers;
   private long trustedIndex;
   private long trustedHash;
   private long toldTrustedIndex = -1; // To the value keeper.
@@ -159,8 +166,41 @@ public final class HashChecks implements ReplicaPart {
     return disputed != null && new HashVote(state, disputed).isSplit();
   }
 
+  /** Whether this member's state is disputed, and may be the wrong one. */
+  private boolean isInDoubt() {
+    return isUndecided()
+        && !new HashVote(state, disputed).unbeatable().equals(OptionalLong.of(disputed.hash()));
+  }
+
+  /** Hands leadership to a voter that may send the snapshot that this leader must hold back. */
+  private void handOverForSnapshot() {
+    RaftView view = state.view();
+    if (!view.isLeader() || hasDiverged() || !isInDoubt() || !isSnapshotDue(view)) {
+      return;
+    }
+    OptionalLong hash = new HashVote(state, disputed).unbeatable();
+    List<Long> successors =
+        state.membership().confState().voters().stream()
+            .filter(id -> id != self && hash.isPresent())
+            .filter(id -> Objects.equals(disputed.reports().get(id), hash.getAsLong()))
+            .toList();
+    if (!successors.isEmpty() && handover.isDue(state)) {
+      long successor = successors.get(handovers++ % successors.size()); // One may be down or unfit.
+      LOG.warn(
+          "state is disputed and a member needs a snapshot, transferring leadership to={} index={}",
+          Long.toHexString(successor),
+          disputed.index());
+      state.out().toRaft(new RaftInput.TransferLeader(successor));
+    }
+  }
+
+  private static boolean isSnapshotDue(RaftView view) {
+    return view.progress().stream().anyMatch(each -> each.state().equals("snapshot"));
+  }
+
   @Override
   public void tick() {
+    handOverForSnapshot();
     uncontradicted.sample(state.applied().index(), state.nowNanos());
     followTrust();
     if (state.cluster().isVersioned() && trustedIndex != toldTrustedIndex) {
@@ -171,7 +211,7 @@ public final class HashChecks implements ReplicaPart {
 
   private void followTrust() {
     long hash = state.machine().stateHash();
-    if (divergedSince() != 0 || isUndecided()) {
+    if (divergedSince() != 0 || isInDoubt()) {
       trustedIndex = Math.min(trustedIndex, agreedIndex);
     } else if (!state.cluster().isVersioned() || isAlone() || hash == trustedHash) {
       trustedIndex = state.applied().index();

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 final class HashVote {
   private final Map<Long, Integer> votes = new TreeMap<>(); // By hash.
   private final int quorum;
+  private final int silent; // Voters without a report.
 
   HashVote(ReplicaState state, Round round) {
     List<Long> voters = state.membership().confState().voters();
@@ -31,6 +32,7 @@ final class HashVote {
         votes.merge(round.reports().get(voter), 1, Integer::sum);
       }
     }
+    silent = electorate.size() - votes.values().stream().mapToInt(Integer::intValue).sum();
   }
 
   /** The hash that has won; empty if none has, or not yet. */
@@ -39,6 +41,27 @@ final class HashVote {
         .filter(each -> each.getValue() >= quorum)
         .mapToLong(Map.Entry::getKey)
         .findFirst();
+  }
+
+  /**
+   * The hash that has more votes than any other, if no other could win even with all the missing
+   * votes. So no verdict can go against it.
+   */
+  OptionalLong unbeatable() {
+    return votes.keySet().stream()
+        .filter(this::isUnbeatable)
+        .mapToLong(Long::longValue)
+        .findFirst();
+  }
+
+  private boolean isUnbeatable(long hash) {
+    int rival =
+        votes.entrySet().stream()
+            .filter(each -> each.getKey() != hash)
+            .mapToInt(Map.Entry::getValue)
+            .max()
+            .orElse(0);
+    return votes.get(hash) > rival && rival + silent < quorum;
   }
 
   /** Whether hashes differ, and none has won. */
