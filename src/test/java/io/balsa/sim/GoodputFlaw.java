@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.client.RangeOptions;
+import io.balsa.client.RefusedException;
 import io.balsa.client.WatchOptions;
 import io.balsa.client.core.ClientErrors;
 import io.balsa.client.link.Link;
@@ -17,7 +18,7 @@ enum GoodputFlaw {
   ENTERS_ONE_BY_ONE,
   /** Each new key of a holder or waiter reads all others. */
   READS_ALL_KEYS,
-  /** A command that never ran is dropped, and its caller is not told. */
+  /** A command that the link or the leader refuses is dropped, and its caller is not told. */
   DROPS_SILENTLY;
 
   Link plant(Link link) {
@@ -50,7 +51,7 @@ enum GoodputFlaw {
           .recover(
               failure ->
                   Future.failedFuture(
-                      flaw == DROPS_SILENTLY && ClientErrors.isOverload(failure)
+                      flaw == DROPS_SILENTLY && failure instanceof RefusedException
                           ? ClientErrors.unanswered("no response")
                           : failure));
     }
