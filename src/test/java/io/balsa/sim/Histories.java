@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.command.Op;
@@ -16,11 +17,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * The judge of {@link MembershipWorld}: there is one history, one process for each member id, and
- * no acknowledged write is lost. It goes by what has happened, never by what members have stored
- * about it.
+ * The judge of {@link HostWorld}: there is one history, one process for each member id, and no
+ * acknowledged write is lost. It goes by what has happened, never by what members have stored about
+ * it.
  */
 final class Histories {
   /** What no member can prevent. The manual names each. */
@@ -62,7 +64,7 @@ final class Histories {
     }
   }
 
-  private final MembershipWorld world;
+  private final HostWorld world;
   private final Map<Bytes, History> byEntry = new HashMap<>(); // No two proposals are equal.
   private final List<History> living = new ArrayList<>();
   private final Map<Seat, SimDisk> admitted = new HashMap<>();
@@ -73,7 +75,7 @@ final class Histories {
   private History restored; // Null unless it waits for its first entry.
   private long restoredCluster;
 
-  Histories(MembershipWorld world) {
+  Histories(HostWorld world) {
     this.world = world;
   }
 
@@ -82,7 +84,11 @@ final class Histories {
     return living;
   }
 
-  /** The cluster was stopped for good. The next one has this many of its acknowledged writes. */
+  /**
+   * The cluster was stopped for good. The next one has this many of its acknowledged writes.
+   *
+   * @param cluster the id of the next one; 0 for any
+   */
   void restore(History from, int writes, long cluster) {
     living.clear();
     restored = new History();
@@ -94,15 +100,10 @@ final class Histories {
 
   // ---- Processes
 
-  void admitted(SimProcess process, Identity identity) {
-    world.count(process.settings.founds(identity.memberId()) ? "founded" : "joined");
-    SimDisk before = admitted.put(Seat.of(identity), process.disk);
-    // Only grants keep namesakes apart before they meet anybody, and only while disks are kept.
-    boolean needsGrants = world.isDiscovered && world.founderCount() > 1;
-    Violation.unless(
-        before == null || before == process.disk || !needsGrants || world.hasLostDisks,
-        "two processes were admitted as member %s",
-        identity.name());
+  void admitted(SimProcess process, JoinStep.Admitted step) {
+    SimDisk before = admitted.put(Seat.of(step.identity()), process.disk);
+    world.admitted(process, step, before != null && before != process.disk);
+    process.disk.clusterId = step.identity().clusterId();
   }
 
   void started(SimProcess process, MemberStore store) throws StorageException {
@@ -200,7 +201,8 @@ final class Histories {
   }
 
   private History begin(SimProcess leader) {
-    if (restored != null && leader.engine.identity.clusterId() == restoredCluster) {
+    if (restored != null
+        && (restoredCluster == 0 || leader.engine.identity.clusterId() == restoredCluster)) {
       History begun = restored;
       restored = null;
       return begun;
@@ -226,20 +228,15 @@ final class Histories {
     process.disk.history = sent == null ? process.disk.history : sent;
   }
 
-  /** Looks at a member after each turn of its replica. */
-  void applied(SimProcess process) {
-    int voters = process.engine.state().confState().voters().size();
-    Violation.unless(
-        world.votersMax == 0 || voters <= Math.max(world.votersMax, world.founderCount()),
-        "a vacancy is filled twice: %d voters, at most %d",
-        voters,
-        world.votersMax);
-  }
-
   // ---- Clients
 
   /** Writes a new key through a member. Its revision is a fencing token. */
   void write(SimProcess process, Bytes key) {
+    write(process, key, reply -> {});
+  }
+
+  /** The same, and passes the reply on. */
+  void write(SimProcess process, Bytes key, Consumer<Reply> then) {
     History history = process.disk.history;
     if (history == null) {
       return;
@@ -256,6 +253,7 @@ final class Histories {
             history.acknowledged.add(key);
             world.count("written");
           }
+          then.accept(reply);
         });
   }
 

@@ -4,7 +4,9 @@ import io.balsa.config.InitialCluster;
 import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.membership.JoinSettings;
+import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Sight;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
@@ -14,17 +16,13 @@ import io.balsa.sim.Histories.Limit;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
-import io.balsa.storage.file.SimulatedFileSystem;
 import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -35,50 +33,28 @@ import java.util.stream.Stream;
  * founders or with discovery. {@link MembershipFault}s happen, an {@link Administrator} meddles and
  * repairs, and {@link Histories} judges. When the faults stop, every host must be a ready member
  * again.
- *
- * <p>{@link Simulation} has one history and one process for each id by construction. Here those are
- * the question, so this world has hosts, addresses and disks instead of members.
  */
-final class MembershipWorld {
-  private static final String TOKEN = "simulated";
+final class MembershipWorld extends HostWorld {
   private static final long FAULT_NANOS = 90 * Timeline.SECONDS;
   private static final int SETTLE_SECONDS_MAX = 240;
   private static final int HOSTS_MAX = 7;
 
-  final Timeline timeline = new Timeline();
-  final Random random;
-  final MembershipFlaw flaw;
   final boolean isDiscovered;
   final int votersMax;
-  final long snapshotEntries;
-  final List<SimHost> hosts = new ArrayList<>();
-  final Histories histories = new Histories(this);
   final Administrator administrator = new Administrator(this);
-  final Map<String, Integer> counts = new TreeMap<>();
-
-  /** Whether a disk was emptied, reverted or cloned. */
-  boolean hasLostDisks;
-
-  /** Whether processes have competed for a name, or for founding. */
-  boolean hasRivals;
 
   private final Map<String, String> founders = new TreeMap<>(); // URLs by name.
-  private final Map<List<String>, Long> cutUntil = new HashMap<>();
-  private final List<String> story = new ArrayList<>();
   private Sight sight = Sight.NONE;
   private int names;
-  private int addresses;
   private int writes;
   private boolean isCalm;
   private boolean isOver;
 
   MembershipWorld(long seed, MembershipFlaw flaw) {
-    this.random = new Random(new SplittableRandom(seed).nextLong());
-    this.flaw = flaw;
+    super(seed, flaw);
     this.isDiscovered = random.nextBoolean();
     int size = List.of(1, 3, 3, 3, 3, 5).get(random.nextInt(6));
     this.votersMax = isDiscovered && random.nextBoolean() ? Math.max(3, size) : 0;
-    this.snapshotEntries = 20L + random.nextInt(300);
     int release = random.nextInt(5) == 0 ? 3 + random.nextInt(2) : ClusterVersion.LATEST;
     for (int i = 0; i < size; i++) {
       addFounder(release);
@@ -245,18 +221,10 @@ final class MembershipWorld {
 
   // ---- Hosts
 
-  SimDisk emptyDisk() {
-    return new SimDisk(new SimulatedFileSystem(new Random(random.nextLong())));
-  }
-
   private SimHost newHost(String name, int release) {
     SimHost host = new SimHost(this, name, newUrl(), release);
     hosts.add(host);
     return host;
-  }
-
-  private String newUrl() {
-    return "http://h" + ++addresses + ":2380";
   }
 
   private void addFounder(int release) {
@@ -407,7 +375,7 @@ final class MembershipWorld {
     return InitialCluster.of(TOKEN, listed);
   }
 
-  /** The settings with which a host starts now. */
+  @Override
   JoinSettings settings(SimHost host) {
     Map<String, String> urls = new TreeMap<>(founders);
     host.moreFounders.forEach(other -> urls.put(other.name, other.url));
@@ -430,6 +398,37 @@ final class MembershipWorld {
         isDiscovered);
   }
 
+  @Override
+  Sight sight(SimHost host) {
+    return sight;
+  }
+
+  @Override
+  void configure(SimProcess process, ReplicaOptions options) {
+    options.withPromotion(isDiscovered, votersMax, true);
+  }
+
+  @Override
+  void admitted(SimProcess process, JoinStep.Admitted step, boolean isIdTaken) {
+    count(process.settings.founds(step.identity().memberId()) ? "founded" : "joined");
+    // Only grants keep namesakes apart before they meet anybody, and only while disks are kept.
+    boolean needsGrants = isDiscovered && founderCount() > 1;
+    Violation.unless(
+        !isIdTaken || !needsGrants || hasLostDisks,
+        "two processes were admitted as member %s",
+        step.identity().name());
+  }
+
+  @Override
+  void applied(SimProcess process) {
+    int voters = process.engine.state().confState().voters().size();
+    Violation.unless(
+        votersMax == 0 || voters <= Math.max(votersMax, founderCount()),
+        "a vacancy is filled twice: %d voters, at most %d",
+        voters,
+        votersMax);
+  }
+
   int founderCount() {
     return founders.size();
   }
@@ -446,80 +445,7 @@ final class MembershipWorld {
     return isCalm;
   }
 
-  List<SimHost> wanted() {
-    return hosts.stream().filter(SimHost::isWanted).toList();
-  }
-
   List<SimHost> wanted(String name) {
     return wanted().stream().filter(host -> host.name.equals(name)).toList();
-  }
-
-  /** The processes whose engines run. */
-  List<SimProcess> running() {
-    return hosts.stream()
-        .filter(host -> host.engine() != null && host.engine().isRunning())
-        .map(host -> host.process)
-        .toList();
-  }
-
-  // ---- Network
-
-  /** Null if no process has the address. */
-  SimProcess processAt(String url) {
-    for (SimHost host : hosts) {
-      if (host.process != null && host.process.url.equals(url)) {
-        return host.process;
-      }
-    }
-    return null;
-  }
-
-  Sight sight() {
-    return sight;
-  }
-
-  /** Cuts a host off from one other, or from all. */
-  void cut(SimHost host, long nanos) {
-    for (SimHost other : random.nextBoolean() ? hosts : List.of(any(hosts))) {
-      cutUntil.put(List.of(host.url, other.url), timeline.now() + nanos);
-      cutUntil.put(List.of(other.url, host.url), timeline.now() + nanos);
-    }
-  }
-
-  boolean isCut(String from, String to) {
-    return !cutUntil.isEmpty() && timeline.now() < cutUntil.getOrDefault(List.of(from, to), 0L);
-  }
-
-  long latency() {
-    return (50 + random.nextInt(2_000)) * Timeline.MICROS;
-  }
-
-  // ---- Chance and records
-
-  /** Up to so many milliseconds, in nanoseconds. */
-  long millis(int max) {
-    return random.nextLong(max * Timeline.MILLIS);
-  }
-
-  <T> T any(List<T> choices) {
-    return choices.get(random.nextInt(choices.size()));
-  }
-
-  long wallMillis() {
-    return 1_700_000_000_000L + timeline.now() / Timeline.MILLIS;
-  }
-
-  void count(String event) {
-    counts.merge(event, 1, Integer::sum);
-  }
-
-  void note(String event) {
-    story.add("%.3f s: %s".formatted(timeline.now() / 1e9, event));
-  }
-
-  @Override
-  public String toString() {
-    return Stream.concat(story.stream(), hosts.stream().map(SimHost::toString))
-        .collect(Collectors.joining("\n", "", "\nnow %.3f s".formatted(timeline.now() / 1e9)));
   }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** A data directory, and what the judges of {@link MembershipWorld} know to be true of it. */
+/** A data directory, and what the judges of {@link HostWorld} know to be true of it. */
 final class SimDisk {
   static final Path DIRECTORY = Path.of("/balsa");
 
@@ -28,14 +28,25 @@ final class SimDisk {
   /** Of which it has committed entries; null for none. */
   Histories.History history;
 
+  /** Into which it was admitted; 0 for none. */
+  long clusterId;
+
   /** Whether its founder could reach no member with data. */
   boolean foundedBlind;
 
   /** Whether a process has learnt that it is incomplete. */
   boolean isCondemned;
 
+  boolean isCopy;
+
+  /** Whether a fault has changed its files. */
+  boolean isCorrupt;
+
   /** The process that still ran on the original when it was copied; else null. */
   SimProcess copiedUnder;
+
+  /** The time of day at which damaged data was last set aside on it; 0 for never. */
+  long healedMillis;
 
   SimDisk(SimulatedFileSystem files) {
     this.files = files;
@@ -48,8 +59,12 @@ final class SimDisk {
     copy.runs.addAll(runs);
     copy.witnessed.putAll(witnessed);
     copy.history = history;
+    copy.isCopy = true;
+    copy.clusterId = clusterId;
     copy.foundedBlind = foundedBlind;
     copy.isCondemned = isCondemned;
+    copy.isCorrupt = isCorrupt;
+    copy.healedMillis = healedMillis;
     copy.copiedUnder = running;
     return copy;
   }

@@ -24,6 +24,7 @@ import io.balsa.engine.request.Leadership;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.raft.RawNode;
+import io.balsa.raft.message.Message;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import java.util.ArrayDeque;
@@ -37,15 +38,13 @@ import org.slf4j.helpers.NOPLogger;
 /** The shipped engine of a {@link SimProcess}. Its parts take turns, as the verticles do. */
 final class SimEngine implements Outbox {
   private static final String CLIENT = "client";
-  private static final Reply.Surroundings SURROUNDINGS =
-      new Reply.Surroundings(1, 0, 0, "", "", List.of(), List.of(), List.of(), "");
 
   final Identity identity;
   final MemberStore store;
   final SimStreams streams;
 
   private final SimProcess process;
-  private final MembershipWorld world;
+  private final HostWorld world;
   private final MemberStart start;
   private final DiskWriter disk;
   private final ValueKeeper keeper;
@@ -139,10 +138,11 @@ final class SimEngine implements Outbox {
                 1 << 26,
                 1_000,
                 ReplicaOptions.AutoCompaction.NONE)
-            .withPromotion(world.isDiscovered, world.votersMax, true)
             .withPeerUrlsChanged(
                 AdvertisedUrls.haveChanged(store.directory(), recovery, id, self.peerUrls()));
     options.release = process.release;
+    options.machines = process.host.machines;
+    world.configure(process, options);
     raft =
         new RaftLoop(
             new RaftLoopOptions(id, SimMember.ELECTION_TICKS, 10, 1 << 20, 20, 2_000, true),
@@ -153,8 +153,40 @@ final class SimEngine implements Outbox {
             NOPLogger.NOP_LOGGER);
     long number = recovery.firstNumber(id, world.wallMillis(), world.random);
     replica = new Replica(options, recovery, number, world.random, this, world.timeline.now());
-    toReplica(new ReplicaInput.Looked(SURROUNDINGS)); // A restored cluster waits for it.
+    look();
     tick();
+  }
+
+  private void look() {
+    toReplica(
+        new ReplicaInput.Looked(
+            new Reply.Surroundings(
+                world.wallMillis(),
+                0,
+                0,
+                "",
+                process.url,
+                List.of(),
+                streams.links(),
+                streams.gate.foreign(world.timeline.now()),
+                "")));
+    process.later(Timeline.SECONDS, this::look);
+  }
+
+  /** The last thing that a member does, as in {@code RaftVerticle}. */
+  void handOver(Runnable done) {
+    toReplica(new ReplicaInput.Stop());
+    toRaft(new RaftInput.Stopping());
+    toRaft(new RaftInput.TransferLeader(Message.NOBODY));
+    raftLane.add(() -> awaitHandOver(done));
+  }
+
+  private void awaitHandOver(Runnable done) {
+    if (raft.isHandingOver()) {
+      process.later(10 * Timeline.MILLIS, () -> awaitHandOver(done));
+    } else {
+      peerLane.add(done::run);
+    }
   }
 
   private void tick() {
@@ -212,7 +244,7 @@ final class SimEngine implements Outbox {
 
   private void flushReplica() {
     replica.flush();
-    world.histories.applied(process);
+    world.applied(process);
     if (replica.hasMoreWork()) {
       replicaLane.add(this::flushReplica);
     }
@@ -247,6 +279,11 @@ final class SimEngine implements Outbox {
   @Override
   public void removed() {
     peerLane.add(() -> process.host.ended("removed")); // After its last messages.
+  }
+
+  @Override
+  public void dismissed() {
+    process.later(0, process::dismissed);
   }
 
   @Override

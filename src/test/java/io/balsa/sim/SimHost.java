@@ -1,11 +1,14 @@
 package io.balsa.sim;
 
+import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.membership.ManagedSettings;
 import java.util.List;
+import java.util.Optional;
 
 /** A machine with a supervisor, which starts its process again whenever it has ended. */
 final class SimHost {
   final String name;
-  final MembershipWorld world;
+  final HostWorld world;
   String url;
   SimDisk disk;
 
@@ -21,6 +24,11 @@ final class SimHost {
   /** That its list of founders has by mistake. */
   List<SimHost> moreFounders = List.of();
 
+  /** Its settings with {@code membership=managed}; empty in manual mode. */
+  Optional<ManagedSettings> managed = Optional.empty();
+
+  MachineCode machines = MachineCode.NONE;
+
   /** Null while none runs. */
   SimProcess process;
 
@@ -30,7 +38,7 @@ final class SimHost {
   private boolean isWanted;
   private long starts;
 
-  SimHost(MembershipWorld world, String name, String url, int release) {
+  SimHost(HostWorld world, String name, String url, int release) {
     this.world = world;
     this.name = name;
     this.url = url;
@@ -40,6 +48,19 @@ final class SimHost {
 
   boolean isWanted() {
     return isWanted;
+  }
+
+  /** What its readiness probe finds. */
+  boolean isReady() {
+    return engine() != null
+        && engine().isRunning()
+        && !process.isPaused()
+        && engine().status().ready().isEmpty();
+  }
+
+  /** The member that it runs as; 0 for none. */
+  long memberId() {
+    return engine() == null ? 0 : engine().identity.memberId();
   }
 
   /** The engine of its process; null unless one runs. */
@@ -60,7 +81,10 @@ final class SimHost {
         downNanos,
         () -> {
           if (starts == wanted) {
-            process = new SimProcess(this);
+            process =
+                managed.isPresent()
+                    ? new ManagedProcess(this, Optional.empty())
+                    : new SimProcess(this);
             process.start(openNanos);
           }
         });
@@ -81,6 +105,32 @@ final class SimHost {
     }
   }
 
+  /** Lets its process announce its stop and exit, and starts none. */
+  void shutDown() {
+    isWanted = false;
+    starts++;
+    if (process != null) {
+      process.shutDown(this::stop);
+    }
+  }
+
+  /** Lets its process announce its stop and exit, and starts the next one after a while. */
+  void restartInOrder(long downNanos) {
+    Runnable next = () -> restart(downNanos, world.millis(300));
+    if (process == null) {
+      next.run();
+    } else {
+      process.shutDown(next);
+    }
+  }
+
+  /** Its process has ended one run of the engine, and begins the next. */
+  void goOnWith(SimProcess next) {
+    process.kill();
+    process = next;
+    next.start(world.millis(100));
+  }
+
   /** Replaces its disk while no process runs. */
   void replaceDisk(SimDisk other) {
     stop();
@@ -88,10 +138,14 @@ final class SimHost {
     refusal = null;
   }
 
-  /** Its process has ended by itself. */
+  /** Its process has ended by itself; {@code reason} is null unless a person must see to it. */
   void ended(String reason) {
     refusal = reason;
-    restart();
+    if (isWanted) {
+      restart();
+    } else {
+      stop();
+    }
   }
 
   @Override

@@ -1,14 +1,17 @@
 package io.balsa.sim;
 
+import io.balsa.engine.ReplicaInput;
 import io.balsa.engine.disk.KeptGrants;
 import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.JoinGrants;
 import io.balsa.engine.membership.JoinRequest;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Joining;
+import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.PeerAnswer;
 import io.balsa.engine.membership.PeerAnswer.Cause;
 import io.balsa.engine.membership.PeerQuestion;
@@ -20,34 +23,49 @@ import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.DamagedException;
 import io.balsa.storage.file.StorageException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * One process of a {@link SimHost}, from its start on an empty or used directory. As {@code Member}
  * does, it carries out the steps of the shipped {@link Joining}, and answers those of others.
  */
-final class SimProcess {
+class SimProcess {
   private static final long CONNECT_NANOS = Timeline.SECONDS;
 
   final SimHost host;
-  final SimDisk disk;
   final String url;
   final JoinSettings settings;
   final int release;
 
+  final HostWorld world;
+
+  /** Another one once damaged data is set aside. */
+  SimDisk disk;
+
+  DataDir directory;
+
+  /** What it shows while it is no member; only in managed mode. */
+  Optional<Candidate> candidate = Optional.empty();
+
+  /** The URLs of its last round of descriptions. */
+  List<String> described = List.of();
+
+  String waitingFor = "starting";
+
   /** Null until it is a member. */
   SimEngine engine;
 
-  private final MembershipWorld world;
-  private DataDir directory;
   private KeptGrants grants;
   private JoinGrants.Callee granting; // Null unless it waits to be admitted.
   private boolean isAlive = true;
   private long pausedUntil;
   private boolean sawWitness; // In the last round of descriptions.
-  private String waitingFor = "starting";
+  private Runnable exit; // Null until it begins to stop.
+  private boolean isDismissed;
 
   SimProcess(SimHost host) {
     this.host = host;
@@ -72,6 +90,9 @@ final class SimProcess {
 
   void kill() {
     isAlive = false;
+    if (engine != null) {
+      engine.streams.close();
+    }
     disk.files.killProcess();
   }
 
@@ -97,16 +118,63 @@ final class SimProcess {
     try {
       action.run();
     } catch (DamagedException e) {
-      Violation.unless(
-          e.file().equals(MembershipNotes.DISQUALIFIED), "%s finds damage: %s", host.name, e);
-      world.histories.disqualified(this, e.getMessage());
-      host.ended(e.getMessage());
+      if (e.file().equals(MembershipNotes.DISQUALIFIED)) {
+        world.histories.disqualified(this, e.getMessage());
+      } else {
+        Violation.unless(disk.isCorrupt, "%s finds damage: %s", host.name, e);
+      }
+      damaged(e.getMessage());
     } catch (StorageException e) {
       throw new Violation(host.name + " failed by itself: " + e, e);
     }
   }
 
+  /** Its data must not be used. */
+  void damaged(String reason) {
+    host.ended(reason);
+  }
+
+  // ---- Stopping
+
+  boolean isStopping() {
+    return exit != null;
+  }
+
+  /** Announces its stop, waits for its dismissal, and hands over leadership. */
+  void shutDown(Runnable exited) {
+    boolean wasStopping = isStopping();
+    exit = exited;
+    if (wasStopping) {
+      return;
+    }
+    if (engine == null || !engine.isRunning()) {
+      later(0, () -> exit.run());
+      return;
+    }
+    engine.toReplica(new ReplicaInput.Leave());
+    later(
+        ManagedSettings.HANDOVER_MILLIS_MAX * Timeline.MILLIS,
+        () -> {
+          if (!isDismissed) {
+            world.count("stopped without dismissal");
+            dismissed();
+          }
+        });
+  }
+
+  void dismissed() {
+    if (!isDismissed) {
+      isDismissed = true;
+      engine.handOver(() -> exit.run());
+    }
+  }
+
   // ---- Joining
+
+  /** What follows the last step of a {@link Joining}. */
+  interface Ending {
+    void take(JoinStep last) throws StorageException;
+  }
 
   void start(long openNanos) {
     later(
@@ -114,44 +182,67 @@ final class SimProcess {
         () -> {
           directory = DataDir.open(disk.files, SimDisk.DIRECTORY);
           grants = KeptGrants.open(directory);
-          Optional<Identity> stored = directory.identity();
-          if (stored.isPresent()) {
-            open(new JoinStep.Admitted(stored.get(), Optional.empty()));
-            return;
-          }
-          granting = JoinGrants.Callee.NOBODY;
-          MembershipNotes notes = new MembershipNotes(directory);
-          step(Joining.ofEmpty(settings, grants.nonce(world.random), notes.declined()), Map.of());
+          arrive();
         });
   }
 
-  private void step(Joining joining, Map<String, PeerAnswer> answers) throws StorageException {
-    JoinStep step = joining.next(answers, world.sight(), world.timeline.now());
+  /** Finds its place in a cluster, and starts the engine. */
+  void arrive() throws StorageException {
+    Optional<Identity> stored = directory.identity();
+    if (stored.isPresent()) {
+      open(new JoinStep.Admitted(stored.get(), Optional.empty()));
+      return;
+    }
+    granting = JoinGrants.Callee.NOBODY;
+    Set<Long> declined = new MembershipNotes(directory).declined();
+    drive(
+        Joining.ofEmpty(settings, grants.nonce(world.random), declined),
+        last -> {
+          JoinStep.Admitted admitted = (JoinStep.Admitted) last;
+          granting = null;
+          disk.foundedBlind = admitted.cluster().isEmpty() && !sawWitness;
+          world.histories.admitted(this, admitted);
+          later(world.millis(100), () -> open(admitted));
+        });
+  }
+
+  /** Carries out all steps. A refusal ends the process. */
+  void drive(Joining joining, Ending ending) throws StorageException {
+    step(joining, Map.of(), ending);
+  }
+
+  private void step(Joining joining, Map<String, PeerAnswer> answers, Ending ending)
+      throws StorageException {
+    JoinStep step = joining.next(perceived(answers), world.sight(host), world.timeline.now());
     if (step instanceof JoinStep.Ask ask) {
       granting = granting == null ? null : ask.granting();
       waitingFor = ask.waitingFor().isEmpty() ? waitingFor : ask.waitingFor();
-      later((1 + ask.pauseMillis()) * Timeline.MILLIS, () -> askAll(joining, ask));
+      if (ask.candidate().isPresent()) {
+        new MembershipNotes(directory).keep(ask.candidate().get());
+        candidate = ask.candidate();
+      }
+      later((1 + ask.pauseMillis()) * Timeline.MILLIS, () -> askAll(joining, ask, ending));
     } else if (step instanceof JoinStep.Refused refused) {
       world.count("refused to join");
       host.ended(new MembershipNotes(directory).refuse(refused).getMessage());
-    } else if (engine != null) {
-      engine.introduce(((JoinStep.Admitted) step).cluster().orElseThrow());
     } else {
-      JoinStep.Admitted admitted = (JoinStep.Admitted) step;
-      granting = null;
-      disk.foundedBlind = admitted.cluster().isEmpty() && !sawWitness;
-      world.histories.admitted(this, admitted.identity());
-      later(world.millis(100), () -> open(admitted));
+      ending.take(step);
     }
   }
 
-  private void askAll(Joining joining, JoinStep.Ask ask) throws StorageException {
+  /** The answers as its {@link Joining} gets them. */
+  Map<String, PeerAnswer> perceived(Map<String, PeerAnswer> answers) {
+    return answers;
+  }
+
+  private void askAll(Joining joining, JoinStep.Ask ask, Ending ending) throws StorageException {
     boolean describes = ask.question() instanceof PeerQuestion.Describe;
     sawWitness &= !describes;
+    described = describes ? ask.urls() : described;
     Map<String, PeerAnswer> answers = new LinkedHashMap<>();
     ask.urls().forEach(each -> answers.put(each, null));
     if (answers.isEmpty()) {
-      step(joining, answers);
+      step(joining, answers, ending);
     }
     for (String asked : ask.urls()) {
       Consumer<PeerAnswer> take =
@@ -162,7 +253,7 @@ final class SimProcess {
                     if (answers.get(asked) == null) {
                       answers.put(asked, world.flaw.answer(answer));
                       if (!answers.containsValue(null)) {
-                        step(joining, answers);
+                        step(joining, answers, ending);
                       }
                     }
                   });
@@ -183,6 +274,13 @@ final class SimProcess {
   }
 
   private void answer(PeerQuestion question, Consumer<PeerAnswer> answer) throws StorageException {
+    if (candidate.isPresent()) {
+      answer.accept(
+          question instanceof PeerQuestion.Describe
+              ? candidate.get()
+              : new PeerAnswer.None(Cause.EMPTY, url));
+      return;
+    }
     if (engine == null && granting == null) {
       return; // It has the port, and reads its directory.
     }
@@ -218,7 +316,9 @@ final class SimProcess {
     } else if (start.recovery().knowsMembers()) {
       engine.begin();
     } else {
-      step(Joining.ofAdmitted(settings, admitted.identity()), Map.of());
+      drive(
+          Joining.ofAdmitted(settings, admitted.identity()),
+          last -> engine.introduce(((JoinStep.Admitted) last).cluster().orElseThrow()));
     }
   }
 

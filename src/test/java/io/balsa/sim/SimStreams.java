@@ -16,6 +16,7 @@ import io.balsa.engine.membership.PeerGate.Ruling;
 import io.balsa.engine.membership.PeerGate.Verdict;
 import io.balsa.engine.membership.Provenance;
 import io.balsa.engine.replica.snapshot.MemberStart;
+import io.balsa.engine.request.Reply;
 import io.balsa.raft.message.Message;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.StorageException;
@@ -24,7 +25,9 @@ import io.balsa.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The peer transport of a {@link SimProcess}: streams to addresses, behind the shipped {@link
@@ -36,7 +39,10 @@ final class SimStreams {
   /** The way to one member. */
   private static final class Link {
     List<String> said = List.of();
+    List<String> sighted = List.of();
     int attempts;
+    long downSinceMillis;
+    boolean isCalling;
     long dueNanos;
     Stream stream; // Null while there is none.
   }
@@ -59,13 +65,15 @@ final class SimStreams {
 
   private final SimProcess process;
   private final SimEngine engine;
-  private final MembershipWorld world;
+  private final HostWorld world;
   private final long self;
   private final boolean hasProvenance;
   private final Map<Long, Link> links = new TreeMap<>();
   private final Map<Long, Stream> inbound = new TreeMap<>();
   private final Map<Long, Runnable> imports = new TreeMap<>(); // By ticket.
   private List<MemberInfo> members = List.of();
+  private Set<Long> absent = Set.of();
+  private Set<Long> sighted = Set.of();
   private long tickets;
 
   SimStreams(SimProcess process, SimEngine engine, MemberStart start) {
@@ -85,6 +93,11 @@ final class SimStreams {
       send.messages().forEach(this::send);
     } else if (input instanceof PeerInput.Members now) {
       members(now);
+    } else if (input instanceof PeerInput.Pulse pulse) {
+      gate.reception().pulse(pulse);
+    } else if (input instanceof PeerInput.Sighted found) {
+      sighted = found.peerUrls().keySet();
+      found.peerUrls().forEach((member, urls) -> link(member).sighted = urls);
     } else if (input instanceof PeerInput.SnapshotAnswer io) {
       Runnable install = imports.remove(io.answer().ticket());
       if (io.answer() instanceof SnapshotIo.Written) {
@@ -96,7 +109,11 @@ final class SimStreams {
   void members(PeerInput.Members now) {
     gate.members(now);
     members = now.members();
-    members.forEach(member -> links.computeIfAbsent(member.id(), id -> new Link()));
+    absent = now.absent();
+    inbound.values().removeIf(stream -> !stream.from.process.isAlive());
+    Set<Long> listed = members.stream().map(MemberInfo::id).collect(Collectors.toSet());
+    links.keySet().removeIf(id -> !listed.contains(id) && !isAround(id));
+    members.forEach(member -> link(member.id()));
     links.remove(self);
     links.keySet().removeAll(now.removed());
     for (long removed : now.removed()) {
@@ -104,6 +121,52 @@ final class SimStreams {
       if (stream != null) {
         refuse(stream, PeerGate.removal(removed));
       }
+    }
+  }
+
+  private Link link(long member) {
+    if (!links.containsKey(member)) {
+      links.put(member, new Link());
+      links.get(member).downSinceMillis = world.wallMillis();
+    }
+    return links.get(member);
+  }
+
+  /** Whether there is a sign of a member's process. */
+  private boolean isAround(long member) {
+    Stream stream = inbound.get(member);
+    return sighted.contains(member)
+        || (stream != null && stream.from.process.isAlive() && stream.from.isWhole(stream));
+  }
+
+  /** For the replica's surroundings. */
+  List<Reply.Link> links() {
+    List<Reply.Link> list = new ArrayList<>();
+    links.forEach(
+        (member, link) -> {
+          boolean isUp = link.stream != null;
+          list.add(new Reply.Link(member, "", isUp, "", 0, isUp ? 0 : link.downSinceMillis));
+        });
+    return list;
+  }
+
+  /** The process has ended. Callers find its port closed, unless they are cut off. */
+  void close() {
+    for (Stream stream : inbound.values()) {
+      SimStreams caller = stream.from;
+      if (!world.isCut(process.url, caller.process.url)) {
+        // After all that this process has sent.
+        caller.process.later(5 * Timeline.MILLIS, () -> caller.gone(stream));
+      }
+    }
+  }
+
+  private void gone(Stream stream) {
+    long member = stream.hello.to();
+    Link link = links.get(member);
+    if (link != null && link.stream == stream) {
+      lost(member, link);
+      engine.toRaft(new RaftInput.Gone(member));
     }
   }
 
@@ -133,7 +196,8 @@ final class SimStreams {
             if (!isWhole(link.stream)) {
               lost(member, link);
             }
-          } else if (world.timeline.now() >= link.dueNanos) {
+          } else if (world.timeline.now() >= link.dueNanos
+              && (!absent.contains(member) || isAround(member))) {
             dial(member, link);
           }
         });
@@ -141,10 +205,12 @@ final class SimStreams {
 
   private void dial(long member, Link link) {
     link.dueNanos = world.timeline.now() + REDIAL_NANOS;
+    link.isCalling = false;
     List<String> urls = new ArrayList<>(link.said);
+    urls.addAll(link.sighted);
     for (MemberInfo known : members) {
       if (known.id() == member) {
-        world.sight().peers().stream()
+        world.sight(process.host).peers().stream()
             .filter(peer -> peer.name().equals(known.name()))
             .forEach(peer -> urls.addAll(peer.peerUrls()));
         urls.addAll(known.peerUrls());
@@ -159,6 +225,7 @@ final class SimStreams {
     if (callee != null && callee.engine != null && !world.isCut(process.url, url)) {
       Stream stream = new Stream(this, callee.engine.streams, helloTo(member));
       link.dueNanos += 5 * Timeline.SECONDS; // Unless the callee answers.
+      link.isCalling = true;
       callee.later(world.latency(), () -> stream.to.called(stream, Rival.UNASKED));
     }
   }
@@ -170,6 +237,7 @@ final class SimStreams {
       return;
     }
     link.dueNanos = world.timeline.now() + REDIAL_NANOS;
+    link.isCalling = false;
     boolean matches =
         callee == null
             || (gate.answered(callee.greeting(), world.timeline.now())
@@ -198,6 +266,7 @@ final class SimStreams {
 
   private void lost(long member, Link link) {
     link.stream = null;
+    link.downSinceMillis = world.wallMillis();
     engine.toRaft(new RaftInput.Unreachable(member));
   }
 
@@ -225,14 +294,17 @@ final class SimStreams {
   private void sendSnapshot(Stream stream, Message.InstallSnapshot install) {
     // The transfer is over by then, one way or the other.
     process.later(
-        Timeline.SECONDS, () -> engine.toRaft(new RaftInput.SnapshotSent(install.to(), false)));
+        world.snapshotNanos + Timeline.SECONDS,
+        () -> engine.toRaft(new RaftInput.SnapshotSent(install.to(), false)));
     if (stream == null) {
       return;
     }
     try {
       Bytes content = SnapshotCopy.content(engine.store, install.snapshot());
       Histories.History history = process.disk.history;
-      carry(stream, () -> stream.to.received(install, content, history));
+      process.later(
+          world.snapshotNanos,
+          () -> carry(stream, () -> stream.to.received(install, content, history)));
     } catch (StorageException e) {
       world.count("snapshot was gone");
     }
@@ -298,8 +370,12 @@ final class SimStreams {
         older.isOpen = false;
       }
       inbound.put(hello.from(), stream);
-      Link back = links.computeIfAbsent(hello.from(), id -> new Link());
+      Link back = link(hello.from());
       back.said = hello.peerUrls();
+      if (back.stream == null && !back.isCalling) {
+        back.attempts = 0;
+        dial(hello.from(), back);
+      }
     }
     boolean isGone = ruling.verdict() == Verdict.REMOVED || ruling.verdict() == Verdict.REPLACED;
     reply(stream, isGone ? null : helloTo(hello.from()), ruling);

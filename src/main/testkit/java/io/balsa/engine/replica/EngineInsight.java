@@ -10,6 +10,7 @@ import io.balsa.engine.consensus.RaftLoop;
 import io.balsa.engine.disk.StoredValues;
 import io.balsa.engine.machine.MachineRun;
 import io.balsa.engine.machine.Overlay;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.engine.replica.state.ReplicaState;
 import io.balsa.engine.replica.state.StateMachine;
@@ -41,6 +42,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * Lets the judges of the simulator look into the engine; only the methods that plant something
@@ -238,6 +240,21 @@ public final class EngineInsight {
     /** The configuration of consensus. */
     public ConfState confState() {
       return machine.membership().confState();
+    }
+
+    /** The members, the removed ids and the roster. */
+    public Membership membership() {
+      return machine.membership();
+    }
+
+    /** Of how many origins it keeps a proposal number. */
+    public int proposalOrigins() {
+      return ((long[]) at(machine, "numbers", "origins")).length;
+    }
+
+    /** The size of a snapshot without its keys. */
+    public int snapshotBytes() {
+      return ((Bytes) at(machine.content(new TreeMap<>()), "next")).length();
     }
 
     /** The members. */

@@ -1,0 +1,163 @@
+package io.balsa.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.engine.membership.ManagedSettings;
+import java.util.List;
+
+/** A disk that has lost anything makes a new member. */
+enum DamageScenario implements ManagedScenario {
+  /** tigerbeetle#2767. */
+  WIPED_DISK {
+    @Override
+    public void play(ManagedWorld world) {
+      SimHost host = world.any(world.deploy(3));
+
+      assertRejoins(world, host, () -> world.wipe(host));
+    }
+  },
+
+  CORRUPT_DISK {
+    @Override
+    public void play(ManagedWorld world) {
+      SimHost host = world.any(world.deploy(3));
+
+      assertRejoins(world, host, () -> world.corrupt(host));
+    }
+  },
+
+  REVERTED_DISK {
+    @Override
+    public void play(ManagedWorld world) {
+      SimHost host = world.any(world.deploy(3));
+      SimDisk copy = world.copyAtRestart(host);
+      world.settle();
+
+      assertRejoins(world, host, () -> world.revert(host, copy));
+    }
+  },
+
+  CLONED_DISK {
+    @Override
+    public void play(ManagedWorld world) {
+      assertCloneJoins(world, world.any(world.deploy(3)));
+    }
+  },
+
+  CLONED_SOLE_VOTER {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+
+      assertCloneJoins(world, world.deploy(1).get(0));
+    }
+  },
+
+  /** The copy is of a time when it needed nobody to commit. */
+  DISK_IS_REVERTED_TO_THAT_OF_A_SOLE_VOTER {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+      SimHost host = world.deploy(1).get(0);
+      SimDisk copy = world.copyAtRestart(host);
+      world.deploy(2);
+
+      assertRejoins(world, host, () -> world.revert(host, copy));
+    }
+  },
+
+  /** Its learner proves that the copy is old, and the majority is lost. */
+  REVERTED_SOLE_VOTER_SERVES_NOBODY {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+      SimHost host = world.deploy(1).get(0);
+      world.deploy(1);
+      SimDisk copy = world.copyAtRestart(host);
+      world.settle();
+
+      world.revert(host, copy);
+
+      assertWaitsWithItsFiles(world, host, "to have a leader");
+    }
+  },
+
+  CORRUPT_SOLE_VOTER_FOUNDS_NOTHING {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+      world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
+      SimHost host = world.deploy(1).get(0);
+
+      world.corrupt(host);
+      world.add();
+
+      assertWaitsWithItsFiles(world, host, "an instance has data of a cluster");
+    }
+  },
+
+  WIPED_SOLE_VOTER_FOUNDS_NOTHING_BESIDE_ITS_LEARNER {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+      SimHost host = world.deploy(1).get(0);
+      world.deploy(1);
+
+      world.wipe(host);
+
+      assertWaitsWithItsFiles(world, host, "to have a leader");
+    }
+  },
+
+  FILES_STAY_UNTIL_A_MAJORITY_ADMITS {
+    @Override
+    public void play(ManagedWorld world) {
+      List<SimHost> hosts = world.deploy(3);
+      hosts.get(0).stop();
+
+      world.corrupt(hosts.get(1));
+      assertWaitsWithItsFiles(world, hosts.get(1), "to have a leader");
+
+      hosts.get(0).restart();
+      world.settle();
+    }
+  },
+
+  /** Instances made from one image, which was taken while they agreed on a founding. */
+  CLONED_CANDIDATE {
+    @Override
+    public void play(ManagedWorld world) {
+      SimHost host = world.add(3).get(0);
+      world.await("a plan", 20, () -> FoundingScenario.hasPlan(host));
+      world.addClone(host);
+
+      world.settle();
+    }
+  };
+
+  private static void assertRejoins(ManagedWorld world, SimHost host, Runnable damage) {
+    long id = host.memberId();
+    damage.run();
+    world.settle();
+
+    assertThat(host.memberId()).isNotEqualTo(id);
+    assertThat(world.voterHosts()).hasSize(3);
+  }
+
+  private static void assertCloneJoins(ManagedWorld world, SimHost original) {
+    SimProcess process = original.process;
+    world.addClone(original);
+    world.settle();
+
+    assertThat(original.process).isSameAs(process);
+    assertThat(world.counts).containsEntry("healed", 1);
+  }
+
+  private static void assertWaitsWithItsFiles(ManagedWorld world, SimHost host, String reason) {
+    world.run(30);
+
+    assertThat(host.process.waitingFor).contains(reason);
+    assertThat(host.engine()).isNull();
+    assertThat(world.counts).doesNotContainKey("healed");
+  }
+}

@@ -1,0 +1,155 @@
+package io.balsa.sim;
+
+import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.membership.JoinSettings;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.Sight;
+import io.balsa.storage.file.SimulatedFileSystem;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Hosts with addresses and disks, whose processes become a cluster through the shipped code. {@link
+ * Histories} judges them.
+ *
+ * <p>{@link Simulation} has one history and one process for each id by construction. Here those are
+ * the question, so these worlds have hosts instead of members.
+ */
+abstract class HostWorld {
+  static final String TOKEN = "simulated";
+
+  final Timeline timeline = new Timeline();
+  final Random random;
+  final MembershipFlaw flaw;
+  final long snapshotEntries;
+  final List<SimHost> hosts = new ArrayList<>();
+  final Histories histories = new Histories(this);
+  final Map<String, Integer> counts = new TreeMap<>();
+
+  /** Whether a disk was emptied, reverted or cloned. */
+  boolean hasLostDisks;
+
+  /** Whether processes have competed for a name, or for founding. */
+  boolean hasRivals;
+
+  /** How long the transfer of a snapshot takes. */
+  long snapshotNanos;
+
+  /** The time of day at which the timeline began. Raising it lets days pass at no cost. */
+  long epochMillis = 1_700_000_000_000L;
+
+  private final Map<List<String>, Long> cutUntil = new HashMap<>();
+  private final List<String> story = new ArrayList<>();
+  private int addresses;
+
+  HostWorld(long seed, MembershipFlaw flaw) {
+    this.random = new Random(new SplittableRandom(seed).nextLong());
+    this.flaw = flaw;
+    this.snapshotEntries = 20L + random.nextInt(300);
+  }
+
+  /** The settings with which a host starts now. */
+  abstract JoinSettings settings(SimHost host);
+
+  /** What discovery shows to a host now. */
+  abstract Sight sight(SimHost host);
+
+  /** Completes the options of a replica that is about to start. */
+  abstract void configure(SimProcess process, ReplicaOptions options);
+
+  /** Judges a process that has become a member, after {@link Histories#admitted}. */
+  abstract void admitted(SimProcess process, JoinStep.Admitted step, boolean isIdTaken);
+
+  /** Judges a member after each turn of its replica. */
+  abstract void applied(SimProcess process);
+
+  // ---- Hosts
+
+  SimDisk emptyDisk() {
+    return new SimDisk(new SimulatedFileSystem(new Random(random.nextLong())));
+  }
+
+  String newUrl() {
+    return "http://h" + ++addresses + ":2380";
+  }
+
+  List<SimHost> wanted() {
+    return hosts.stream().filter(SimHost::isWanted).toList();
+  }
+
+  /** The processes whose engines run. */
+  List<SimProcess> running() {
+    return hosts.stream()
+        .filter(host -> host.engine() != null && host.engine().isRunning())
+        .map(host -> host.process)
+        .toList();
+  }
+
+  // ---- Network
+
+  /** Null if no process has the address. */
+  SimProcess processAt(String url) {
+    for (SimHost host : hosts) {
+      if (host.process != null && host.process.url.equals(url)) {
+        return host.process;
+      }
+    }
+    return null;
+  }
+
+  /** Cuts a host off from one other, or from all. */
+  void cut(SimHost host, long nanos) {
+    cut(host, random.nextBoolean() ? hosts : List.of(any(hosts)), nanos);
+  }
+
+  void cut(SimHost host, List<SimHost> from, long nanos) {
+    for (SimHost other : from) {
+      cutUntil.put(List.of(host.url, other.url), timeline.now() + nanos);
+      cutUntil.put(List.of(other.url, host.url), timeline.now() + nanos);
+    }
+  }
+
+  boolean isCut(String from, String to) {
+    return !cutUntil.isEmpty() && timeline.now() < cutUntil.getOrDefault(List.of(from, to), 0L);
+  }
+
+  long latency() {
+    return (50 + random.nextInt(2_000)) * Timeline.MICROS;
+  }
+
+  // ---- Chance and records
+
+  /** Up to so many milliseconds, in nanoseconds. */
+  long millis(int max) {
+    return random.nextLong(max * Timeline.MILLIS);
+  }
+
+  <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  long wallMillis() {
+    return epochMillis + timeline.now() / Timeline.MILLIS;
+  }
+
+  void count(String event) {
+    counts.merge(event, 1, Integer::sum);
+  }
+
+  void note(String event) {
+    story.add("%.3f s: %s".formatted(timeline.now() / 1e9, event));
+  }
+
+  @Override
+  public String toString() {
+    return Stream.concat(story.stream(), hosts.stream().map(SimHost::toString))
+        .collect(Collectors.joining("\n", "", "\nnow %.3f s".formatted(timeline.now() / 1e9)));
+  }
+}

@@ -1,0 +1,198 @@
+package io.balsa.sim;
+
+import io.balsa.engine.request.Request;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** What happens to the instances of a {@link RandomLife}. */
+enum ManagedFault {
+  KILL((world, host) -> host.restart()),
+
+  POWER_LOSS(ManagedFault::losePower),
+
+  LONG_OUTAGE((world, host) -> host.restart(world.millis(30_000), 0)),
+
+  SLOW_START((world, host) -> host.restart(0, world.millis(20_000))),
+
+  PAUSE(
+      (world, host) -> {
+        if (host.process != null) {
+          host.process.pause(world.millis(12_000));
+        }
+      }),
+
+  CUT((world, host) -> world.cut(host, world.millis(20_000))),
+
+  RESTART((world, host) -> host.restartInOrder(world.millis(8_000))),
+
+  RESTART_ALL(
+      (world, host) -> world.wanted().forEach(each -> each.restartInOrder(world.millis(8_000)))),
+
+  KILL_WHILE_STOPPING(
+      (world, host) -> {
+        host.restartInOrder(0);
+        soon(world, host, world.millis(300), host::restart);
+      }),
+
+  /** The member that first applies the next change of the voters loses power. */
+  POWER_LOSS_IN_A_CHANGE(
+      (world, host) ->
+          world.votes.onChange =
+              (first, configuration) -> {
+                if (configuration.isJoint() || world.random.nextBoolean()) {
+                  world.votes.onChange = (none, ignored) -> {};
+                  soon(world, first.host, world.millis(10), () -> losePower(world, first.host));
+                }
+              }),
+
+  SCALE_UP(
+      (world, host) -> {
+        for (int more = 1 + world.random.nextInt(3); more > 0 && hasRoom(world); more--) {
+          addAnywhere(world);
+        }
+      }),
+
+  SCALE_DOWN(
+      (world, host) -> {
+        for (int fewer = 1 + world.random.nextInt(4);
+            fewer > 0 && readyCount(world) > world.instancesMin;
+            fewer--) {
+          world.terminate(world.any(world.wanted()));
+        }
+      }),
+
+  /** One step of a rollout. */
+  REPLACE(
+      (world, host) -> {
+        if (hasRoom(world)) {
+          terminateOnceReady(world, host, addAnywhere(world));
+        }
+      }),
+
+  /** It never returns, and its successor may get its address. */
+  NODE_LOSS(
+      (world, host) -> {
+        if (mayLose(world)) {
+          world.destroy(host);
+          SimHost next = addAnywhere(world);
+          next.url = world.random.nextBoolean() ? host.url : next.url;
+        }
+      }),
+
+  NEW_ADDRESS((world, host) -> world.move(List.of(host), false)),
+
+  ALL_NEW_ADDRESSES((world, host) -> world.move(world.wanted(), false)),
+
+  REUSED_ADDRESSES((world, host) -> world.move(world.wanted(), true)),
+
+  WIPE(
+      (world, host) -> {
+        if (mayLose(world)) {
+          world.wipe(host);
+        }
+      }),
+
+  CORRUPT(
+      (world, host) -> {
+        if (mayLose(world)) {
+          world.corrupt(host);
+        }
+      }),
+
+  REVERT(
+      (world, host) -> {
+        SimDisk original = host.disk;
+        SimDisk copy = world.copyAtRestart(host);
+        soon(
+            world,
+            host,
+            5 * Timeline.SECONDS + world.millis(10_000),
+            () -> {
+              if (host.disk == original && mayLose(world)) {
+                world.revert(host, copy);
+              }
+            });
+      }),
+
+  CLONE(
+      (world, host) -> {
+        if (hasRoom(world) && host.engine() != null) {
+          world.addClone(host);
+        }
+      }),
+
+  /** An operator removes a member. */
+  REMOVAL(
+      (world, host) -> {
+        if (host.isReady() && mayLose(world)) {
+          world.votes.removed.add(host.memberId());
+          Request remove = new Request.MemberRemove(Long.toHexString(host.memberId()), false);
+          world.any(world.running()).engine.call(remove, 3_000, reply -> {});
+        }
+      }),
+
+  A_DAY(
+      (world, host) -> {
+        if (!world.histories.living().isEmpty()) {
+          world.skipDay();
+        }
+      });
+
+  private static final int HOSTS_MAX = 7;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The lambdas capture nothing.
+  private final BiConsumer<ManagedWorld, SimHost> action;
+
+  ManagedFault(BiConsumer<ManagedWorld, SimHost> action) {
+    this.action = action;
+  }
+
+  void happen(ManagedWorld world, SimHost host) {
+    world.note(this + " " + host.name);
+    action.accept(world, host);
+  }
+
+  /** In one of three zones, if the instances name theirs. */
+  static SimHost addAnywhere(ManagedWorld world) {
+    return world.add(world.hasZones ? world.any(List.of("a", "b", "c")) : "");
+  }
+
+  private static void losePower(ManagedWorld world, SimHost host) {
+    host.restart();
+    host.disk.files.restart(world.random.nextDouble());
+  }
+
+  private static boolean hasRoom(ManagedWorld world) {
+    return world.wanted().size() < HOSTS_MAX;
+  }
+
+  private static long readyCount(ManagedWorld world) {
+    return world.wanted().stream().filter(SimHost::isReady).count();
+  }
+
+  /** Mostly not unless a voter can be spared: a run that loses its majority proves little. */
+  private static boolean mayLose(ManagedWorld world) {
+    long sound = world.voterHosts().stream().filter(SimHost::isReady).count();
+    return 2 * (sound - 1) > world.votes.configuration().voters().size()
+        || world.random.nextInt(10) == 0;
+  }
+
+  /** Does something later, unless the instance is gone by then. */
+  private static void soon(ManagedWorld world, SimHost host, long nanos, Runnable action) {
+    world.timeline.after(
+        nanos,
+        () -> {
+          if (host.isWanted()) {
+            action.run();
+          }
+        });
+  }
+
+  private static void terminateOnceReady(ManagedWorld world, SimHost old, SimHost next) {
+    if (!next.isReady()) {
+      soon(world, next, world.millis(1_000), () -> terminateOnceReady(world, old, next));
+    } else if (old.isWanted() && world.wanted().size() > world.instancesMin) {
+      world.terminate(old);
+    }
+  }
+}

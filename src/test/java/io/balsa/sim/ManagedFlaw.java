@@ -1,0 +1,65 @@
+package io.balsa.sim;
+
+import io.balsa.engine.membership.Candidate;
+import io.balsa.engine.membership.Holdings;
+import io.balsa.engine.membership.PeerAnswer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A mistake in managed mode made on purpose, and the scenario and symptom that must show it. */
+enum ManagedFlaw {
+  NONE(null, ""),
+
+  /** A stopping voter exits as soon as the leader has made it a learner. */
+  EXITS_WITHOUT_DISMISSAL(
+      DeploymentScenario.LEADER_DIES_AS_THE_OUTGOING_VOTER_EXITS, "not back at the target"),
+
+  /** A seed that does not answer is left out. */
+  FOUNDS_ON_SILENCE(FoundingScenario.SILENCE_IS_NO_CONSENT, "a second cluster is founded") {
+    @Override
+    Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
+      Map<String, PeerAnswer> taken = new LinkedHashMap<>(given);
+      given.values().stream()
+          .filter(Candidate.class::isInstance)
+          .findFirst()
+          .ifPresent(
+              empty ->
+                  taken.replaceAll((url, its) -> its instanceof PeerAnswer.None ? empty : its));
+      return taken;
+    }
+  },
+
+  /** A damaged member empties its directory, and keeps its id. */
+  HEALS_UNDER_OLD_ID(DamageScenario.CORRUPT_DISK, "two disks were admitted"),
+
+  /** A sole voter starts without asking its seeds. */
+  SOLE_VOTER_ASKS_NOBODY(DamageScenario.CLONED_SOLE_VOTER, "ONLY_VOTER") {
+    @Override
+    Holdings holdings(Holdings real) {
+      return new Holdings(real.knowsMembers(), false, real.lastIndex());
+    }
+  },
+
+  /** A member without a leader dials only the addresses in its log. */
+  NO_LOOKOUT(DeploymentScenario.ALL_RESTART_AT_NEW_ADDRESSES, "not back at the target");
+
+  @SuppressWarnings("ImmutableEnumChecker") // All scenarios are enum constants.
+  final ManagedScenario scenario;
+
+  /** A part of the message of the failure. */
+  final String symptom;
+
+  ManagedFlaw(ManagedScenario scenario, String symptom) {
+    this.scenario = scenario;
+    this.symptom = symptom;
+  }
+
+  /** The answers of a round as a joining process gets them. */
+  Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
+    return given;
+  }
+
+  Holdings holdings(Holdings real) {
+    return real;
+  }
+}

@@ -1,0 +1,187 @@
+package io.balsa.sim;
+
+import io.balsa.engine.disk.MembershipNotes;
+import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.Joining;
+import io.balsa.engine.membership.Lookout;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.Newcomer;
+import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.replica.snapshot.MemberStart;
+import io.balsa.storage.Identity;
+import io.balsa.storage.MemberStore;
+import io.balsa.storage.file.StorageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One run of a process with {@code membership=managed}, from taking the data directory until the
+ * engine ends. It carries out the shipped steps in the order of {@code ManagedLife}.
+ */
+final class ManagedProcess extends SimProcess {
+  static final String DAMAGED_TWICE = "damaged twice";
+
+  private static final Path MEMBER = SimDisk.DIRECTORY.resolve("member");
+
+  private final ManagedSettings managed;
+  private final Votes votes;
+  private final ManagedFlaw flaw;
+  private final Optional<Newcomer.Damaged> damage;
+
+  /**
+   * @param damage present if the run before has found that the data must not be used
+   */
+  ManagedProcess(SimHost host, Optional<Newcomer.Damaged> damage) {
+    super(host);
+    this.managed = host.managed.orElseThrow();
+    this.flaw = ((ManagedWorld) host.world).planted;
+    this.votes = ((ManagedWorld) host.world).votes;
+    this.damage = damage;
+  }
+
+  @Override
+  void arrive() throws StorageException {
+    if (damage.isPresent()) {
+      heal(damage.get());
+      return;
+    }
+    Optional<Identity> stored = directory.identity();
+    if (stored.isPresent()) {
+      resume(stored.get());
+    } else if (disk.healedMillis != 0) { // A crash has interrupted a healing.
+      join(new Newcomer.Damaged(Optional.empty()));
+    } else {
+      join(new Newcomer.Empty(new MembershipNotes(directory).candidate()));
+    }
+  }
+
+  private void resume(Identity identity) throws StorageException {
+    MemberStore store = disk.open(directory, identity, world.random);
+    MemberStart start = read(store);
+    drive(
+        Joining.ofReturning(
+            settings, managed, identity, flaw.holdings(start.holdings()), world.random),
+        last -> {
+          if (last instanceof JoinStep.Outdated outdated) {
+            throw new MembershipNotes(directory).disqualify(outdated.reason());
+          }
+          serve(store, start, (JoinStep.Admitted) last);
+        });
+  }
+
+  private void heal(Newcomer.Damaged found) throws StorageException {
+    if (disk.healedMillis != 0
+        && world.wallMillis() - disk.healedMillis < ManagedWorld.DAY_MILLIS) {
+      world.count(DAMAGED_TWICE);
+      host.ended(DAMAGED_TWICE);
+    } else if (flaw == ManagedFlaw.HEALS_UNDER_OLD_ID) {
+      setAside();
+      world.histories.admitted(
+          this, new JoinStep.Admitted(found.former().orElseThrow(), Optional.empty()));
+      resume(found.former().get());
+    } else {
+      join(found);
+    }
+  }
+
+  private void join(Newcomer newcomer) throws StorageException {
+    drive(
+        Joining.ofManaged(settings, managed, newcomer, world.random, world::wallMillis),
+        last -> {
+          JoinStep.Admitted admitted = (JoinStep.Admitted) last;
+          candidate = Optional.empty();
+          if (damage.isPresent()) {
+            setAside();
+          }
+          world.histories.admitted(this, admitted);
+          later(world.millis(100), () -> create(admitted));
+        });
+  }
+
+  private void create(JoinStep.Admitted admitted) throws StorageException {
+    MemberStore store = disk.open(directory, admitted.identity(), world.random);
+    later(world.millis(20), () -> serve(store, read(store), admitted));
+  }
+
+  private void setAside() {
+    try {
+      disk.files.renameDurably(MEMBER, SimDisk.DIRECTORY.resolve("damaged" + world.wallMillis()));
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+    world.count("healed");
+    disk = new SimDisk(disk.files);
+    disk.healedMillis = world.wallMillis();
+    host.disk = disk;
+  }
+
+  private MemberStart read(MemberStore store) throws StorageException {
+    return MemberStart.ofManaged(store, settings, ValueOptions.of(0), world.random);
+  }
+
+  private void serve(MemberStore store, MemberStart start, JoinStep.Admitted admitted)
+      throws StorageException {
+    candidate = Optional.empty();
+    world.histories.started(this, store);
+    engine = new SimEngine(this, store, start);
+    admitted.cluster().ifPresentOrElse(engine::introduce, engine::begin);
+    if (flaw != ManagedFlaw.NO_LOOKOUT) {
+      drive(
+          new Lookout(settings, managed, engine.identity, engine.streams.gate, engine::toPeers),
+          forgotten -> {
+            world.count("forgotten");
+            runAgain(Optional.empty());
+          });
+    }
+  }
+
+  @Override
+  void damaged(String reason) {
+    world.note(host.name + " is damaged: " + reason);
+    runAgain(Optional.of(new Newcomer.Damaged(former())));
+  }
+
+  private Optional<Identity> former() {
+    try {
+      return directory.identity();
+    } catch (StorageException e) {
+      return Optional.empty();
+    }
+  }
+
+  private void runAgain(Optional<Newcomer.Damaged> found) {
+    if (isStopping() || host.managed.isEmpty()) {
+      host.ended(null);
+    } else {
+      host.goOnWith(new ManagedProcess(host, found));
+    }
+  }
+
+  @Override
+  void shutDown(Runnable exited) {
+    super.shutDown(
+        () -> {
+          votes.exits(host.memberId());
+          exited.run();
+        });
+    if (flaw == ManagedFlaw.EXITS_WITHOUT_DISMISSAL) {
+      exitOnceDemoted();
+    }
+  }
+
+  private void exitOnceDemoted() {
+    if (votes.configuration().learners().contains(host.memberId())) {
+      host.stop();
+    } else {
+      later(100 * Timeline.MICROS, this::exitOnceDemoted);
+    }
+  }
+
+  @Override
+  Map<String, PeerAnswer> perceived(Map<String, PeerAnswer> answers) {
+    return flaw.answers(answers);
+  }
+}

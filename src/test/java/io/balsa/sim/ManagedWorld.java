@@ -1,0 +1,452 @@
+package io.balsa.sim;
+
+import io.balsa.config.InitialCluster;
+import io.balsa.data.Bytes;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.ReplicaOptions;
+import io.balsa.engine.membership.JoinSettings;
+import io.balsa.engine.membership.JoinStep;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.Membership;
+import io.balsa.engine.membership.Sight;
+import io.balsa.engine.replica.EngineInsight;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.raft.message.ConfState;
+import io.balsa.sim.Histories.Excluded;
+import io.balsa.sim.Histories.Limit;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Instances with {@code membership=managed} on a platform that starts, stops and probes them, and
+ * lists them in DNS. Clients write throughout, and nobody administers the cluster. A {@link
+ * ManagedScenario} says what happens.
+ */
+final class ManagedWorld extends HostWorld {
+  static final long DAY_MILLIS = 24 * 60 * 60 * 1_000L;
+
+  private static final long POLL_NANOS = 50 * Timeline.MILLIS;
+  private static final int SETTLE_SECONDS_MAX = 120;
+
+  final ManagedFlaw planted;
+  final Votes votes = new Votes(this);
+
+  // The settings of the instances that are added from now on.
+  int instancesMin = 3;
+  int voters = 3;
+  boolean hasZones;
+  int release = ClusterVersion.LATEST;
+  long foundsUntilMillis = wallMillis() + DAY_MILLIS;
+  long voterTimeoutMillis = 6_000;
+  long upgradeDelayMillis = DAY_MILLIS;
+
+  /** For up to so long, DNS gives answers that are out of date. */
+  long dnsLagNanos;
+
+  /** The longest time between two writes; 0 for no writes. */
+  int writeGapMillis = 600;
+
+  /** Of the writes through ready instances that have not begun to stop. */
+  long longestWriteNanos;
+
+  final List<Reply> failedWrites = new ArrayList<>();
+
+  private final NavigableMap<Long, Sight> dns = new TreeMap<>(); // By the time of the change.
+  private final List<SimHost> retired = new ArrayList<>();
+  private final Map<String, List<String>> listed = new TreeMap<>(); // The manual founders.
+  private long clusterId; // Of the last founding.
+  private int names;
+  private int writes;
+
+  ManagedWorld(long seed, ManagedFlaw planted) {
+    super(seed, MembershipFlaw.NONE);
+    this.planted = planted;
+    dns.put(Long.MIN_VALUE, Sight.NONE);
+    publish();
+    write();
+  }
+
+  // ---- The platform
+
+  ManagedSettings managedSettings(String zone) {
+    return new ManagedSettings(
+        TOKEN,
+        instancesMin,
+        voters,
+        zone,
+        foundsUntilMillis,
+        false,
+        voterTimeoutMillis,
+        upgradeDelayMillis);
+  }
+
+  /** Starts an instance with a new name, a new address and an empty disk. */
+  SimHost add() {
+    return add("");
+  }
+
+  SimHost add(String zone) {
+    SimHost host = new SimHost(this, "n" + ++names, newUrl(), release);
+    host.managed = Optional.of(managedSettings(zone));
+    hosts.add(host);
+    note("adds " + host.name);
+    host.restart(millis(500), millis(300));
+    return host;
+  }
+
+  List<SimHost> add(int count) {
+    return Stream.generate(this::add).limit(count).toList();
+  }
+
+  /** Starts so many instances, and waits until the cluster is at its target. */
+  List<SimHost> deploy(int count) {
+    List<SimHost> added = add(count);
+    settle();
+    return added;
+  }
+
+  /** Starts instances in manual mode, which list each other as founders. */
+  List<SimHost> addManual(int count) {
+    List<SimHost> added = add(count);
+    for (SimHost host : added) {
+      host.managed = Optional.empty();
+      listed.put(host.name, List.of(host.url));
+    }
+    return added;
+  }
+
+  /** Asks an instance to stop for good. Its disk goes with it. */
+  void terminate(SimHost host) {
+    note("terminates " + host.name);
+    retired.add(host);
+    host.shutDown();
+  }
+
+  /** Kills an instance for good, with its disk. */
+  void destroy(SimHost host) {
+    note("destroys " + host.name);
+    host.stop();
+    hosts.remove(host);
+  }
+
+  /** Restarts instances at new addresses, or each at that of the next. */
+  void move(List<SimHost> moved, boolean isRotated) {
+    List<String> urls = moved.stream().map(host -> isRotated ? host.url : newUrl()).toList();
+    for (int i = 0; i < moved.size(); i++) {
+      moved.get(i).url = urls.get((i + 1) % urls.size());
+      moved.get(i).restart();
+    }
+  }
+
+  private void publish() {
+    hosts.removeIf(host -> host.process == null && retired.remove(host));
+    Sight now =
+        new Sight(
+            hosts.stream().map(host -> new Sight.Peer("", List.of(host.url))).toList(), "", false);
+    if (!now.equals(dns.lastEntry().getValue())) {
+      dns.put(timeline.now(), now);
+    }
+    timeline.after(POLL_NANOS, this::publish);
+  }
+
+  @Override
+  Sight sight(SimHost host) {
+    // Each host has a cache of its own.
+    long lagNanos = dnsLagNanos * (1 + Math.floorMod(host.name.hashCode(), 3)) / 3;
+    return dns.floorEntry(timeline.now() - lagNanos).getValue();
+  }
+
+  @Override
+  JoinSettings settings(SimHost host) {
+    InitialCluster cluster =
+        InitialCluster.of(
+            TOKEN, host.managed.isPresent() ? Map.of(host.name, List.of(host.url)) : listed);
+    return new JoinSettings(
+        host.name,
+        SimDisk.DIRECTORY.toString(),
+        List.of(host.url),
+        cluster.clusterId(),
+        cluster.members(),
+        true,
+        false);
+  }
+
+  @Override
+  void configure(SimProcess process, ReplicaOptions options) {
+    process
+        .host
+        .managed
+        .filter(any -> process instanceof ManagedProcess)
+        .ifPresent(options::withManaged);
+  }
+
+  // ---- Disks
+
+  void wipe(SimHost host) {
+    hasLostDisks = true;
+    host.replaceDisk(emptyDisk());
+    host.restart();
+  }
+
+  /** Restarts a member with a flipped bit in the head of each file of its log. */
+  void corrupt(SimHost host) {
+    hasLostDisks = true;
+    host.restart();
+    Path log = SimDisk.DIRECTORY.resolve("member/wal");
+    for (Path file : host.disk.files.allFiles()) {
+      if (file.startsWith(log) && file.toString().endsWith(".wal")) {
+        try {
+          host.disk.files.flip(file, 10, 1);
+          host.disk.isCorrupt = true;
+        } catch (IOException e) {
+          throw new AssertionError(e);
+        }
+      }
+    }
+  }
+
+  /** Restarts an instance, and returns a copy of its disk from the time in between. */
+  SimDisk copyAtRestart(SimHost host) {
+    host.restart();
+    return host.disk.copy(null);
+  }
+
+  void revert(SimHost host, SimDisk copy) {
+    hasLostDisks = true;
+    host.replaceDisk(copy);
+    host.restart();
+  }
+
+  /** Starts another instance from a snapshot of a volume that is in use. */
+  SimHost addClone(SimHost of) {
+    hasLostDisks = true;
+    SimHost clone = add(of.managed.orElseThrow().zone());
+    clone.disk = of.disk.copy(of.engine() == null ? null : of.process);
+    return clone;
+  }
+
+  // ---- Clients
+
+  private void write() {
+    List<SimProcess> running = running();
+    if (writeGapMillis > 0 && !running.isEmpty()) {
+      SimProcess process = any(running);
+      boolean wasReady = process.host.isReady();
+      long sinceNanos = timeline.now();
+      histories.write(
+          process,
+          Bytes.utf8("k" + writes++),
+          reply -> {
+            if (wasReady && !process.isStopping()) {
+              longestWriteNanos = Math.max(longestWriteNanos, timeline.now() - sinceNanos);
+              if (!(reply instanceof Reply.Done)) {
+                failedWrites.add(reply);
+              }
+            }
+          });
+    }
+    timeline.after(millis(writeGapMillis > 0 ? writeGapMillis : 1_000), this::write);
+  }
+
+  /** Asks an instance, and waits for its reply. */
+  Reply call(SimHost host, Request request) {
+    List<Reply> replies = new ArrayList<>();
+    host.engine().call(request, 5_000, replies::add);
+    await("the reply to " + request, 6, () -> !replies.isEmpty());
+    return replies.get(0);
+  }
+
+  // ---- Judges
+
+  @Override
+  void admitted(SimProcess process, JoinStep.Admitted step, boolean isIdTaken) {
+    long cluster = step.identity().clusterId();
+    note("%s is admitted as %x".formatted(process.host.name, step.identity().memberId()));
+    Violation.unless(
+        !isIdTaken || hosts.stream().anyMatch(host -> host.disk.isCopy),
+        "two disks were admitted as member %x",
+        step.identity().memberId());
+    if (process instanceof ManagedProcess && step.cluster().isEmpty() && cluster != clusterId) {
+      judgeFounding(process, cluster);
+    }
+    clusterId = cluster;
+  }
+
+  private void judgeFounding(SimProcess founder, long cluster) {
+    count("founded");
+    List<SimHost> witnesses = hosts.stream().filter(host -> host.disk.clusterId != 0).toList();
+    Violation.unless(
+        witnesses.stream().noneMatch(host -> founder.described.contains(host.url)),
+        "a second cluster is founded by %s, whose seeds lead to an instance with data",
+        founder.host.name);
+    Violation.unless(
+        hosts.stream()
+            .flatMap(host -> host.managed.stream())
+            .anyMatch(each -> wallMillis() < each.foundsUntilMillis()),
+        "%s founds without a permission",
+        founder.host.name);
+    Violation.unless(
+        founder.described.size() >= founder.host.managed.orElseThrow().instancesMin(),
+        "%s founds with too few instances",
+        founder.host.name);
+    if (!witnesses.isEmpty()) {
+      throw new Excluded(Limit.BLIND_FOUNDING);
+    }
+    if (!histories.living().isEmpty()) { // After a total loss.
+      histories.restore(histories.living().get(0), 0, cluster);
+    }
+    votes.founded();
+  }
+
+  @Override
+  void applied(SimProcess process) {
+    votes.applied(process);
+  }
+
+  // ---- Time
+
+  void run(int seconds) {
+    timeline.runUntil(timeline.now() + seconds * Timeline.SECONDS);
+  }
+
+  void skipDay() {
+    note("a day passes");
+    epochMillis += DAY_MILLIS;
+  }
+
+  /** Lets time pass until something holds; false if it does not within so many seconds. */
+  boolean comesTrue(int seconds, BooleanSupplier holds) {
+    long end = timeline.now() + seconds * Timeline.SECONDS;
+    while (!holds.getAsBoolean()) {
+      if (timeline.now() >= end) {
+        return false;
+      }
+      timeline.runUntil(timeline.now() + POLL_NANOS);
+    }
+    return true;
+  }
+
+  void await(String what, int seconds, BooleanSupplier holds) {
+    Violation.unless(comesTrue(seconds, holds), "waited %d s in vain for %s", seconds, what);
+  }
+
+  void awaitReady(SimHost host) {
+    await(host.name + " to be ready", SETTLE_SECONDS_MAX, host::isReady);
+  }
+
+  /** Waits until the cluster is at its target, and checks that no write is lost. */
+  void settle() {
+    Violation.unless(
+        settles(), "not back at the target after %d s: %s", SETTLE_SECONDS_MAX, whyUnsettled());
+  }
+
+  /** The same; false if it does not get there. */
+  boolean settles() {
+    for (int second = 0; second < SETTLE_SECONDS_MAX; second++) {
+      run(1);
+      if (whyUnsettled().isEmpty() && areWritesApplied()) {
+        running().forEach(histories::checkWrites);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean areWritesApplied() {
+    int gapMillis = writeGapMillis;
+    writeGapMillis = 0;
+    boolean areApplied =
+        comesTrue(
+            1,
+            () ->
+                running().stream()
+                    .allMatch(
+                        each ->
+                            each.disk.history != null
+                                && each.engine.state().appliedIndex() == votes.appliedIndex()));
+    writeGapMillis = gapMillis;
+    return areApplied && whyUnsettled().isEmpty();
+  }
+
+  /** Empty if all instances are ready, and the living ones have the votes that they should. */
+  String whyUnsettled() {
+    for (SimHost host : hosts) {
+      if (host.isWanted() ? !host.isReady() : host.process != null) {
+        return host.name + " is not ready";
+      }
+    }
+    List<SimHost> living = wanted();
+    if (living.stream().map(SimHost::memberId).distinct().count() < living.size()) {
+      return "two instances run as one member";
+    }
+    ConfState configuration = votes.configuration();
+    int voting = voterHosts().size();
+    int odd = living.size() - 1 + living.size() % 2;
+    if (configuration.isJoint()
+        || voting < Math.min(voters, odd)
+        || (voting < configuration.voters().size() && voting < living.size())) {
+      return "the votes do not follow the living";
+    }
+    if (configuration.voters().size() > voters) {
+      return "there are too many voters";
+    }
+    Set<Long> absent = membership().roster().absent();
+    return configuration.learners().stream().filter(id -> !absent.contains(id)).count()
+            == living.size() - voting
+        ? ""
+        : "a dead learner is not marked as absent";
+  }
+
+  // ---- The cluster
+
+  /** The running leader of the highest term. */
+  Optional<SimHost> findLeader() {
+    return running().stream()
+        .filter(each -> each.engine.raft().isLeader())
+        .max(Comparator.comparingLong(each -> each.engine.raft().term()))
+        .map(each -> each.host);
+  }
+
+  SimHost leader() {
+    await("a leader", 10, () -> findLeader().isPresent());
+    return findLeader().orElseThrow();
+  }
+
+  /** As the member knows it that has applied most. */
+  Membership membership() {
+    return running().stream()
+        .map(each -> each.engine.state())
+        .max(Comparator.comparingLong(EngineInsight.State::appliedIndex))
+        .orElseThrow()
+        .membership();
+  }
+
+  List<SimHost> voterHosts() {
+    return wanted().stream()
+        .filter(host -> votes.configuration().voters().contains(host.memberId()))
+        .toList();
+  }
+
+  List<SimHost> learnerHosts() {
+    return wanted().stream()
+        .filter(host -> votes.configuration().learners().contains(host.memberId()))
+        .toList();
+  }
+
+  /** A voter that does not lead. */
+  SimHost follower() {
+    SimHost leader = leader();
+    return any(voterHosts().stream().filter(host -> host != leader).toList());
+  }
+}

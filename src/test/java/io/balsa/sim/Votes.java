@@ -1,0 +1,134 @@
+package io.balsa.sim;
+
+import io.balsa.engine.RosterEntry;
+import io.balsa.engine.membership.Roster;
+import io.balsa.engine.replica.EngineInsight;
+import io.balsa.raft.message.ConfState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Follows the configurations of a {@link ManagedWorld}, and judges them: only announced stops and
+ * operators lower the number of voters.
+ */
+final class Votes {
+  /** The members that an operator has asked to remove. */
+  final Set<Long> removed = new TreeSet<>();
+
+  /** The fewest voters since it was last set. */
+  int fewest = Integer.MAX_VALUE;
+
+  /** Is told of each new configuration, when the first member has applied it. */
+  BiConsumer<SimProcess, ConfState> onChange = (first, configuration) -> {};
+
+  private final ManagedWorld world;
+  private final Set<Long> announced = new TreeSet<>(); // Their stop, and have not returned.
+  private final Set<Long> released = new TreeSet<>(); // Were told to exit as learners.
+  private ConfState configuration = ConfState.ofVoters(List.of());
+  private long appliedIndex;
+  private RosterEntry.Step lastStep;
+
+  Votes(ManagedWorld world) {
+    this.world = world;
+  }
+
+  /** The newest that any member has applied. */
+  ConfState configuration() {
+    return configuration;
+  }
+
+  long appliedIndex() {
+    return appliedIndex;
+  }
+
+  void founded() {
+    configuration = ConfState.ofVoters(List.of());
+    appliedIndex = 0;
+  }
+
+  void applied(SimProcess process) {
+    EngineInsight.State state = process.engine.state();
+    long member = process.engine.identity.memberId();
+    Roster roster = state.membership().roster();
+    if (process.isStopping()) {
+      announced.add(member);
+    } else if (state.appliedIndex() > appliedIndex && roster.isAt(Roster.Stage.STAYING, member)) {
+      announced.remove(member);
+    }
+    if (state.appliedIndex() <= appliedIndex) {
+      return;
+    }
+    appliedIndex = state.appliedIndex();
+    List<RosterEntry.Step> steps = new ArrayList<>(roster.steps());
+    for (RosterEntry.Step step : steps.subList(steps.lastIndexOf(lastStep) + 1, steps.size())) {
+      world.count(step.kind().label());
+      world.note(step.reason());
+      lastStep = step;
+    }
+    if (!state.confState().equals(configuration)) {
+      judge(state.confState().voters());
+      configuration = state.confState();
+      released.removeAll(configuration.voters());
+      onChange.accept(process, configuration);
+    }
+  }
+
+  private void judge(List<Long> after) {
+    List<Long> before = configuration.voters();
+    fewest = Math.min(fewest, after.size());
+    long lost =
+        before.stream().filter(id -> !removed.contains(id) || after.contains(id)).count()
+            - after.size();
+    if (lost > 0) {
+      Violation.unless(
+          before.stream().anyMatch(announced::contains),
+          "the voters fell from %d to %d without an announced stop",
+          before.size(),
+          after.size());
+      Violation.unless(
+          after.size() >= Math.min(world.instancesMin, world.voters),
+          "the voters fell to %d, below min-instances",
+          after.size());
+    }
+  }
+
+  /** A process exits after an announced stop. */
+  void exits(long member) {
+    if (!configuration.isJoint() && configuration.learners().contains(member)) {
+      released.add(member);
+    }
+  }
+
+  /**
+   * Whether a majority of the voters has survived, by the newest configuration that one of them
+   * knows. A former voter that exited as a learner counts too: it must not have been needed.
+   */
+  boolean hasMajority() {
+    List<SimProcess> sound =
+        world.running().stream()
+            .filter(each -> !each.disk.isCondemned && each.host.refusal == null)
+            .toList();
+    Set<Long> ids = new TreeSet<>(released);
+    sound.forEach(each -> ids.add(each.engine.identity.memberId()));
+    return hasMajority(configuration, ids)
+        && sound.stream()
+            .filter(each -> configuration.voters().contains(each.engine.identity.memberId()))
+            .map(each -> each.engine.state())
+            .max(Comparator.comparingLong(EngineInsight.State::appliedIndex))
+            .filter(state -> hasMajority(state.confState(), ids))
+            .isPresent();
+  }
+
+  private static boolean hasMajority(ConfState of, Set<Long> ids) {
+    return Stream.of(of.voters(), of.votersOutgoing())
+        .allMatch(
+            voters ->
+                voters.isEmpty()
+                    || 2 * voters.stream().filter(ids::contains).count() > voters.size());
+  }
+}
