@@ -148,6 +148,9 @@ public final class Steward {
     }
 
     Optional<Move> replaceStopping() {
+      if (isSoleSuccessor()) {
+        return Optional.empty();
+      }
       // One that still responds is of more use to the quorum meanwhile.
       return voters.stream()
           .filter(id -> id != self && !stays(id))
@@ -163,7 +166,7 @@ public final class Steward {
           || hasStayingQuorum()
           || !staying.contains(self)
           || size < settings.votersMin()
-          || leaving.stream().allMatch(this::awaitsProspect)) {
+          || (!isSoleSuccessor() && leaving.stream().allMatch(this::awaitsProspect))) {
         return Optional.empty();
       }
       // Those that keep a vote should be the likeliest to return.
@@ -183,6 +186,13 @@ public final class Steward {
               size,
               labels(demoted),
               labels(leaving)));
+    }
+
+    /**
+     * Whether this leader is the successor that a sole voter has made, and nothing more is wanted.
+     */
+    private boolean isSoleSuccessor() {
+      return settings.voters() == 1 && voters.size() == 2 && staying.equals(List.of(self));
     }
 
     Optional<Move> dismiss() {
