@@ -37,7 +37,7 @@ enum FoundingScenario implements ManagedScenario {
       world.foundsUntilMillis = ManagedSettings.FOUNDS_NEVER;
       SimHost first = world.add(3).get(0);
       world.run(20);
-      assertThat(first.process.waitingFor).contains("set found=2023-11-15");
+      assertThat(first.process.waitingFor).contains("set found=2027-01-16");
 
       world.foundsUntilMillis = world.wallMillis() + ManagedWorld.DAY_MILLIS;
       world.deploy(1);
@@ -160,6 +160,7 @@ enum FoundingScenario implements ManagedScenario {
       assertThat(hosts).map(SimHost::memberId).isEqualTo(ids);
 
       world.terminate(early);
+      world.settle();
       for (SimHost host : hosts) {
         host.managed = Optional.empty();
         DeploymentScenario.restart(world, host);

@@ -43,7 +43,7 @@ abstract class HostWorld {
   long snapshotNanos;
 
   /** The time of day at which the timeline began. Raising it lets days pass at no cost. */
-  long epochMillis = 1_700_000_000_000L;
+  long epochMillis = 1_800_000_000_000L;
 
   private final Map<List<String>, Long> cutUntil = new HashMap<>();
   private final List<String> story = new ArrayList<>();

@@ -398,7 +398,8 @@ final class ManagedWorld extends HostWorld {
         || (voting < configuration.voters().size() && voting < living.size())) {
       return "the votes do not follow the living";
     }
-    if (configuration.voters().size() > voters) {
+    // A sole voter that is killed while it hands over leaves two.
+    if (configuration.voters().size() > Math.max(2, voters)) {
       return "there are too many voters";
     }
     Set<Long> absent = membership().roster().absent();
