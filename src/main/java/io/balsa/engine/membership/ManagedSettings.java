@@ -37,6 +37,16 @@ public record ManagedSettings(
     return Math.min(instancesMin, voters);
   }
 
+  /**
+   * How many of these spare learners become voters next. They do so in pairs, because an even
+   * number of voters tolerates no more failures than one fewer.
+   */
+  public int promotions(int votersNow, int spares) {
+    boolean isPair = votersNow % 2 == 1 && (spares > 1 || votersNow >= votersMin());
+    int count = isPair ? 2 : 1;
+    return votersNow + count <= voters && count <= spares ? count : 0;
+  }
+
   /** How long a learner must have kept up to get a vote, unless a voter is stopping. */
   long steadyMillis() {
     return voterTimeoutMillis / 3;

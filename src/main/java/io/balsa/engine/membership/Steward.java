@@ -258,15 +258,9 @@ public final class Steward {
                       "which has been silent for " + seconds(settings.voterTimeoutMillis())));
     }
 
-    /** In pairs, because an even number of voters tolerates no more failures than one fewer. */
     Optional<Move> grow() {
-      boolean isPair =
-          voters.size() % 2 == 1
-              && (steadySpares.size() > 1 || voters.size() >= settings.votersMin());
-      int count = isPair ? 2 : 1;
-      if (voters.size() + count > settings.voters()
-          || steadySpares.size() < count
-          || !stays(self)) {
+      int count = settings.promotions(voters.size(), steadySpares.size());
+      if (count == 0 || !stays(self)) {
         return Optional.empty();
       }
       List<Long> after = new ArrayList<>(voters);

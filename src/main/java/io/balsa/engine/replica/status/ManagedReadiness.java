@@ -24,7 +24,7 @@ final class ManagedReadiness {
   /**
    * Adds this member's reasons not to be ready. A rollout stops the next instance once this one is
    * ready, so until then the leader must be able to give it a vote, and must have done so if one is
-   * lost.
+   * lost or vacant.
    */
   void addTo(List<String> reasons, ManagedSettings settings, Reply.Tolerance tolerance) {
     if (wasReady) {
@@ -50,15 +50,30 @@ final class ManagedReadiness {
             < 3 * settings.voterTimeoutMillis();
     if (isDue && membership.isManaged() && !membership.isVoter(state.self())) {
       for (long voter : membership.confState().voters()) {
-        boolean isSilent = tolerance.silent().stream().anyMatch(each -> each.member() == voter);
-        if (isSilent || membership.roster().isAt(Roster.Stage.DISMISSED, voter)) {
+        if (isSilent(voter, tolerance) || membership.roster().isAt(Roster.Stage.DISMISSED, voter)) {
           reasons.add(
               Text.format(
                   "the member may have to take the vote of %s, which is unreachable",
                   membership.label(voter)));
         }
       }
+      if (settings.promotions(membership.confState().voters().size(), spares(tolerance)) > 0) {
+        reasons.add("the member is about to become a voter");
+      }
     }
     wasReady = reasons.isEmpty();
+  }
+
+  private int spares(Reply.Tolerance tolerance) {
+    Membership membership = state.membership();
+    return (int)
+        membership.confState().learners().stream()
+            .filter(id -> membership.roster().isAt(Roster.Stage.STAYING, id))
+            .filter(id -> !isSilent(id, tolerance))
+            .count();
+  }
+
+  private static boolean isSilent(long member, Reply.Tolerance tolerance) {
+    return tolerance.silent().stream().anyMatch(each -> each.member() == member);
   }
 }
