@@ -60,6 +60,34 @@ enum DeploymentScenario implements ManagedScenario {
     }
   },
 
+  /** A second voter would not help: either death would end the quorum. */
+  ROLLOUT_OF_ONE_BY_A_KILL_LOSES_THE_MAJORITY {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+      SimHost old = world.deploy(1).get(0);
+      SimHost next = world.add();
+      world.awaitReady(next);
+
+      world.destroy(old);
+      world.run(20);
+
+      assertThat(next.engine().status().ready()).contains("no leader is known");
+      assertThat(world.counts).containsEntry("founded", 1);
+    }
+  },
+
+  /** Two instances tolerate no failure, so the first new one is ready only as the third voter. */
+  ROLLOUT_OF_TWO_BY_KILLS {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1 + world.random.nextInt(2);
+      world.deploy(2);
+
+      rollOut(world, world::destroy);
+    }
+  },
+
   ROLLOUT_OF_THREE_BY_KILLS {
     @Override
     public void play(ManagedWorld world) {

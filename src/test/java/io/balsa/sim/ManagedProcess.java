@@ -12,8 +12,6 @@ import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.StorageException;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,8 +21,6 @@ import java.util.Optional;
  */
 final class ManagedProcess extends SimProcess {
   static final String DAMAGED_TWICE = "damaged twice";
-
-  private static final Path MEMBER = SimDisk.DIRECTORY.resolve("member");
 
   private final ManagedSettings managed;
   private final Votes votes;
@@ -106,12 +102,8 @@ final class ManagedProcess extends SimProcess {
     later(world.millis(20), () -> serve(store, read(store), admitted));
   }
 
-  private void setAside() {
-    try {
-      disk.files.renameDurably(MEMBER, SimDisk.DIRECTORY.resolve("damaged" + world.wallMillis()));
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
+  private void setAside() throws StorageException {
+    directory.setAsideDamaged();
     world.count("healed");
     disk = new SimDisk(disk.files);
     disk.healedMillis = world.wallMillis();
