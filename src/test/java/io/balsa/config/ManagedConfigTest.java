@@ -107,6 +107,17 @@ class ManagedConfigTest {
   }
 
   @Test
+  void theThreeLinesOfTheManualPermitAFounding() throws Exception {
+    Path file = Path.of("src/test/resources/io/balsa/examples/instance.properties");
+
+    MemberConfig config = read(String.join(" ", Files.readAllLines(file)));
+
+    assertThat(config.advertisePeerUrls()).containsExactly("http://10.1.0.7:2380");
+    assertThat(config.managed().orElseThrow().settings().foundsUntilMillis())
+        .isEqualTo(Instant.parse("2027-01-06T00:00:00Z").toEpochMilli());
+  }
+
+  @Test
   void readsEverySetting() throws Exception {
     MemberConfig config =
         managed(

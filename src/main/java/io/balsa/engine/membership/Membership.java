@@ -75,6 +75,15 @@ public final class Membership {
         .toList();
   }
 
+  /** The learners that are absent, or were dismissed: nobody needs to look for them. */
+  public Set<Long> away() {
+    Set<Long> away = new TreeSet<>(roster.absent());
+    confState.learners().stream()
+        .filter(id -> roster.isAt(Roster.Stage.DISMISSED, id))
+        .forEach(away::add);
+    return away;
+  }
+
   /** A member's name and id, for messages. */
   public String label(long member) {
     return Text.format(

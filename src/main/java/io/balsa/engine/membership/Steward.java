@@ -202,7 +202,7 @@ public final class Steward {
       }
       String effect =
           Collections.disjoint(free, voters)
-              ? "no voter is affected"
+              ? "the quorum does not depend on it"
               : hasStayingQuorum()
                   ? "no learner can take the vote, and the other voters are a quorum"
                   : "no learner can take the vote, and the quorum ends until a voter returns";

@@ -343,7 +343,7 @@ final class Applier implements StateMachine.Listener {
                   List.copyOf(membership.members().values()),
                   Set.copyOf(membership.confState().learners()),
                   membership.removed(),
-                  membership.roster().absent()));
+                  membership.away()));
     }
     membersChanged = false;
   }

@@ -70,6 +70,7 @@ final class MessageLink implements OutboundStream.Listener {
   private long reportedNanos;
   private String lostUrl; // Of an open stream that failed, while it is unknown why; else null.
   private boolean isResting;
+  private boolean isExcused;
   private boolean closed;
 
   /**
@@ -146,8 +147,14 @@ final class MessageLink implements OutboundStream.Listener {
     resume();
   }
 
+  /** Sets whether the member is known to be gone or going, so that its silence is no news. */
+  void excuse(boolean now) {
+    isExcused = now;
+    resume();
+  }
+
   /** Connects if the link has rested, and is wanted again. */
-  void resume() {
+  private void resume() {
     if (isResting) {
       redial();
     }
@@ -185,6 +192,7 @@ final class MessageLink implements OutboundStream.Listener {
     all.addAll(namedUrls);
     all.addAll(logUrls);
     all.addAll(listedUrls);
+    all.removeAll(options.peerUrls()); // This member may have taken over the address.
     urls = List.copyOf(all);
   }
 
@@ -364,7 +372,9 @@ final class MessageLink implements OutboundStream.Listener {
       dialer.doubt(streamUrl);
     }
     dropStream();
-    if (!cause.isSilence()) {
+    if (isExcused && cause != Cause.REMOVAL) {
+      LOG.debug("cannot reach peer={} url={} reason=\"{}\"", name(), url, text);
+    } else if (!cause.isSilence()) {
       warnings.warn(name(), "peer " + name() + " at " + streamUrl + ": " + reason);
     } else if (wasOpen) {
       LOG.warn("lost peer={} url={} reason=\"{}\"", name(), url, text);
@@ -404,7 +414,9 @@ final class MessageLink implements OutboundStream.Listener {
   private void checkGone(Cause cause) {
     if (cause == Cause.ABSENCE && streamUrl.equals(lostUrl)) {
       lostUrl = null;
-      LOG.warn("process exited peer={} url={}", name(), ForeignText.of(streamUrl));
+      if (!isExcused) {
+        LOG.warn("process exited peer={} url={}", name(), ForeignText.of(streamUrl));
+      }
       gone.run();
     }
   }

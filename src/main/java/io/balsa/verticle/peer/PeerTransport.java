@@ -351,7 +351,7 @@ public final class PeerTransport {
     forwardedNanos.keySet().retainAll(links.keySet());
     urls.forEach((member, of) -> link(member).urls(of));
     names.forEach(this::hint);
-    links.values().forEach(MessageLink::resume);
+    links.forEach((member, link) -> link.excuse(absent.contains(member)));
   }
 
   /** Whether there is a sign of a member's process. */
