@@ -2,7 +2,10 @@ package io.balsa.client;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /** The status that a member reports about itself. IDs are in lower-case hexadecimal. Immutable. */
@@ -61,8 +64,8 @@ public final class MemberStatus {
   }
 
   /**
-   * Returns the voters and learners that the member does not reach. Empty if its release does not
-   * report them.
+   * Returns the voters and learners that the member does not reach, except {@linkplain
+   * ManagedMember#isGone gone} ones. Empty if its release does not report them.
    */
   public List<SilentMember> silentMembers() {
     return JsonBytes.list(json, "silentMembers", SilentMember::of);
@@ -84,6 +87,46 @@ public final class MemberStatus {
     return json.getJsonArray("notReadyReasons", JsonArray.of()).stream()
         .map(String::valueOf)
         .toList();
+  }
+
+  /**
+   * Returns whether the cluster manages its own members: all its voters run with {@code
+   * membership=managed}.
+   */
+  public boolean isManaged() {
+    return json.getBoolean("managed", false);
+  }
+
+  /**
+   * Returns whether the member runs with {@code found=always}, and so starts empty after a total
+   * loss.
+   */
+  public boolean foundsAlways() {
+    return json.getBoolean("foundsAlways", false);
+  }
+
+  /**
+   * Returns the members in managed mode, including stopped and absent ones, with their states and
+   * zones.
+   */
+  public List<ManagedMember> roster() {
+    return JsonBytes.list(json, "roster", ManagedMember::of);
+  }
+
+  /** Returns the last automatic steps of a managed cluster, the oldest first. */
+  public List<MembershipStep> steps() {
+    return JsonBytes.list(json, "steps", MembershipStep::of);
+  }
+
+  /**
+   * Returns how many steps the cluster has taken in its life, by {@linkplain MembershipStep#kind
+   * kind}. Empty if the member's release does not report them.
+   */
+  public Map<String, Long> stepCounts() {
+    JsonObject counts = json.getJsonObject("stepCounts", new JsonObject());
+    Map<String, Long> byKind = new LinkedHashMap<>();
+    counts.fieldNames().forEach(kind -> byKind.put(kind, counts.getLong(kind)));
+    return Collections.unmodifiableMap(byKind);
   }
 
   /** Returns descriptions of problems that need an operator. The member may still be serving. */

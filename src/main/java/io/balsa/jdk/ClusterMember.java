@@ -4,7 +4,10 @@ import io.balsa.client.MemberInfo;
 import io.balsa.client.Membership;
 import java.util.List;
 
-/** A snapshot of one cluster member, from {@link Members}. Immutable. */
+/**
+ * A snapshot of one cluster member, from {@link Members}. In a managed cluster names may repeat,
+ * and {@link Status#roster} tells which members have stopped. Immutable.
+ */
 public final class ClusterMember {
   private final MemberInfo info;
   private final boolean isLeader;

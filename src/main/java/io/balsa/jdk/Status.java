@@ -2,6 +2,7 @@ package io.balsa.jdk;
 
 import io.balsa.client.MemberStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -82,8 +83,8 @@ public final class Status {
   }
 
   /**
-   * Returns the voters and learners that the member does not reach. Empty if its release does not
-   * report them.
+   * Returns the voters and learners that the member does not reach, except {@linkplain
+   * ManagedMember#isGone gone} ones. Empty if its release does not report them.
    */
   public List<SilentMember> silentMembers() {
     return status.silentMembers().stream()
@@ -107,6 +108,50 @@ public final class Status {
    */
   public List<String> notReadyReasons() {
     return status.notReadyReasons();
+  }
+
+  /**
+   * Returns whether the cluster manages its own members: all its voters run with {@code
+   * membership=managed}.
+   */
+  public boolean isManaged() {
+    return status.isManaged();
+  }
+
+  /**
+   * Returns whether the member runs with {@code found=always}, and so starts empty after a total
+   * loss.
+   */
+  public boolean foundsAlways() {
+    return status.foundsAlways();
+  }
+
+  /**
+   * Returns the members in managed mode, including stopped and absent ones, with their states and
+   * zones.
+   */
+  public List<ManagedMember> roster() {
+    return status.roster().stream()
+        .map(
+            each ->
+                new ManagedMember(
+                    each.id(), each.name(), each.learner(), each.state(), each.zone()))
+        .toList();
+  }
+
+  /** Returns the last automatic steps of a managed cluster, the oldest first. */
+  public List<MembershipStep> steps() {
+    return status.steps().stream()
+        .map(each -> new MembershipStep(each.time(), each.kind(), each.reason()))
+        .toList();
+  }
+
+  /**
+   * Returns how many steps the cluster has taken in its life, by {@linkplain MembershipStep#kind
+   * kind}. Empty if the member's release does not report them.
+   */
+  public Map<String, Long> stepCounts() {
+    return status.stepCounts();
   }
 
   /** Returns problems that need an operator. The member may still serve. */

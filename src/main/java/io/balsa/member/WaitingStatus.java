@@ -5,6 +5,7 @@ import io.balsa.engine.MemoryBudget;
 import io.balsa.engine.request.Reply;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /** The status of a managed member while no engine runs: alive, not ready, and without an ID. */
 final class WaitingStatus {
@@ -37,6 +38,8 @@ final class WaitingStatus {
         new Reply.Agreement(0, 0, List.of(), false),
         List.of(),
         new Reply.Tolerance(Reply.Tolerance.NO_QUORUM, List.of()),
+        new Reply.Management(
+            true, member.managed().foundsAlways(), false, List.of(), List.of(), Map.of()),
         Reply.Wal.NONE,
         new Reply.StoreSize(0, 0, 0, 0, 0, config.limits().quotaBytes(), 0),
         new Reply.Disk(0, 0, 0, false),

@@ -253,6 +253,10 @@ public final class ReplyJson {
             texts(json, "peerUrls", member.peerUrls());
             texts(json, "clientUrls", member.clientUrls());
             json.flag("learner", member.learner());
+            if (member.state() != Reply.MemberState.MANUAL) {
+              json.text("state", member.state().label());
+              json.text("zone", member.zone());
+            }
             json.endObject();
           }
           json.endArray();

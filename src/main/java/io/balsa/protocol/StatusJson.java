@@ -43,6 +43,7 @@ public final class StatusJson {
     }
     json.endArray();
     tolerance(json, status.tolerance());
+    management(json, status.management());
     wal(json, status.wal());
     json.object("store");
     json.number("keys", status.store().keys());
@@ -124,6 +125,35 @@ public final class StatusJson {
       json.endObject();
     }
     json.endArray();
+  }
+
+  private static void management(JsonWriter json, Reply.Management management) {
+    json.text("membership", management.isManagedMember() ? "managed" : "manual");
+    json.flag("foundsAlways", management.foundsAlways());
+    json.flag("managed", management.isManaged());
+    json.array("roster");
+    for (Reply.Member member : management.roster()) {
+      json.object();
+      json.id("id", member.id());
+      json.text("name", member.name());
+      json.flag("learner", member.learner());
+      json.text("state", member.state().label());
+      json.text("zone", member.zone());
+      json.endObject();
+    }
+    json.endArray();
+    json.array("steps");
+    for (Reply.Step step : management.steps()) {
+      json.object();
+      json.number("clockMillis", step.clockMillis());
+      json.text("kind", step.kind());
+      json.text("reason", step.reason());
+      json.endObject();
+    }
+    json.endArray();
+    json.object("stepCounts");
+    management.stepCounts().forEach(json::number);
+    json.endObject();
   }
 
   private static void budget(JsonWriter json, Reply.Memory memory) {

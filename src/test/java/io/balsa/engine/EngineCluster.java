@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.data.Bytes;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.request.Answers;
 import io.balsa.engine.request.Call;
 import io.balsa.engine.request.Reply;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,6 +45,7 @@ final class EngineCluster {
   final Map<Long, Integer> priorities = new TreeMap<>(); // Read when a member starts.
   final Map<Long, MachineCode> machines = new TreeMap<>(); // The same.
   final Map<Long, Integer> releases = new TreeMap<>(); // The same: its highest cluster version.
+  final Map<Long, ManagedSettings> managed = new TreeMap<>(); // The same; manual without.
   long quotaBytes = 1 << 30;
   Predicate<Message> loses = message -> false;
   long catchUpEntries = 20;
@@ -109,6 +112,7 @@ final class EngineCluster {
     if (budget != null) {
       options = options.withBudget(budget);
     }
+    options.managed = Optional.ofNullable(managed.get(self.id()));
     options.replayEntries = replayEntries;
     options.release = releases.getOrDefault(self.id(), ClusterVersion.LATEST);
     return options

@@ -152,7 +152,7 @@ final class EngineMember implements Outbox, Host {
           cluster.borrow(this, borrow);
         } else if (input instanceof PeerInput.Lent lent) {
           cluster.lent(lent);
-        } else {
+        } else if (!(input instanceof PeerInput.Pulse)) {
           told = (PeerInput.Members) input;
         }
       }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.MemberStatus;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class StatusTest {
@@ -26,11 +27,38 @@ class StatusTest {
   }
 
   @Test
+  void tellsWhatAManagedClusterHasDone() {
+    JsonObject json =
+        new JsonObject(
+            """
+            {"managed": true, "foundsAlways": true, "stepCounts": {"enroll": 2, "swap": 1},
+             "roster": [{"id": "a2", "name": "n", "learner": true, "state": "absent", "zone": "east"},
+                        {"id": "a3", "name": "n", "learner": false, "state": "stopped", "zone": ""}],
+             "steps": [{"clockMillis": 1500, "kind": "swap", "reason": "why"}]}""");
+
+    Status status = new Status(new MemberStatus(json));
+
+    assertThat(status.isManaged()).isTrue();
+    assertThat(status.foundsAlways()).isTrue();
+    assertThat(status.roster())
+        .hasSize(2)
+        .filteredOn(ManagedMember::isGone)
+        .containsExactly(new ManagedMember("a2", "n", true, "absent", "east"));
+    assertThat(status.steps())
+        .containsExactly(new MembershipStep(Instant.ofEpochMilli(1_500), "swap", "why"));
+    assertThat(status.stepCounts()).isEqualTo(Map.of("enroll", 2L, "swap", 1L));
+  }
+
+  @Test
   void aMemberOfAnEarlierReleaseReportsNone() {
     Status status = new Status(new MemberStatus(JsonObject.of("version", "0.4.0")));
 
     assertThat(status.failuresTolerated()).isEmpty();
     assertThat(status.silentMembers()).isEmpty();
     assertThat(status.foreignMembers()).isEmpty();
+    assertThat(status.isManaged()).isFalse();
+    assertThat(status.roster()).isEmpty();
+    assertThat(status.steps()).isEmpty();
+    assertThat(status.stepCounts()).isEmpty();
   }
 }

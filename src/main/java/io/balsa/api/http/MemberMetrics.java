@@ -7,6 +7,7 @@ import io.balsa.engine.request.Reply.Counters;
 import io.balsa.engine.request.Reply.Link;
 import io.balsa.engine.request.Reply.Machine;
 import io.balsa.engine.request.Reply.MachineUse;
+import io.balsa.engine.request.Reply.Management;
 import io.balsa.engine.request.Reply.MemberStatus;
 import io.balsa.engine.request.Reply.Memory;
 import io.balsa.engine.request.Reply.Progress;
@@ -51,6 +52,7 @@ final class MemberMetrics {
     if (status != null) {
       page.consensus(status, options.version());
       page.redundancy(status);
+      page.management(status.management());
       page.agreement(status);
       page.store(status);
       page.memory(status.memory());
@@ -151,6 +153,16 @@ final class MemberMetrics {
         "balsa_foreign_members",
         "Members of other clusters that were recently in contact with this member",
         status.surroundings().foreign().size());
+  }
+
+  private void management(Management management) {
+    gauge("balsa_managed", "Whether the cluster manages its own members", management.isManaged());
+    metrics.counter(
+        "balsa_membership_steps_total",
+        "Automatic membership steps in the cluster's life; alike on all members",
+        management.stepCounts().entrySet().stream()
+            .map(count -> Sample.of(count.getValue(), "kind", count.getKey()))
+            .toList());
   }
 
   private void store(MemberStatus status) {

@@ -32,6 +32,11 @@ public record ManagedSettings(
   /** The longest that a stopping member waits for the others to take over. */
   public static final long HANDOVER_MILLIS_MAX = 10_000;
 
+  /** Whether it may found an empty cluster after a total loss. */
+  public boolean foundsAlways() {
+    return foundsUntilMillis == FOUNDS_ALWAYS;
+  }
+
   /** The fewest voters that announced stops may leave. */
   int votersMin() {
     return Math.min(instancesMin, voters);

@@ -267,7 +267,25 @@ public final class Membership {
         member.peerUrls(),
         member.clientUrls(),
         confState.learners().contains(member.id())
-            || confState.learnersNext().contains(member.id()));
+            || confState.learnersNext().contains(member.id()),
+        stateOf(member.id()),
+        roster.seat(member.id()).map(seat -> seat.profile().zone()).orElse(""));
+  }
+
+  private Reply.MemberState stateOf(long member) {
+    if (roster.absent().contains(member)) {
+      return Reply.MemberState.ABSENT;
+    }
+    return roster
+        .seat(member)
+        .map(
+            seat ->
+                switch (seat.stage()) {
+                  case STAYING -> Reply.MemberState.ACTIVE;
+                  case LEAVING -> Reply.MemberState.STOPPING;
+                  case DISMISSED -> Reply.MemberState.STOPPED;
+                })
+        .orElse(Reply.MemberState.MANUAL);
   }
 
   /**

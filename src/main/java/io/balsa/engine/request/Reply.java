@@ -6,8 +6,13 @@ import io.balsa.mvcc.auth.AuthAnswer;
 import io.balsa.mvcc.command.KeyValue;
 import io.balsa.mvcc.command.OpResult;
 import io.balsa.mvcc.command.Result;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The answer of a member to a request. */
@@ -270,14 +275,86 @@ public sealed interface Reply {
    */
   record LeaseState(long id, long ttlSeconds, long remainingSeconds) {}
 
-  /** A member of the cluster as clients see it. */
+  /**
+   * A member of the cluster as clients see it.
+   *
+   * @param zone empty for none
+   */
   record Member(
-      long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
+      long id,
+      String name,
+      List<String> peerUrls,
+      List<String> clientUrls,
+      boolean learner,
+      MemberState state,
+      String zone) {
     public Member {
       peerUrls = List.copyOf(peerUrls);
       clientUrls = List.copyOf(clientUrls);
     }
+
+    /** A member in manual mode. */
+    public Member(
+        long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
+      this(id, name, peerUrls, clientUrls, learner, MemberState.MANUAL, "");
+    }
+
+    /** Whether it is a learner that nobody expects to run. Each rollout leaves some behind. */
+    public boolean isGone() {
+      return learner && (state == MemberState.STOPPED || state == MemberState.ABSENT);
+    }
   }
+
+  /** What the log says about a member's process. */
+  enum MemberState {
+    /** It runs in manual mode, or has not reported its mode yet. */
+    MANUAL,
+    /** It has announced no stop. It may still have failed. */
+    ACTIVE,
+    /** It has announced its stop, and waits for the others to take over. */
+    STOPPING,
+    /** It may exit, or has. */
+    STOPPED,
+    /** It is a learner that the leader has found silent. */
+    ABSENT;
+
+    /** For documents. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * How a cluster manages its own members, as one member knows it.
+   *
+   * @param isManagedMember whether this member runs with {@code membership=managed}
+   * @param foundsAlways whether it may found an empty cluster after a total loss
+   * @param isManaged whether the cluster does: all its voters run in managed mode
+   * @param roster the members that are not {@link MemberState#MANUAL}
+   * @param steps the last ones, the oldest first
+   * @param stepCounts in the cluster's life, by kind; empty while this member has no cluster
+   */
+  record Management(
+      boolean isManagedMember,
+      boolean foundsAlways,
+      boolean isManaged,
+      List<Member> roster,
+      List<Step> steps,
+      Map<String, Long> stepCounts) {
+    public Management {
+      roster = List.copyOf(roster);
+      steps = List.copyOf(steps);
+      stepCounts = Collections.unmodifiableMap(new TreeMap<>(stepCounts));
+    }
+  }
+
+  /**
+   * Something that a managed cluster did by itself.
+   *
+   * @param clockMillis when it was decided, by the clock of its proposer
+   * @param reason what and why, for people
+   */
+  record Step(long clockMillis, String kind, String reason) {}
 
   /**
    * The status of a member.
@@ -307,6 +384,7 @@ public sealed interface Reply {
       Agreement agreement,
       List<Progress> progress,
       Tolerance tolerance,
+      Management management,
       Wal wal,
       StoreSize store,
       Disk disk,
@@ -393,7 +471,7 @@ public sealed interface Reply {
    * How many more failures the cluster tolerates, as one member sees it.
    *
    * @param failures the voters that may still fail without a loss of quorum; or {@link #NO_QUORUM}
-   * @param silent voters and learners
+   * @param silent voters, and learners that are not {@linkplain Member#isGone gone}
    */
   record Tolerance(int failures, List<Silent> silent) {
     /** The voters that are not silent are no quorum. */
@@ -547,6 +625,20 @@ public sealed interface Reply {
       links = List.copyOf(links);
       foreign = List.copyOf(foreign);
     }
+
+    /** The same with only some of the links. */
+    public Surroundings withLinks(Predicate<Link> kept) {
+      return new Surroundings(
+          clockMillis,
+          startedMillis,
+          heapBytes,
+          dataDir,
+          peerUrl,
+          certificates,
+          links.stream().filter(kept).toList(),
+          foreign,
+          discoveryTrouble);
+    }
   }
 
   /**
@@ -594,6 +686,8 @@ public sealed interface Reply {
     public static final String DIVERGED = "diverged";
     public static final String FOREIGN_CLUSTER = "foreign-cluster";
     public static final String VOTER_SILENT = "voter-silent";
+    public static final String NO_QUORUM = "no-quorum";
+    public static final String NOT_MANAGED = "not-managed";
     public static final String DISK_FULL = "disk-full";
     public static final String OVER_QUOTA = "over-quota";
     public static final String NEAR_QUOTA = "near-quota";
@@ -618,6 +712,8 @@ public sealed interface Reply {
             DIVERGED,
             FOREIGN_CLUSTER,
             VOTER_SILENT,
+            NO_QUORUM,
+            NOT_MANAGED,
             DISK_FULL,
             OVER_QUOTA,
             NEAR_QUOTA,

@@ -61,7 +61,7 @@ public final class PeerTransport {
   // Connected members that are not in the log of this member yet. It may be behind, and
   // catches up only if it answers them.
   private final Set<Long> guests = new TreeSet<>();
-  private Set<Long> absent = Set.of();
+  private volatile Set<Long> absent = Set.of(); // Any thread reads it for the stats.
   private Map<Long, List<String>> sighted = Map.of();
   private Map<String, List<String>> hinted = Map.of();
   private Map<String, List<String>> listed = Map.of();
@@ -205,6 +205,8 @@ public final class PeerTransport {
     List<PeerStats> stats = new ArrayList<>();
     new TreeMap<>(counters)
         .forEach((member, of) -> stats.add(of.stats(member, senders.containsKey(member))));
+    // Messages to an absent learner are dropped for a day, which would raise etcd's alerts.
+    stats.removeIf(peer -> !peer.connected() && absent.contains(peer.member()));
     return stats;
   }
 

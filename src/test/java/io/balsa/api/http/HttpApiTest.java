@@ -176,6 +176,12 @@ class HttpApiTest {
                 + "\"recentActive\":true,\"learner\":false}],"
                 + "\"failuresTolerated\":-1,\"silentMembers\":[{\"id\":\"a2\",\"name\":\"n2\","
                 + "\"learner\":false,\"sinceMillis\":1750000000000}],"
+                + "\"membership\":\"managed\",\"foundsAlways\":true,\"managed\":true,"
+                + "\"roster\":[{\"id\":\"a3\",\"name\":\"n3\",\"learner\":true,"
+                + "\"state\":\"absent\",\"zone\":\"east\"}],"
+                + "\"steps\":[{\"clockMillis\":1760000000000,\"kind\":\"swap\","
+                + "\"reason\":\"n1 took the vote of n3\"}],"
+                + "\"stepCounts\":{\"forget\":0,\"swap\":4},"
                 + "\"wal\":{\"fsyncs\":7,\"entries\":40,\"bytes\":9000,"
                 + "\"fsyncMicros\":{\"p50\":120,\"p99\":950,\"max\":4000}},"
                 + "\"store\":{\"keys\":1,\"revisions\":2,\"bytes\":700,\"inUseBytes\":600,"
@@ -382,6 +388,9 @@ class HttpApiTest {
             "balsa_failures_tolerated -1.0\n",
             "balsa_member_silent_since_seconds{member=\"a2\"} 1.75E9\n",
             "balsa_foreign_members 1.0\n",
+            "balsa_managed 1.0\n",
+            "balsa_membership_steps_total{kind=\"swap\"} 4.0\n",
+            "balsa_membership_steps_total{kind=\"forget\"} 0.0\n",
             "balsa_warning{warning=\"voter-silent\"} 0.0\n",
             "balsa_warning{warning=\"foreign-cluster\"} 0.0\n",
             "balsa_memory_index_bytes 50.0\n",

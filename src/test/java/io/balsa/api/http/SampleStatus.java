@@ -3,6 +3,7 @@ package io.balsa.api.http;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -38,6 +39,15 @@ public final class SampleStatus {
             List.of(new Reply.Progress(0xa2, "replicate", 40, 41, true, false)),
             new Reply.Tolerance(
                 -1, List.of(new Reply.Silent(0xa2, "n2", false, 1_750_000_000_000L))),
+            new Reply.Management(
+                true,
+                true,
+                true,
+                List.of(
+                    new Reply.Member(
+                        0xa3, "n3", List.of(), List.of(), true, Reply.MemberState.ABSENT, "east")),
+                List.of(new Reply.Step(1_760_000_000_000L, "swap", "n1 took the vote of n3")),
+                Map.of("swap", 4L, "forget", 0L)),
             new Reply.Wal(7, 40, 9_000, 120, 950, 4_000, 5_000, List.of(5L, 6L, 7L)),
             new Reply.StoreSize(1, 2, 700, 600, 3, quotaBytes, 0),
             new Reply.Disk(3_000, 200, 90_000, false),

@@ -175,8 +175,12 @@ public final class ClusterService {
             .build());
   }
 
+  /** etcd's API cannot mark a learner as gone, and its clients would try to reach each one. */
   private static List<Member> members(Reply.Members reply) {
-    return reply.members().stream().map(ClusterService::member).toList();
+    return reply.members().stream()
+        .filter(member -> !member.isGone())
+        .map(ClusterService::member)
+        .toList();
   }
 
   private static Member member(Reply.Member member) {

@@ -28,6 +28,7 @@ public final class ReplicaState {
   private Reply.Surroundings surroundings = Reply.Surroundings.UNKNOWN;
   private long lookedNanos;
   private long nowNanos;
+  private long leaderLostNanos; // Or when this member started.
   private boolean isLeaving;
   private boolean isStopped;
 
@@ -37,6 +38,7 @@ public final class ReplicaState {
     this.out = out;
     install(machine);
     this.nowNanos = nowNanos;
+    this.leaderLostNanos = nowNanos;
     this.view =
         new RaftView(
             0,
@@ -70,6 +72,9 @@ public final class ReplicaState {
   }
 
   public void setView(RaftView newer) {
+    if (knowsLeader()) {
+      leaderLostNanos = nowNanos;
+    }
     view = newer;
   }
 
@@ -164,6 +169,11 @@ public final class ReplicaState {
 
   public boolean knowsLeader() {
     return view.leader() != 0;
+  }
+
+  /** For how long no leader has been known; 0 while one is. */
+  public long leaderlessMillis() {
+    return knowsLeader() ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNanos - leaderLostNanos);
   }
 
   /** Whether some of what was committed before this member started may not be applied yet. */

@@ -24,6 +24,8 @@ import io.balsa.mvcc.Store;
 import io.balsa.storage.values.ValueRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Collects the status of this member. */
 public final class StatusReport {
@@ -112,6 +114,15 @@ public final class StatusReport {
             view.diskFull());
     Reply.Memory memory = memory(store);
     Reply.Agreement agreement = checks.status();
+    Reply.Management management = ManagedStatus.of(state);
+    // Gone learners are normal, so they appear only while they show signs of life.
+    Set<Long> gone =
+        management.roster().stream()
+            .filter(Reply.Member::isGone)
+            .map(Reply.Member::id)
+            .collect(Collectors.toSet());
+    Reply.Surroundings surroundings =
+        state.surroundings().withLinks(link -> link.connected() || !gone.contains(link.member()));
     List<Reply.Warning> warnings =
         new ArrayList<>(
             SelfCheck.warnings(
@@ -120,14 +131,13 @@ public final class StatusReport {
                 disk,
                 memory,
                 history.recentSyncMicros(),
-                state.surroundings(),
+                surroundings,
                 id -> name(membership, id)));
-    Reply.Tolerance tolerance =
-        redundancy.tolerance(
-            membership.confState(), membership.members(), state.surroundings(), view.progress());
+    Reply.Tolerance tolerance = tolerance(gone);
     SelfCheck.foreignCluster(state.options().clusterId, state.surroundings().foreign())
         .ifPresent(warnings::add);
     Redundancy.warning(tolerance, state.surroundings().clockMillis()).ifPresent(warnings::add);
+    ManagedStatus.warning(state).ifPresent(warnings::add);
     warnings.addAll(machines.warnings());
     return new Reply.MemberStatus(
         state.clusterId(),
@@ -142,8 +152,11 @@ public final class StatusReport {
         store.compactRevision(),
         state.machine().stateHash(),
         agreement,
-        view.progress(),
+        view.progress().stream()
+            .filter(each -> each.recentActive() || !gone.contains(each.member()))
+            .toList(),
         tolerance,
+        management,
         wal,
         size,
         disk,
@@ -162,10 +175,25 @@ public final class StatusReport {
             state.counts().snapshotsTaken,
             state.counts().snapshotsInstalled),
         machines.list().machines(),
-        state.surroundings(),
+        surroundings,
         warnings,
         view.trouble(),
         ready(agreement, tolerance, isInstalling, isStopping || state.isLeaving()));
+  }
+
+  private Reply.Tolerance tolerance(Set<Long> gone) {
+    Membership membership = state.membership();
+    Reply.Tolerance all =
+        redundancy.tolerance(
+            membership.confState(),
+            membership.members(),
+            state.surroundings(),
+            state.view().progress());
+    return new Reply.Tolerance(
+        all.failures(),
+        all.silent().stream()
+            .filter(each -> !each.learner() || !gone.contains(each.member()))
+            .toList());
   }
 
   private Reply.Memory memory(Store store) {

@@ -1,0 +1,79 @@
+package io.balsa.engine.replica.status;
+
+import io.balsa.data.Text;
+import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.RosterEntry;
+import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.membership.Membership;
+import io.balsa.engine.replica.state.ReplicaState;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Reply.Warning;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** What a member reports about the management of its cluster. */
+final class ManagedStatus {
+  // More than an election with two split votes takes.
+  private static final int LEADERLESS_ELECTION_TIMEOUTS = 6;
+
+  private ManagedStatus() {}
+
+  /** The facts, which a member in manual mode knows too. */
+  static Reply.Management of(ReplicaState state) {
+    Membership membership = state.membership();
+    Optional<ManagedSettings> settings = state.options().managed;
+    Map<String, Long> counts = new TreeMap<>();
+    for (RosterEntry.Kind kind : RosterEntry.Kind.values()) {
+      counts.put(kind.label(), membership.roster().count(kind));
+    }
+    return new Reply.Management(
+        settings.isPresent(),
+        settings.filter(ManagedSettings::foundsAlways).isPresent(),
+        membership.isManaged(),
+        membership.members().values().stream()
+            .map(membership::toReply)
+            .filter(member -> member.state() != Reply.MemberState.MANUAL)
+            .toList(),
+        membership.roster().steps().stream()
+            .map(step -> new Reply.Step(step.clockMillis(), step.kind().label(), step.reason()))
+            .toList(),
+        counts);
+  }
+
+  /** Why the cluster of a managed member cannot look after itself; empty in manual mode. */
+  static Optional<Warning> warning(ReplicaState state) {
+    if (state.options().managed.isEmpty()) {
+      return Optional.empty();
+    }
+    if (state.leaderlessMillis() >= LEADERLESS_ELECTION_TIMEOUTS * state.options().electionMillis) {
+      return Optional.of(
+          new Warning(
+              Warning.NO_QUORUM,
+              "no leader is known, and without a quorum no voter is replaced: a person is needed unless a majority of the voters returns; see balsa doctor"));
+    }
+    // The log of a member that catches up may end before the conversion.
+    return state.membership().isManaged() || !state.isCaughtUp()
+        ? Optional.empty()
+        : Optional.of(
+            new Warning(
+                Warning.NOT_MANAGED,
+                "the cluster does not manage its members yet: " + obstacle(state)));
+  }
+
+  private static String obstacle(ReplicaState state) {
+    if (state.cluster().version() < ClusterVersion.MANAGED) {
+      return Text.format(
+          "it needs cluster version %d, and has %d; upgrade every member, or remove those that are lost",
+          ClusterVersion.MANAGED, state.cluster().version());
+    }
+    Membership membership = state.membership();
+    return membership.confState().voters().stream()
+        .filter(voter -> membership.roster().seat(voter).isEmpty())
+        .map(membership::label)
+        .collect(
+            Collectors.joining(
+                ", ", "start these voters with membership=managed, or remove them: ", ""));
+  }
+}
