@@ -131,6 +131,57 @@ class LivePageTest {
             warning -> assertThat(warning).endsWith("from n1 and n2 <b>n3</b> of cluster c2"));
   }
 
+  /** The answers are changed on their way into the page: a rollout has left two learners behind. */
+  @Test
+  void foldsGoneLearnersAwayAndShowsStepsAndAWaitingMember() {
+    browser.go(cluster.members().get(0).endpoint().base() + "/#/keys");
+    browser.script(
+        """
+    const markup = arguments[0];
+    const real = fetch;
+    window.asked = [];
+    window.fetch = async (path, options) => {
+      asked.push(path);
+      const answer = await real(path, options);
+      if (path !== "/v1/members" && path !== "/v1/status") return answer;
+      const body = await answer.json();
+      if (path === "/v1/members") {
+        body.members.forEach(each => Object.assign(each, { state: "active", zone: "east" }));
+        body.members.push(...["absent", "stopped"].map((state, i) => ({
+          id: `dead${i}`, name: "n1", peerUrls: [], clientUrls: [], learner: true, state, zone: markup })));
+      } else {
+        body.managed = true;
+        body.steps = ["enroll", "swap"].map(kind => ({ clockMillis: Date.now(), kind, reason: markup }));
+        body.warnings = window.isWaiting ? [{ name: "waiting", detail: markup }] : [];
+      }
+      return Response.json(body);
+    };
+    """,
+        MARKUP);
+    browser.click("Cluster");
+
+    browser.await("2 stopped or absent learners");
+    assertThat(browser.text())
+        .contains("All 3 members are up", "It manages its own members", "east")
+        .doesNotContain("dead0");
+    assertThat(browser.texts(".steps li"))
+        .satisfiesExactly(
+            newest -> assertThat(newest).endsWith(" swap " + MARKUP),
+            oldest -> assertThat(oldest).endsWith(" enroll " + MARKUP));
+    assertThat(browser.script("return asked.join()")).asString().doesNotContain("dead");
+    browser.script("document.querySelector('.gone summary').click()");
+    browser.await("dead1");
+    assertThat(browser.barriers()).isEmpty();
+
+    browser.script("window.isWaiting = true");
+    browser.await("n1 is waiting");
+    assertThat(browser.texts(".findings li")).singleElement().asString().endsWith(MARKUP);
+    assertThat(browser.text()).doesNotContain("Automatic steps", "dead1");
+
+    browser.script("window.isWaiting = false");
+    browser.await("All 3 members are up");
+  }
+
   /** No member diverges on request, so the statuses are changed on their way into the page. */
   @Test
   void showsBudgetsDivergenceAndWarnings() {

@@ -27,6 +27,7 @@ final class PageResource {
           "api.js",
           "cluster.js",
           "health.js",
+          "managed.js",
           "changes.js",
           "charts.js",
           "keys.js",

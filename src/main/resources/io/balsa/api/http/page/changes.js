@@ -43,7 +43,9 @@ export class Changes {
   compare(before, cluster) {
     for (const member of cluster.members) {
       const old = find(before, member.id);
-      if (!old) {
+      if (before.gone.some(({ id }) => id === member.id)) {
+        this.add(`${member.name} returned`);
+      } else if (!old) {
         this.add(`${member.name} joined${member.learner ? " as a learner" : ""}`);
       } else if (old.learner && !member.learner) {
         this.add(`${member.name} became a voter`);
@@ -51,7 +53,10 @@ export class Changes {
         this.add(`${member.name} diverged`);
       }
     }
-    before.members.filter(({ id }) => !find(cluster, id)).forEach(({ name }) => this.add(`${name} was removed`));
+    before.members.filter(({ id }) => !find(cluster, id)).forEach(({ id, name }) => {
+      const state = cluster.gone.find((member) => member.id === id)?.state;
+      this.add(state ? `${name} is ${state}` : `${name} was removed`);
+    });
     if (cluster.leader?.id !== before.leader?.id) {
       this.add(cluster.leader ? elected(cluster.leader.name, cluster.own.term) : "No leader is known");
     }

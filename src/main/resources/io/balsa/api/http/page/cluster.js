@@ -3,6 +3,7 @@ import { Changes } from "./changes.js";
 import { Charts } from "./charts.js";
 import { bytes, element, gauge, moment, number, repeat, table } from "./elements.js";
 import { findings, readCluster, stateOf, tolerance, troubles } from "./health.js";
+import { GoneLearners, mode, Steps } from "./managed.js";
 import { nodesCard } from "./nodes.js";
 
 const POLL_MILLIS = 1000;
@@ -13,7 +14,10 @@ export function show({ view, signal, report }) {
   const about = element("p", { class: "quiet" });
   const advice = element("ul", { class: "card findings", "aria-label": "Findings" });
   const figures = element("dl", { class: "card figures" });
-  const members = element("div", { class: "card" });
+  const members = element("div", { class: "card", hidden: true });
+  const memberRows = element("div");
+  const gone = new GoneLearners();
+  const steps = new Steps();
   const machines = element("div", { class: "card", hidden: true });
   const chartsTitle = element("h2", {}, "The last ten minutes");
   const memory = element("div", { class: "card" });
@@ -21,11 +25,17 @@ export function show({ view, signal, report }) {
   const changes = new Changes();
   let last = null; // The newest answer, and its date.
   charts.view.append(element("div", { class: "card" }, element("h2", {}, "Elections and changes"), changes.view));
-  view.append(title, about, advice, figures, members, machines, nodesCard(signal), chartsTitle, charts.view, memory);
+  members.append(element("h2", {}, "Members"), memberRows, gone.view);
+  view.append(title, about, advice, figures, members, steps.view, machines, nodesCard(signal), chartsTitle, charts.view, memory);
 
   repeat(POLL_MILLIS, signal, async () => {
     try {
       const cluster = await readCluster(signal);
+      if (cluster.waiting) {
+        showWaiting(cluster);
+        report(null);
+        return;
+      }
       const history = await ask(`/v1/history?after=${charts.last}`, { signal });
       last = { cluster, date: new Date() };
       showCluster(cluster);
@@ -43,10 +53,13 @@ export function show({ view, signal, report }) {
     const wrong = troubles(cluster);
     const { own, leader, members: all } = cluster;
     headline(wrong, all.length === 1 ? "The only member is up" : `All ${all.length} members are up`);
-    about.textContent = `${leader ? `${leader.name} is the leader. ` : ""}Cluster ${cluster.id}, cluster version ${own.clusterVersion}.`;
+    about.textContent = `${leader ? `${leader.name} is the leader. ` : ""}Cluster ${cluster.id}, cluster version ${own.clusterVersion}.${mode(own)}`;
     showFindings(findings(cluster));
     figures.replaceChildren(...totals(cluster));
-    members.replaceChildren(element("h2", {}, "Members"), memberTable(cluster));
+    members.hidden = false;
+    memberRows.replaceChildren(memberTable(cluster));
+    gone.update(cluster.gone);
+    steps.update(own.steps);
     showMachines(cluster);
     chartsTitle.textContent = `The last ten minutes on ${own.self.name}, which serves this page`;
     memory.replaceChildren(element("h2", {}, "Memory budget"), memoryTable(all));
@@ -62,12 +75,22 @@ export function show({ view, signal, report }) {
     }
   }
 
+  function showWaiting({ own, waiting }) {
+    headline([`${own.self.name} is waiting`]);
+    clear();
+    showFindings([{ title: "It serves no requests yet", text: waiting }]);
+  }
+
   /** Takes the figures away: old ones would show a healthy cluster. */
+  function clear() {
+    [about, figures, memberRows, memory].forEach((each) => each.replaceChildren());
+    [members, steps.view, machines].forEach((each) => { each.hidden = true; });
+  }
+
   function showFailure(problem) {
     const isSilent = problem.kind === NO_ANSWER;
     headline([isSilent ? `${last?.cluster.own.self.name ?? "This member"} does not respond` : "The cluster's state is unknown"]);
-    [about, figures, members, memory].forEach((each) => each.replaceChildren());
-    machines.hidden = true;
+    clear();
     showFindings(isSilent && last ? [silence(last)] : []);
     report(isSilent && last ? null : problem);
   }
@@ -120,12 +143,14 @@ function totals(cluster) {
 }
 
 function memberTable(cluster) {
-  const titles = ["Name", "State", "Leader priority", "Term", "Entries behind", "Revision", "Watches", "Failed requests", "Free disk", "Version", "Client URL"];
+  const hasZones = cluster.members.some((member) => member.zone);
+  const titles = ["Name", "State", ...hasZones ? ["Zone"] : [], "Leader priority", "Term", "Entries behind", "Revision", "Watches", "Failed requests", "Free disk", "Version", "Client URL"];
   return table("Members", titles, cluster.members.map((member) => {
     const { status } = member;
     return [
       element("strong", { class: "name" }, member.name),
       element("span", { class: `dot ${status && !member.hasDiverged ? "good" : "bad"}` }, stateOf(member, cluster)),
+      ...hasZones ? [member.zone || "–"] : [],
       status?.leaderPriority ?? "–",
       status?.term ?? "–",
       entriesBehind(member, cluster.leader) ?? "–",

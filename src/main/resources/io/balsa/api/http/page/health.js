@@ -7,28 +7,48 @@ const ANSWER_MILLIS = 5000;
  * Asks the member that serves this page for all members and their status.
  *
  * Each member gets a status, null if it does not respond; and down, null unless it does not respond
- * and no other member is connected to it.
+ * and no other member is connected to it. The stopped and absent learners of a managed cluster are
+ * not asked, and are listed apart as gone.
+ *
+ * A managed member that has no cluster yet gives only its own status, and what it is waiting for.
  */
 export async function readCluster(signal) {
   const get = (path) => ask(path, { signal, millis: ANSWER_MILLIS });
-  const [listed, own] = await Promise.all([get("/v1/members"), get("/v1/status")]);
-  const statuses = await Promise.all(listed.members.map(({ id }) =>
+  const own = await get("/v1/status");
+  const waiting = own.warnings?.find(({ name }) => name === "waiting")?.detail;
+  if (waiting) {
+    return { own, waiting };
+  }
+  const listed = await get("/v1/members");
+  const isGone = ({ id, learner, state }) => learner && ["stopped", "absent"].includes(state) && id !== own.self.id;
+  const expected = listed.members.filter((member) => !isGone(member));
+  const statuses = await Promise.all(expected.map(({ id }) =>
     (id === own.self.id ? own : get(`/v1/status?member=${id}`).catch(() => null))));
   const reports = statuses.filter(Boolean);
-  const members = listed.members.map((member, i) => ({
+  const members = expected.map((member, i) => ({
     ...member,
-    name: member.name || member.id,
+    name: nameOf(member, expected),
     status: statuses[i],
     down: statuses[i] ? null : outage(member.id, reports),
     hasDiverged: reports.some((status) => status.hashes?.diverged.some(({ id }) => id === member.id)),
-  })).sort((one, other) => one.name.localeCompare(other.name, undefined, { numeric: true }));
+  })).sort(byName);
   return {
     id: listed.clusterId,
     own,
     reports,
     members,
+    gone: listed.members.filter(isGone).sort(byName),
     leader: members.find((member) => member.id === listed.leader) ?? null,
   };
+}
+
+/** Names may repeat in a managed cluster. */
+function nameOf({ id, name }, members) {
+  return !name ? id : members.some((other) => other.name === name && other.id !== id) ? `${name} (${id})` : name;
+}
+
+function byName(one, other) {
+  return one.name.localeCompare(other.name, undefined, { numeric: true });
 }
 
 /** The longest outage that is reported: a member that restarted counts from its own start. */
@@ -48,7 +68,8 @@ export function stateOf(member, cluster) {
     return "no response";
   }
   const role = member === cluster.leader ? "leader" : member.learner ? "learner" : "follower";
-  return member.hasDiverged ? `${role}, diverged` : role;
+  const isStopping = ["stopping", "stopped"].includes(member.state);
+  return [role, isStopping && "stopping", member.hasDiverged && "diverged"].filter(Boolean).join(", ");
 }
 
 /** What is wrong, in a few words each and the worst first; empty if all is well. */
@@ -97,7 +118,17 @@ function majority({ members, own }) {
   }] : [];
 }
 
-function downFinding({ name, down, clientUrls }, { reports }) {
+function downFinding({ name, down, clientUrls, learner }, { reports, own, leader, members }) {
+  const title = `${name} is down since ${moment(down.since)}${down.trouble && ` (${down.trouble})`}`;
+  if (own.managed) {
+    const hasSpare = leader && members.some((member) => member.learner && member.status);
+    return {
+      title,
+      text: learner ? "It has no vote, so nothing needs to be done."
+        : hasSpare ? "The leader gives its vote to a learner that has caught up, after --voter-timeout."
+          : `Start ${name}${leader ? ", or a spare instance to take its vote" : ""}. For the cause, run: balsa doctor`,
+    };
+  }
   if (reports.some((status) => status.foreignMembers?.some((foreign) => foreign.name === name))) {
     return {
       title: `${name} runs in another cluster`,
@@ -108,7 +139,7 @@ function downFinding({ name, down, clientUrls }, { reports }) {
     title: `${name} has never started`,
     text: `Start it with --initial-cluster-state existing, or remove it: balsa member remove ${name}`,
   } : {
-    title: `${name} is down since ${moment(down.since)}${down.trouble && ` (${down.trouble})`}`,
+    title,
     text: `Start ${name}, or restart it if it hangs. If it is permanently lost, remove it and add a new member.`
       + " For the cause and the exact commands, run: balsa doctor",
   };
