@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import io.balsa.client.BalsaException;
 import io.balsa.client.ErrorKinds;
+import io.balsa.client.ManagedMember;
 import io.balsa.client.MemberStatus;
 import io.balsa.data.Endpoint;
 import io.balsa.doctor.ClusterFacts;
@@ -13,6 +14,7 @@ import io.balsa.doctor.ClusterFacts.Progress;
 import io.balsa.doctor.ClusterFacts.Report;
 import io.balsa.doctor.ClusterFacts.Silence;
 import io.balsa.doctor.ClusterFacts.Silent;
+import io.balsa.doctor.ClusterFacts.Waiting;
 import io.balsa.doctor.ClusterFacts.Warning;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -37,6 +39,7 @@ final class ClusterReader {
   private final Cluster cluster;
   private final Map<String, Answer> answers = new LinkedHashMap<>(); // By URL.
   private final Map<String, String> silences = new LinkedHashMap<>();
+  private final Map<String, Waiting> waiting = new LinkedHashMap<>();
 
   ClusterReader(Cluster cluster) {
     this.cluster = cluster;
@@ -68,7 +71,15 @@ final class ClusterReader {
       for (String url : member.clientUrls()) {
         Answer answer = answers.get(url);
         if (answer != null && !answer.report().id().equals(member.id())) {
-          silences.put(url, "is answered by member " + answer.report().name());
+          silences.put(
+              url,
+              "is answered by member "
+                  + answer.report().name()
+                  + (answer.report().name().equals(member.name())
+                      ? " (" + answer.report().id() + ")"
+                      : ""));
+        } else if (waiting.containsKey(url)) {
+          silences.put(url, "is answered by a process that waits to join");
         }
       }
     }
@@ -77,7 +88,25 @@ final class ClusterReader {
         List.copyOf(processes.values()),
         silences.entrySet().stream()
             .map(each -> new Silence(each.getKey(), each.getValue()))
-            .toList());
+            .toList(),
+        List.copyOf(waiting.values()));
+  }
+
+  /** Why the managed process with this status is no member yet; empty if it is one. */
+  static Optional<String> waitingFor(JsonObject status) {
+    return waitingFor(warnings(status));
+  }
+
+  private static Optional<String> waitingFor(List<Warning> warnings) {
+    return warnings.stream()
+        .filter(warning -> warning.name().equals(Waiting.NAME))
+        .map(Warning::detail)
+        .findFirst();
+  }
+
+  private static List<Warning> warnings(JsonObject status) {
+    return list(
+        status, "warnings", each -> new Warning(each.getString("name"), each.getString("detail")));
   }
 
   private List<String> clientUrlsOfEachCluster() {
@@ -89,6 +118,7 @@ final class ClusterReader {
     }
     return clusters.values().stream()
         .flatMap(ofOne -> members(ofOne).stream())
+        .filter(member -> !member.isGone())
         .flatMap(member -> member.clientUrls().stream())
         .toList();
   }
@@ -105,6 +135,7 @@ final class ClusterReader {
     Set<String> fresh = new LinkedHashSet<>(urls);
     fresh.removeAll(answers.keySet());
     fresh.removeAll(silences.keySet());
+    fresh.removeAll(waiting.keySet());
     Map<String, Future<Answer>> asked = new LinkedHashMap<>();
     cluster.await(
         () -> {
@@ -114,7 +145,12 @@ final class ClusterReader {
     for (String url : asked.keySet()) {
       Future<Answer> answer = asked.get(url);
       if (answer.succeeded()) {
-        answers.put(url, answer.result());
+        Report report = answer.result().report();
+        // It has neither an ID nor a cluster to compare with the others.
+        waitingFor(report.warnings())
+            .ifPresentOrElse(
+                reason -> waiting.put(url, new Waiting(url, report.name(), reason)),
+                () -> answers.put(url, answer.result()));
       } else if (isAboutUser(answer.cause())) {
         throw new CommandException(answer.cause().getMessage());
       } else {
@@ -217,10 +253,7 @@ final class ClusterReader {
             "foreignMembers",
             each -> new Foreign(each.getString("peerClusterId"), each.getString("name"))),
         hashes(status.getJsonObject("hashes")),
-        list(
-            status,
-            "warnings",
-            each -> new Warning(each.getString("name"), each.getString("detail"))),
+        warnings(status),
         notReady);
   }
 
@@ -241,7 +274,9 @@ final class ClusterReader {
         member.getString("name"),
         texts(member, "peerUrls"),
         texts(member, "clientUrls"),
-        member.getBoolean("learner"));
+        member.getBoolean("learner"),
+        RosterText.of(member).isPresent(),
+        RosterText.of(member).filter(ManagedMember::isGone).isPresent());
   }
 
   private static List<String> texts(JsonObject object, String field) {

@@ -69,7 +69,7 @@ final class DoctorCommand implements Callable<Integer> {
     List<Finding> findings;
     if (directory == null) {
       findings = ClusterDoctor.judge(cluster, commands);
-      int members = cluster.members().size();
+      int members = cluster.expected().size();
       print(
           findings,
           cluster.failuresTolerated(),

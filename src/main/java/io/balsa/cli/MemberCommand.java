@@ -1,12 +1,20 @@
 package io.balsa.cli;
 
 import io.balsa.client.Admin;
+import io.balsa.client.ManagedMember;
 import io.balsa.client.MemberInfo;
+import io.balsa.client.MemberStatus;
 import io.balsa.client.Membership;
 import io.balsa.data.Text;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -38,10 +46,21 @@ final class MemberCommand {
   }
 
   @Command(description = "List the members. See also: balsa status")
-  int list(@Option(names = JSON, description = JSON_HELP) boolean json) throws Exception {
+  int list(
+      @Option(
+              names = "--all",
+              description =
+                  "Include the stopped and absent learners of a managed cluster. JSON always does.")
+          boolean all,
+      @Option(names = JSON, description = JSON_HELP) boolean json)
+      throws Exception {
     try (Cluster cluster = options.open(spec)) {
       Membership members = cluster.read(cluster.client().admin()::members);
-      List<String> lines = json ? List.of(members.toJson().encode()) : table(members);
+      Map<String, ManagedMember> roster = new HashMap<>();
+      status(cluster)
+          .ifPresent(status -> status.roster().forEach(each -> roster.put(each.id(), each)));
+      List<String> lines =
+          json ? List.of(toJson(members, roster).encode()) : table(members, roster, all);
       lines.forEach(spec.commandLine().getOut()::println);
     }
     return BalsaCommand.OK;
@@ -94,6 +113,7 @@ final class MemberCommand {
           boolean isBehind = e.is("conflict") || e.is("no-leader");
           if (!wait
               || !isBehind
+              || status(cluster).filter(MemberStatus::isManaged).isPresent() // It refuses for good.
               || cluster.read(admin::members).find(member).filter(MemberInfo::learner).isEmpty()) {
             throw e;
           }
@@ -162,6 +182,25 @@ final class MemberCommand {
     return BalsaCommand.OK;
   }
 
+  /** Empty if it is refused: it only adds to what a command knows. */
+  private static Optional<MemberStatus> status(Cluster cluster) throws Exception {
+    return cluster.await(
+        () -> cluster.client().admin().status().map(Optional::of).otherwise(Optional.empty()));
+  }
+
+  /** As in the HTTP API. */
+  private static JsonObject toJson(Membership cluster, Map<String, ManagedMember> roster) {
+    JsonArray members = new JsonArray();
+    for (MemberInfo member : cluster.members()) {
+      ManagedMember managed = roster.get(member.id());
+      members.add(
+          managed == null
+              ? member.toJson()
+              : member.toJson().put("state", managed.state()).put("zone", managed.zone()));
+    }
+    return cluster.toJson().put("members", members);
+  }
+
   private Membership change(Function<Admin, Future<Membership>> change) throws Exception {
     try (Cluster cluster = options.open(spec)) {
       return cluster.write(() -> change.apply(cluster.client().admin()));
@@ -184,19 +223,33 @@ final class MemberCommand {
             .collect(Collectors.joining(",")));
   }
 
-  private static List<String> table(Membership cluster) {
-    Table table = new Table("NAME", "ID", "ROLE", "PEER URLS", "CLIENT URLS");
-    cluster.members().stream()
-        .sorted(Comparator.comparing(MemberInfo::name))
-        .forEach(
-            member ->
-                table.row(
-                    member.name(),
-                    member.id(),
-                    StatusCommand.role(member, cluster.leaderId()),
-                    joined(member.peerUrls()),
-                    joined(member.clientUrls())));
-    return table.lines();
+  private static List<String> table(
+      Membership cluster, Map<String, ManagedMember> roster, boolean all) {
+    Table plain = new Table("NAME", "ID", "ROLE", "PEER URLS", "CLIENT URLS");
+    Table table = roster.isEmpty() ? plain : plain.with("STATE", "ZONE");
+    int hidden = 0;
+    for (MemberInfo member :
+        cluster.members().stream().sorted(Comparator.comparing(MemberInfo::name)).toList()) {
+      Optional<ManagedMember> managed = Optional.ofNullable(roster.get(member.id()));
+      if (!all && managed.filter(ManagedMember::isGone).isPresent()) {
+        hidden++;
+        continue;
+      }
+      table.row(
+          member.name(),
+          member.id(),
+          StatusCommand.role(member, cluster.leaderId()),
+          joined(member.peerUrls()),
+          joined(member.clientUrls()));
+      if (!roster.isEmpty()) {
+        table.extendRow(RosterText.cells(managed));
+      }
+    }
+    List<String> lines = new ArrayList<>(table.lines());
+    if (hidden > 0) {
+      lines.add(RosterText.gone(hidden));
+    }
+    return lines;
   }
 
   private static String joined(List<String> urls) {

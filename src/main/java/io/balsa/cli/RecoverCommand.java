@@ -13,7 +13,6 @@ import io.balsa.storage.file.StorageException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -78,11 +77,12 @@ final class RecoverCommand implements Callable<Integer> {
     try (LostMajority lost = LostMajority.open(directory, code, progress)) {
       Identity old = lost.old();
       Contents contents = lost.contents();
-      if (contents.voters().equals(List.of(old.name()))) {
+      if (lost.isOnlyVoter()) {
         out.printf(Locale.ROOT, "%s is the only voter of its cluster: start it%n", old);
         return BalsaCommand.OK;
       }
-      explain(out, directory, old, contents);
+      boolean isManaged = lost.wasManaged();
+      explain(out, directory, old, contents, isManaged);
       // The new cluster takes the value files as they are, and has nobody to repair them from.
       ValueInspector.inspect(new LocalFileSystem(), directory)
           .damage()
@@ -99,12 +99,16 @@ final class RecoverCommand implements Callable<Integer> {
           now);
       SnapshotCommand.printMachines(out, contents.machines());
       out.printf(
-          Locale.ROOT, "start %s with its previous flags, then add new members%n", now.name());
+          Locale.ROOT,
+          "start %s with its previous flags, then %s%n",
+          now.name(),
+          isManaged ? "the others with empty data directories" : "add new members");
     }
     return BalsaCommand.OK;
   }
 
-  private static void explain(PrintWriter out, Path directory, Identity old, Contents contents) {
+  private static void explain(
+      PrintWriter out, Path directory, Identity old, Contents contents, boolean isManaged) {
     long unsure = contents.lastIndex() - contents.committedIndex();
     out.println(old);
     out.printf(Locale.ROOT, "  voters: %s%n", String.join(", ", contents.voters()));
@@ -132,7 +136,11 @@ final class RecoverCommand implements Callable<Integer> {
               + "  failed or timed out may appear.%n",
           unsure);
     }
-    out.println("- The other members cannot rejoin with their data. Add them as new members.");
+    out.println(
+        "- The other members cannot rejoin with their data. "
+            + (isManaged
+                ? "Move it aside, and they join as new members."
+                : "Add them as new members."));
     out.printf(
         Locale.ROOT,
         "- The old data is kept in %s. Delete it once the cluster is healthy.%n",

@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import io.balsa.client.ErrorKinds;
+import io.balsa.client.ManagedMember;
 import io.balsa.client.MemberInfo;
 import io.balsa.client.MemberStatus;
 import io.balsa.data.Endpoint;
@@ -20,7 +22,8 @@ import picocli.CommandLine.Spec;
 
 /**
  * Shows a cluster: the members as the first endpoint that answers knows them, and what each says of
- * itself at its client URLs. Fails when one of them does not answer.
+ * itself at its client URLs. Fails when one of them does not answer. The stopped and absent
+ * learners of a managed cluster are not asked.
  */
 @Command(
     name = "status",
@@ -83,16 +86,24 @@ final class StatusCommand implements Callable<Integer> {
         member.getJsonArray("clientUrls", new JsonArray()).stream()
             .flatMap(url -> Endpoint.parse(String.valueOf(url)).stream())
             .toList();
-    if (urls.isEmpty()) {
+    if (urls.isEmpty() && RosterText.of(member).isEmpty()) {
       return Future.succeededFuture(member.put("error", "not started yet"));
     }
-    return Cluster.first(urls, url -> ask(cluster, url, "/v1/status", "self", JsonObject.class))
+    // A managed member without a client URL has started all the same, and its peers can ask it.
+    String path = urls.isEmpty() ? "/v1/status?member=" + member.getString("id") : "/v1/status";
+    return Cluster.first(
+            urls.isEmpty() ? cluster.endpoints() : urls,
+            url -> ask(cluster, url, path, "self", JsonObject.class))
         .map(
             status -> {
               String found = new MemberStatus(status).id();
               return member.getString("id").equals(found)
                   ? member.put("status", status)
-                  : member.put("error", "member " + found + " answers at its URL");
+                  : member.put(
+                      "error",
+                      ClusterReader.waitingFor(status)
+                          .map(reason -> "the process at its URL is waiting: " + reason)
+                          .orElse("member " + found + " answers at its URL"));
             })
         .otherwise(failure -> member.put("error", String.valueOf(failure.getMessage())));
   }
@@ -105,7 +116,13 @@ final class StatusCommand implements Callable<Integer> {
         .compose(
             answer -> {
               if (!answer.isOk()) {
-                return Cluster.failed(Cluster.status(url + path, answer));
+                // A managed member that waits says why.
+                String detail =
+                    Cluster.json(answer)
+                        .filter(problem -> ErrorKinds.NO_LEADER.equals(problem.getValue("kind")))
+                        .map(problem -> ": " + UsageText.oneLine(problem.getString("detail", "")))
+                        .orElse("");
+                return Cluster.failed(Cluster.status(url + path, answer) + detail);
               }
               JsonObject document = Cluster.json(answer).orElse(null);
               if (document == null) {
@@ -137,6 +154,10 @@ final class StatusCommand implements Callable<Integer> {
             "VERSION");
     List<String> troubles = new ArrayList<>();
     List<JsonObject> members = byName(cluster);
+    boolean hasRoster = members.stream().anyMatch(member -> RosterText.of(member).isPresent());
+    if (hasRoster) {
+      table = table.with("STATE", "ZONE");
+    }
     for (JsonObject member : members) {
       List<Link> links = links(members, member);
       JsonObject status = member.getJsonObject("status", new JsonObject());
@@ -156,22 +177,40 @@ final class StatusCommand implements Callable<Integer> {
           size(store.getLong("inUseBytes")),
           indexUse(status),
           status.getValue("version", "-"));
+      if (hasRoster) {
+        table.extendRow(RosterText.cells(RosterText.of(member)));
+      }
       if (member.containsKey("error")) {
         troubles.add(
-            member.getString("name")
+            label(members, member)
                 + ": "
                 + (isSilent(member) ? downSince(links) : "")
                 + member.getString("error"));
       }
       for (Object warning : status.getJsonArray("warnings", new JsonArray())) {
-        troubles.add(member.getString("name") + ": " + ((JsonObject) warning).getString("detail"));
+        troubles.add(label(members, member) + ": " + ((JsonObject) warning).getString("detail"));
       }
     }
     var out = spec.commandLine().getOut();
-    out.println("cluster " + cluster.getString("clusterId"));
+    List<MemberStatus> reports = reports(members);
+    out.println("cluster " + cluster.getString("clusterId") + mode(reports));
     table.lines().forEach(out::println);
+    int gone = cluster.getJsonArray("members").size() - members.size();
+    if (gone > 0) {
+      out.println(RosterText.gone(gone));
+    }
     troubles.forEach(trouble -> out.println(UsageText.oneLine(trouble)));
-    failuresTolerated(members, leader).ifPresent(failures -> out.println(tolerance(failures)));
+    failuresTolerated(reports, leader).ifPresent(failures -> out.println(tolerance(failures)));
+    List<String> steps =
+        reports.stream()
+            .filter(report -> !report.steps().isEmpty())
+            .max(Comparator.comparingLong(MemberStatus::appliedIndex))
+            .map(RosterText::steps)
+            .orElse(List.of());
+    if (!steps.isEmpty()) {
+      out.println();
+      steps.forEach(out::println);
+    }
     JsonArray machines = machines(members, leader);
     if (!machines.isEmpty()) {
       out.println();
@@ -181,13 +220,29 @@ final class StatusCommand implements Callable<Integer> {
     out.flush();
   }
 
+  private static List<MemberStatus> reports(List<JsonObject> members) {
+    return members.stream()
+        .filter(member -> member.containsKey("status"))
+        .map(member -> new MemberStatus(member.getJsonObject("status")))
+        .toList();
+  }
+
+  private static String mode(List<MemberStatus> reports) {
+    return (reports.stream().anyMatch(MemberStatus::isManaged) ? ", managed" : "")
+        + (reports.stream().anyMatch(MemberStatus::foundsAlways)
+            ? ", starts empty after a total loss (found=always)"
+            : "");
+  }
+
+  /** The name, and the ID if another member of a managed cluster has that name too. */
+  private static String label(List<JsonObject> members, JsonObject member) {
+    String name = member.getString("name");
+    long namesakes = members.stream().filter(each -> name.equals(each.getString("name"))).count();
+    return namesakes == 1 || name.isEmpty() ? name : name + " (" + member.getString("id") + ")";
+  }
+
   /** The leader's figure, or else the best one; empty while no member is silent. */
-  private static OptionalInt failuresTolerated(List<JsonObject> members, String leader) {
-    List<MemberStatus> reports =
-        members.stream()
-            .filter(member -> member.containsKey("status"))
-            .map(member -> new MemberStatus(member.getJsonObject("status")))
-            .toList();
+  private static OptionalInt failuresTolerated(List<MemberStatus> reports, String leader) {
     if (reports.stream().allMatch(report -> report.silentMembers().isEmpty())) {
       return OptionalInt.empty();
     }
@@ -225,17 +280,19 @@ final class StatusCommand implements Callable<Integer> {
         .orElseGet(JsonArray::new);
   }
 
-  /** The members of a cluster, in the order of their names. */
+  /** The members of a cluster that should run, in the order of their names. */
   private static List<JsonObject> byName(JsonObject cluster) {
     return cluster.getJsonArray("members").stream()
         .map(JsonObject.class::cast)
+        .filter(member -> RosterText.of(member).filter(ManagedMember::isGone).isEmpty())
         .sorted(Comparator.comparing(member -> member.getString("name", "")))
         .toList();
   }
 
   /** Whether a member that has run before does not answer. */
   private static boolean isSilent(JsonObject member) {
-    return member.containsKey("error") && !member.getJsonArray("clientUrls").isEmpty();
+    return member.containsKey("error")
+        && (!member.getJsonArray("clientUrls").isEmpty() || RosterText.of(member).isPresent());
   }
 
   /** What the members that answer say of their connections to this one. */

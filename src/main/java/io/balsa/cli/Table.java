@@ -2,6 +2,7 @@ package io.balsa.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A table of text, with columns as wide as their widest cell. */
 final class Table {
@@ -14,6 +15,16 @@ final class Table {
   Table(String... titles) {
     rows.add(List.of(titles));
     widths = new int[titles.length];
+  }
+
+  /** The same table with further columns, which each row must fill with {@link #extendRow}. */
+  Table with(String... more) {
+    return new Table(Stream.concat(rows.get(0).stream(), Stream.of(more)).toArray(String[]::new));
+  }
+
+  /** Appends cells to the last row. */
+  void extendRow(List<String> cells) {
+    rows.get(rows.size() - 1).addAll(cells);
   }
 
   /** Adds a row; one cell for each title. */

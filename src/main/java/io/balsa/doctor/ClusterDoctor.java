@@ -19,6 +19,7 @@ public final class ClusterDoctor {
           SilenceChecks::expiredCertificates,
           PeerChecks::expiredCertificates,
           MajorityCheck::lostMajority,
+          SilenceChecks::waiting,
           PeerChecks::unreachable,
           DivergenceCheck::diverged,
           SilenceChecks::silentMembers,
@@ -34,7 +35,8 @@ public final class ClusterDoctor {
   private ClusterDoctor() {}
 
   /** The problems, the worst first; none if the cluster is healthy. */
-  public static List<Finding> judge(ClusterFacts facts, Commands commands) {
+  public static List<Finding> judge(ClusterFacts facts, Commands given) {
+    Commands commands = given.suiting(facts);
     List<Finding> findings = new ArrayList<>();
     // The other checks compare members with each other, and would give wrong advice.
     ForeignChecks.twoClusters(facts, commands).ifPresent(findings::add);

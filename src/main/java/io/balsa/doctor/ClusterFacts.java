@@ -11,24 +11,52 @@ import java.util.OptionalInt;
  * @param members as the most recent report lists them; empty if nobody answers
  * @param reports of the processes that answered, each once
  * @param silences of the URLs that did not
+ * @param waiting the managed processes that answered, but are no members yet
  */
-public record ClusterFacts(List<Member> members, List<Report> reports, List<Silence> silences) {
+public record ClusterFacts(
+    List<Member> members, List<Report> reports, List<Silence> silences, List<Waiting> waiting) {
   public ClusterFacts {
     members = List.copyOf(members);
     reports = List.copyOf(reports);
     silences = List.copyOf(silences);
+    waiting = List.copyOf(waiting);
+  }
+
+  /** No process waits. */
+  public ClusterFacts(List<Member> members, List<Report> reports, List<Silence> silences) {
+    this(members, reports, silences, List.of());
+  }
+
+  /** A managed process that waits to found or join a cluster, and why. */
+  public record Waiting(String url, String name, String reason) {
+    /** Of the warning that it gives, and of the finding. */
+    public static final String NAME = "waiting";
   }
 
   /**
    * A member as the log knows it.
    *
    * @param clientUrls empty until it has started for the first time
+   * @param isManaged whether it runs, or last ran, in managed mode; its name may then repeat
+   * @param isGone whether it is a stopped or absent learner, which is normal
    */
   public record Member(
-      String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
+      String id,
+      String name,
+      List<String> peerUrls,
+      List<String> clientUrls,
+      boolean learner,
+      boolean isManaged,
+      boolean isGone) {
     public Member {
       peerUrls = List.copyOf(peerUrls);
       clientUrls = List.copyOf(clientUrls);
+    }
+
+    /** A member in manual mode. */
+    public Member(
+        String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
+      this(id, name, peerUrls, clientUrls, learner, false, false);
     }
 
     boolean hasStarted() {
@@ -37,7 +65,12 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
 
     /** How people call it. */
     String label() {
-      return name.isEmpty() ? id : name;
+      return name.isEmpty() ? id : isManaged ? name + " (" + id + ")" : name;
+    }
+
+    /** How commands call it. */
+    String reference() {
+      return name.isEmpty() || isManaged ? id : name;
     }
   }
 
@@ -140,14 +173,25 @@ public record ClusterFacts(List<Member> members, List<Report> reports, List<Sile
             () -> reports.stream().flatMapToInt(each -> each.failuresTolerated().stream()).max());
   }
 
+  /** The members that should run. */
+  public List<Member> expected() {
+    return members.stream().filter(member -> !member.isGone()).toList();
+  }
+
+  /** Whether the cluster manages its own members. */
+  boolean isManaged() {
+    return !members.isEmpty()
+        && members.stream().allMatch(member -> member.learner() || member.isManaged());
+  }
+
   /** What the member says of itself, if it answers. */
   Optional<Report> report(Member member) {
     return reports.stream().filter(report -> report.id().equals(member.id())).findFirst();
   }
 
-  /** The members that do not answer. */
+  /** The members that should run, and do not answer. */
   List<Member> silent() {
-    return members.stream().filter(member -> report(member).isEmpty()).toList();
+    return expected().stream().filter(member -> report(member).isEmpty()).toList();
   }
 
   /** Why a member does not answer; empty if it was not asked. */

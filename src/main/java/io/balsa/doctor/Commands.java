@@ -16,14 +16,25 @@ import java.util.stream.Stream;
  * @param balsa how this program is started there
  * @param url the client URL of a member that answers
  * @param access options for users and certificates; empty for none
+ * @param isManaged whether the cluster manages its own members, and refuses to add or promote one
  */
-public record Commands(String balsa, String url, List<String> access) {
+public record Commands(String balsa, String url, List<String> access, boolean isManaged) {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@%+,=-]+");
   // Data that were kept before stay too.
   private static final String KEEP = "mv -T --backup=numbered ";
 
   public Commands {
     access = List.copyOf(access);
+  }
+
+  /** For a cluster in manual mode. */
+  public Commands(String balsa, String url, List<String> access) {
+    this(balsa, url, access, false);
+  }
+
+  /** The same commands for the mode of this cluster. */
+  Commands suiting(ClusterFacts facts) {
+    return new Commands(balsa, url, access, facts.isManaged());
   }
 
   /** The same commands for a member that answers and is not this one, best the leader. */
@@ -39,7 +50,7 @@ public record Commands(String balsa, String url, List<String> access) {
 
   /** The same commands for the member at this URL. */
   Commands at(String otherUrl) {
-    return new Commands(balsa, otherUrl, access);
+    return new Commands(balsa, otherUrl, access, isManaged);
   }
 
   /** The text as one word of a shell command. */
@@ -48,7 +59,7 @@ public record Commands(String balsa, String url, List<String> access) {
   }
 
   Step remove(Member member) {
-    return member("remove", member.label());
+    return member("remove", member.reference());
   }
 
   /**
@@ -69,6 +80,11 @@ public record Commands(String balsa, String url, List<String> access) {
     List<Step> steps = new ArrayList<>();
     for (String dataDir : dataDirs) {
       steps.add(Step.run(KEEP + word(dataDir + "/member") + " " + word(dataDir + "/member.old")));
+    }
+    if (isManaged) {
+      steps.add(
+          Step.todo(Text.format("Start %s: it joins as a new member by itself", member.name())));
+      return steps;
     }
     steps.add(member("add", member.name(), String.join(",", member.peerUrls())));
     steps.add(

@@ -51,7 +51,7 @@ final class ConditionChecks {
   private static Optional<Finding> warning(
       ClusterFacts facts, Commands commands, Warning warning, List<Report> members) {
     String names = members.stream().map(Report::name).collect(Collectors.joining(" and "));
-    Severity failed = 2 * members.size() > facts.members().size() ? CRITICAL : WARNING;
+    Severity failed = 2 * members.size() > facts.expected().size() ? CRITICAL : WARNING;
     return switch (warning.name()) {
       case "disk-full" ->
           finding(
@@ -78,6 +78,20 @@ final class ConditionChecks {
       case "heap-full" -> finding(failed, warning, names, MORE_HEAP);
       case "heap-small" -> finding(NOTICE, warning, names, MORE_HEAP);
       case "diverged" -> Optional.empty(); // DivergenceCheck has the steps.
+      case "no-quorum" ->
+          MajorityCheck.lostMajority(facts, commands).isEmpty()
+              ? finding(
+                  SilenceChecks.severity(facts),
+                  warning,
+                  names,
+                  "Check the network between " + names + " and the voters, in both directions")
+              : Optional.empty();
+      case "not-managed" ->
+          finding(
+              NOTICE,
+              warning,
+              names,
+              "Finish the rolling restart with --membership managed. Until then, members are added and replaced by hand");
       case ForeignChecks.NAME -> Optional.empty();
       case PeerChecks.VOTER_SILENT -> Optional.empty(); // Each voter has a finding with the cause.
       case MachineChecks.NAME -> Optional.empty();

@@ -43,7 +43,7 @@ public final class DirectoryDoctor {
    * @param cluster without reports if nobody answers
    */
   public static List<Finding> judge(DirectoryFacts facts, ClusterFacts cluster, Commands commands) {
-    DirectoryDoctor doctor = new DirectoryDoctor(facts, cluster, commands);
+    DirectoryDoctor doctor = new DirectoryDoctor(facts, cluster, commands.suiting(cluster));
     List<Finding> findings = new ArrayList<>();
     doctor.damaged().ifPresent(findings::add);
     doctor.inUse().ifPresent(findings::add);
@@ -87,6 +87,8 @@ public final class DirectoryDoctor {
                           "Run %s: it fetches a corrupt value from another member when the value is read",
                           member.get().label())))
               : replace(member.get());
+    } else if (healsItself()) {
+      steps = heal();
     }
     return warning(
         CERTAIN,
@@ -95,8 +97,22 @@ public final class DirectoryDoctor {
         steps);
   }
 
+  private boolean healsItself() {
+    return cluster.isManaged() && cluster.serves() && cluster.members().size() > 1;
+  }
+
+  private List<Step> heal() {
+    return List.of(
+        Step.todo(
+            (facts.holder().isPresent() ? "Restart" : "Start")
+                + " the instance with --membership managed: it keeps the old files, and rejoins as a new member by itself"));
+  }
+
   /** From the other members, who must be enough without this one. */
   private List<Step> replace(Member member) {
+    if (healsItself()) {
+      return heal();
+    }
     List<Step> steps = new ArrayList<>();
     if (facts.holder().isPresent()) {
       steps.add(Step.todo("Stop " + member.label()));
@@ -206,6 +222,9 @@ public final class DirectoryDoctor {
     if (member(each -> each.id().equals(own.id())).isPresent()) {
       return Optional.empty();
     }
+    if (cluster.isManaged()) {
+      return forgottenOrRemoved(own);
+    }
     Member again = new Member(own.id(), own.name(), List.of("PEER-URL"), List.of(), false);
     List<Step> steps = new ArrayList<>();
     steps.add(Step.todo("If the cluster no longer needs it, no action is required"));
@@ -218,6 +237,23 @@ public final class DirectoryDoctor {
             "%s was removed from its cluster, and cannot rejoin with the data in %s",
             own.name(), facts.path()),
         steps);
+  }
+
+  /** The list of members does not tell the two apart. */
+  private Optional<Finding> forgottenOrRemoved(Identity own) {
+    return Optional.of(
+        new Finding(
+            NOTICE,
+            CERTAIN,
+            "not-member",
+            Text.format("%s (%s) is no longer a member of its cluster", own.name(), own.id()),
+            List.of(
+                Step.todo(
+                    "If it was forgotten after an absence, start it: it enrolls again by itself"),
+                Step.todo(
+                    Text.format(
+                        "If an operator has removed it, it exits. To use the instance again, first move %s/member aside",
+                        facts.path())))));
   }
 
   private Optional<Finding> unfinished() {
@@ -297,9 +333,12 @@ public final class DirectoryDoctor {
         steps);
   }
 
-  /** An empty directory is right for a new member only. */
+  /** An empty directory is right for a new member only. A managed cluster admits it as one. */
   private Optional<Finding> emptied() {
-    if (facts.hasData() || facts.isEtcd() || facts.unfinished() != Unfinished.NONE) {
+    if (facts.hasData()
+        || facts.isEtcd()
+        || facts.unfinished() != Unfinished.NONE
+        || healsItself()) {
       return Optional.empty();
     }
     return lost()

@@ -40,7 +40,7 @@ final class DivergenceCheck {
       return List.of(withCause(withoutSoundMajority(commands), facts.reports().stream()));
     }
     if (facts.reports().stream().anyMatch(report -> report.hashes().undecided())) {
-      findings.add(withCause(withoutMajority(), facts.reports().stream()));
+      findings.add(withCause(withoutMajority(commands), facts.reports().stream()));
     }
     return findings;
   }
@@ -119,7 +119,7 @@ final class DivergenceCheck {
         steps);
   }
 
-  private static Finding withoutMajority() {
+  private static Finding withoutMajority(Commands commands) {
     return new Finding(
         CRITICAL,
         CERTAIN,
@@ -131,6 +131,7 @@ final class DivergenceCheck {
                 "Read the keys from each member with serializable reads, and choose the member"
                     + " whose data is correct"),
             Step.todo(
-                "Replace the others, one at a time: remove the member, move its data directory aside and add it as a new member")));
+                "Replace the others, one at a time: remove the member, move its data directory aside and "
+                    + (commands.isManaged() ? "start it again" : "add it as a new member"))));
   }
 }

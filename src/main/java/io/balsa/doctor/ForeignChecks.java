@@ -89,7 +89,7 @@ final class ForeignChecks {
 
   /** Whether a process of another cluster runs in the place of this member. */
   static boolean isDisplaced(ClusterFacts facts, Member member) {
-    if (SilenceChecks.isConnected(facts, member)) {
+    if (member.isGone() || SilenceChecks.isConnected(facts, member)) {
       return false;
     }
     return facts.reports().stream()
@@ -97,6 +97,7 @@ final class ForeignChecks {
             report ->
                 links(report, member.id()).anyMatch(ForeignChecks::isRefused)
                     || (facts.report(member).isEmpty()
+                        && !member.isManaged() // Its name says nothing.
                         && report.foreign().stream()
                             .anyMatch(foreign -> foreign.name().equals(member.label()))));
   }
@@ -115,7 +116,16 @@ final class ForeignChecks {
             "Move their data directories aside",
             Text.format(
                 "If the cluster that you keep has no quorum without them, stop it, run %s recover DATA-DIR for its newest member, and start that one",
-                commands.balsa()),
+                commands.balsa()))
+        .map(Step::todo)
+        .forEach(steps::add);
+    if (commands.isManaged()) {
+      steps.add(
+          Step.todo(
+              "Start the stopped instances with --membership managed: they join as new members by themselves"));
+      return steps;
+    }
+    Stream.of(
             Text.format(
                 "Add each stopped member as a new one: %1$s member remove NAME if it is listed, then %1$s member add NAME PEER-URL",
                 commands.balsa()),

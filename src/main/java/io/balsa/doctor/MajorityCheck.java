@@ -18,7 +18,9 @@ final class MajorityCheck {
   static List<Finding> lostMajority(ClusterFacts facts, Commands commands) {
     List<Member> voters = facts.members().stream().filter(each -> !each.learner()).toList();
     List<Member> lost = voters.stream().filter(each -> isDown(facts, each)).toList();
-    List<Report> survivors = voters.stream().flatMap(each -> facts.report(each).stream()).toList();
+    // Most instances of a managed cluster are learners, and they have the data too.
+    List<Member> holders = facts.isManaged() ? facts.members() : voters;
+    List<Report> survivors = holders.stream().flatMap(each -> facts.report(each).stream()).toList();
     boolean isMajorityLeft = 2 * (voters.size() - lost.size()) > voters.size();
     if (facts.serves() || survivors.isEmpty() || isMajorityLeft) {
       return List.of();
@@ -35,7 +37,9 @@ final class MajorityCheck {
   }
 
   private static boolean isDown(ClusterFacts facts, Member member) {
+    // A managed member may run without a client URL.
     return facts.report(member).isEmpty()
+        && !(member.isManaged() && SilenceChecks.isConnected(facts, member))
         && Trouble.of(facts.silence(member)) != Trouble.CERTIFICATE
         && !ForeignChecks.isDisplaced(facts, member);
   }
@@ -60,6 +64,12 @@ final class MajorityCheck {
                 + String.join(" and ", survivors.stream().map(Report::name).toList())));
     steps.add(commands.recover(furthest.dataDir()));
     steps.add(Step.todo(Text.format("Start %s, and wait until it is ready", furthest.name())));
+    if (facts.isManaged()) {
+      steps.add(
+          Step.todo(
+              "Move the data directories of all other instances aside, and start them: they join as new members by themselves"));
+      return steps;
+    }
     for (Member member : voters) {
       if (!member.id().equals(furthest.id())) {
         steps.add(Step.todo(Text.format("Move the data directory of %s aside", member.label())));

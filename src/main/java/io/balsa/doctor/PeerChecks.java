@@ -65,9 +65,12 @@ final class PeerChecks {
             List.of(
                 Step.todo(
                     Text.format(
-                        "Start %s with the right address instead of %s, both in"
-                            + " --initial-advertise-peer-urls and in --initial-cluster",
-                        name, link.url()))))
+                        "Start %s with the right address instead of %s, %s",
+                        name,
+                        link.url(),
+                        member.isManaged()
+                            ? "in --initial-advertise-peer-urls"
+                            : "both in --initial-advertise-peer-urls and in --initial-cluster"))))
         : new Finding(
             SilenceChecks.severity(facts),
             LIKELY,

@@ -44,6 +44,22 @@ final class SilenceChecks {
     return findings;
   }
 
+  static List<Finding> waiting(ClusterFacts facts, Commands commands) {
+    return facts.waiting().stream()
+        .map(
+            process ->
+                new Finding(
+                    severity(facts),
+                    CERTAIN,
+                    ClusterFacts.Waiting.NAME,
+                    Text.format(
+                        "%s at %s is waiting: %s", process.name(), process.url(), process.reason()),
+                    List.of(
+                        Step.todo(
+                            "Resolve what it waits for. It then continues by itself, so do not add it as a member"))))
+        .toList();
+  }
+
   static List<Finding> expiredCertificates(ClusterFacts facts, Commands commands) {
     return facts.silent().stream()
         .filter(member -> trouble(facts, member) == Trouble.CERTIFICATE)
@@ -68,10 +84,12 @@ final class SilenceChecks {
         .filter(member -> trouble(facts, member) != Trouble.CERTIFICATE)
         .filter(member -> trouble(facts, member) != Trouble.STUCK)
         .filter(member -> !ForeignChecks.isDisplaced(facts, member))
+        // The leader soon marks it absent, and nothing depends on it.
+        .filter(member -> !facts.isManaged() || !member.learner() || isConnected(facts, member))
         // One that has just started for the first time has not told its client URLs yet.
         .filter(member -> member.hasStarted() || !isConnected(facts, member))
         // One that waits to join cannot find members whose discovery is down.
-        .filter(member -> member.hasStarted() || !lacksDiscovery(facts))
+        .filter(member -> member.hasStarted() || member.isManaged() || !lacksDiscovery(facts))
         .map(member -> silent(facts, member, commands))
         .toList();
   }
@@ -84,7 +102,7 @@ final class SilenceChecks {
 
   private static Finding silent(ClusterFacts facts, Member member, Commands commands) {
     String name = member.label();
-    if (!member.hasStarted()) {
+    if (!member.hasStarted() && !member.isManaged()) {
       return new Finding(
           severity(facts),
           CERTAIN,
@@ -130,14 +148,30 @@ final class SilenceChecks {
         CERTAIN,
         "member-down",
         Text.format(
-            "%s is down: %s %s%s",
-            name, String.join(", ", member.clientUrls()), reason, since(facts.reports(), member)),
-        List.of(
-            Step.todo("Start " + name),
-            Step.todo(
-                "If it exits again, check its data directory: "
-                    + commands.balsa()
-                    + " doctor DATA-DIR")));
+            "%s is down%s%s",
+            name,
+            member.hasStarted() ? ": " + String.join(", ", member.clientUrls()) + " " + reason : "",
+            since(facts.reports(), member)),
+        facts.isManaged()
+            ? List.of(regainVote(facts, member))
+            : List.of(
+                Step.todo("Start " + name),
+                Step.todo(
+                    "If it exits again, check its data directory: "
+                        + commands.balsa()
+                        + " doctor DATA-DIR")));
+  }
+
+  private static Step regainVote(ClusterFacts facts, Member voter) {
+    boolean hasSpare =
+        facts.expected().stream()
+            .anyMatch(each -> each.learner() && each.isManaged() && isConnected(facts, each));
+    return Step.todo(
+        hasSpare && facts.serves()
+            ? "Wait: the leader gives its vote to a learner that has caught up, after --voter-timeout"
+            : Text.format(
+                "Start %s, or a spare instance: the leader then gives the vote to that one",
+                voter.name()));
   }
 
   /**

@@ -181,6 +181,18 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /**
+   * Whether the survivor is a quorum by itself. Names do not tell: a learner may have the voter's.
+   */
+  public boolean isOnlyVoter() {
+    return survivor.voters().stream().map(MemberInfo::id).toList().equals(List.of(old.memberId()));
+  }
+
+  /** Whether the lost cluster managed its own members. */
+  public boolean wasManaged() {
+    return survivor.isManaged();
+  }
+
+  /**
    * What the survivor has.
    *
    * @param voters the names of its cluster's voters, as far as it knows

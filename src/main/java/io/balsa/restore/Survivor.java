@@ -103,6 +103,11 @@ public final class Survivor {
     return voters;
   }
 
+  /** Whether its cluster manages its own members. */
+  public boolean isManaged() {
+    return state.membership().isManaged();
+  }
+
   /** A member of its cluster. */
   public Optional<MemberInfo> member(long id) {
     return Optional.ofNullable(state.membership().members().get(id));

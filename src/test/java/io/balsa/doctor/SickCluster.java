@@ -96,6 +96,23 @@ final class SickCluster {
     return this;
   }
 
+  /** All members so far run in managed mode. */
+  SickCluster managed() {
+    members.replaceAll(
+        each ->
+            new Member(
+                each.id(), each.name(), each.peerUrls(), each.clientUrls(), false, true, false));
+    return this;
+  }
+
+  /** Adds a managed learner, which does not answer unless it gets a process. */
+  SickCluster withLearner(String name, boolean isGone) {
+    Member voter = member(name, List.of("http://" + name + ":2379"));
+    members.add(
+        new Member(voter.id(), name, voter.peerUrls(), voter.clientUrls(), true, true, isGone));
+    return this;
+  }
+
   SickCluster withoutLeader() {
     processes.values().forEach(process -> process.leader = "");
     return this;
