@@ -47,6 +47,12 @@ tests:
         values: 1000x80
       - series: balsa_leader_changes_total{job="balsa",instance="n1"}
         values: 2x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="no-quorum"}
+        values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="waiting"}
+        values: 0x80
+      - series: balsa_warning{job="balsa",instance="n1",warning="not-managed"}
+        values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="disk-full"}
         values: 0x80
       - series: balsa_warning{job="balsa",instance="n1",warning="fsync-slow"}
@@ -184,6 +190,15 @@ tests:
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaForeignCluster
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaNoQuorum
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaMemberWaiting
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: BalsaNotManaged
         exp_alerts: []
       - eval_time: 20m
         alertname: BalsaNoDiscovery
@@ -361,8 +376,8 @@ tests:
             exp_annotations:
               summary: the leader cannot reach member a2
               description: >-
-                It is down or disconnected; "balsa status" shows its name. Remove it from the cluster
-                if it does not come back.
+                It is down or disconnected; "balsa status" shows its name. If it does not come back,
+                remove it; a managed cluster only needs a spare instance.
       - eval_time: 4m
         alertname: BalsaStoreNearQuota
         exp_alerts: []
@@ -655,3 +670,49 @@ tests:
             exp_annotations:
               summary: the p99 request latency is 4.975s
               description: Compare with the WAL fsync latency and CPU usage.
+
+  # Managed: n1 is cut off for 10 minutes while n2 leads, and then no leader is left. n4 waits to
+  # join, and the conversion of another cluster is stuck.
+  - interval: 1m
+    input_series:
+      - series: balsa_warning{job="balsa",instance="n1",warning="no-quorum"}
+        values: 1x70
+      - series: balsa_is_leader{job="balsa",instance="n2"}
+        values: 1x10 0x59
+      - series: balsa_warning{job="balsa",instance="n4",warning="waiting"}
+        values: 1x70
+      - series: balsa_has_leader{job="balsa",instance="n4"}
+        values: 0x70
+      - series: balsa_warning{job="other",instance="o1",warning="not-managed"}
+        values: 1x70
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: BalsaNoQuorum
+        exp_alerts: []
+      - eval_time: 14m
+        alertname: BalsaNoQuorum
+        exp_alerts:
+          - exp_labels: {severity: critical, job: balsa}
+            exp_annotations:
+              summary: a managed cluster has no quorum, and cannot replace its voters
+              description: Start the voters that are down. If they are lost, "balsa doctor" prints the steps.
+      - eval_time: 6m
+        alertname: BalsaNoLeader
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: BalsaMemberWaiting
+        exp_alerts:
+          - exp_labels: {severity: warning, job: balsa, instance: n4, warning: waiting}
+            exp_annotations:
+              summary: n4 is waiting to found or join a cluster
+              description: Its /readyz says why, and what to do.
+      - eval_time: 30m
+        alertname: BalsaNotManaged
+        exp_alerts: []
+      - eval_time: 65m
+        alertname: BalsaNotManaged
+        exp_alerts:
+          - exp_labels: {severity: warning, job: other}
+            exp_annotations:
+              summary: some members run in managed mode, but the cluster replaces no voters
+              description: Finish the conversion. "balsa status" says what is missing.

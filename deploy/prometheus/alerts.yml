@@ -38,8 +38,32 @@ groups:
         annotations:
           summary: "the leader cannot reach member {{ $labels.member }}"
           description: >-
-            It is down or disconnected; "balsa status" shows its name. Remove it from the cluster if it
-            does not come back.
+            It is down or disconnected; "balsa status" shows its name. If it does not come back, remove it;
+            a managed cluster only needs a spare instance.
+      - alert: BalsaNoQuorum
+        expr: max by (job) (balsa_warning{warning="no-quorum"}) == 1 unless max by (job) (balsa_is_leader) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: a managed cluster has no quorum, and cannot replace its voters
+          description: Start the voters that are down. If they are lost, "balsa doctor" prints the steps.
+      - alert: BalsaMemberWaiting
+        expr: balsa_warning{warning="waiting"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is waiting to found or join a cluster"
+          description: Its /readyz says why, and what to do.
+      - alert: BalsaNotManaged
+        expr: max by (job) (balsa_warning{warning="not-managed"}) == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: some members run in managed mode, but the cluster replaces no voters
+          description: Finish the conversion. "balsa status" says what is missing.
       - alert: BalsaForeignCluster
         expr: max by (job) (balsa_warning{warning="foreign-cluster"}) == 1
         for: 1m
@@ -58,7 +82,8 @@ groups:
           summary: "{{ $labels.instance }} serves HTTP, but its replica does not respond"
           description: It is starting, overloaded or stuck. Check its log and CPU usage.
       - alert: BalsaNoLeader
-        expr: balsa_has_leader == 0
+        # A member that waits to join has an alert of its own.
+        expr: balsa_has_leader == 0 unless on (job, instance) balsa_warning{warning="waiting"} == 1
         for: 30s
         labels:
           severity: critical

@@ -28,7 +28,7 @@ public record PromQuery(String text, List<Selector> selectors, List<String> labe
           "max_over_time",
           "last_over_time",
           "histogram_quantile");
-  private static final Set<String> GROUPINGS = Set.of("by");
+  private static final Set<String> GROUPINGS = Set.of("by", "on");
   private static final Set<String> SET_OPERATORS = Set.of("and", "or", "unless");
 
   private static final Pattern TOKEN =
