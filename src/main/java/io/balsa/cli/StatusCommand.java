@@ -1,6 +1,5 @@
 package io.balsa.cli;
 
-import io.balsa.client.ErrorKinds;
 import io.balsa.client.ManagedMember;
 import io.balsa.client.MemberInfo;
 import io.balsa.client.MemberStatus;
@@ -30,6 +29,8 @@ import picocli.CommandLine.Spec;
     description = "Show the members of a cluster, their roles and their progress.",
     sortOptions = false)
 final class StatusCommand implements Callable<Integer> {
+  private static final int UNAVAILABLE = 503;
+
   @Spec private CommandSpec spec;
 
   @Option(names = "--json", description = "Print JSON.")
@@ -119,8 +120,9 @@ final class StatusCommand implements Callable<Integer> {
                 // A managed member that waits says why.
                 String detail =
                     Cluster.json(answer)
-                        .filter(problem -> ErrorKinds.NO_LEADER.equals(problem.getValue("kind")))
-                        .map(problem -> ": " + UsageText.oneLine(problem.getString("detail", "")))
+                        .map(problem -> problem.getValue("detail"))
+                        .filter(reason -> answer.status() == UNAVAILABLE)
+                        .map(reason -> ": " + UsageText.oneLine(reason.toString()))
                         .orElse("");
                 return Cluster.failed(Cluster.status(url + path, answer) + detail);
               }
