@@ -108,6 +108,7 @@ class ManagedConfigTest {
 
   @Test
   void theThreeLinesOfTheManualPermitAFounding() throws Exception {
+    dns.put("app-peers", "10.1.0.9");
     Path file = Path.of("src/test/resources/io/balsa/examples/instance.properties");
 
     MemberConfig config = read(String.join(" ", Files.readAllLines(file)));

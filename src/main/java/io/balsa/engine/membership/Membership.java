@@ -75,6 +75,11 @@ public final class Membership {
         .toList();
   }
 
+  /** The size of {@link #present}. */
+  public int presentCount() {
+    return members.size() - roster.absent().size();
+  }
+
   /** The learners that are absent, or were dismissed: nobody needs to look for them. */
   public Set<Long> away() {
     Set<Long> away = new TreeSet<>(roster.absent());

@@ -41,6 +41,7 @@ public final class Roster {
 
   private final SortedMap<Long, Seat> seats = new TreeMap<>();
   private final SortedMap<Long, Long> absentSinceMillis = new TreeMap<>(); // Only learners.
+  private final Set<Long> absent = Collections.unmodifiableSet(absentSinceMillis.keySet());
   private final Deque<Step> steps = new ArrayDeque<>();
   private final long[] stepCounts = new long[Kind.values().length];
   // Since upgradeMillis, no member has reported a release below this version.
@@ -59,7 +60,7 @@ public final class Roster {
 
   /** The learners that were found silent, and have not returned. They hold nothing back. */
   public Set<Long> absent() {
-    return Collections.unmodifiableSet(absentSinceMillis.keySet());
+    return absent;
   }
 
   long absentSinceMillis(long member) {

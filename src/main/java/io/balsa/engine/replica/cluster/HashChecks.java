@@ -275,7 +275,7 @@ public final class HashChecks implements ReplicaPart {
     }
     // The leader sees no change where an entry had an effect on this member alone.
     boolean isOverdue = state.nowNanos() - checkedNanos > UNCHECKED_NANOS_MAX;
-    if (state.membership().members().size() < 2) {
+    if (state.membership().presentCount() < 2) {
       return isOverdue && !hasDiverged();
     }
     // Reports may be lost: a check counts once it has a verdict.

@@ -153,7 +153,7 @@ public final class ManagedDuties {
     if (state.options().managed.isEmpty() || !membership.isManaged() || !isMember()) {
       return Optional.of("no vote is managed");
     }
-    if (membership.present().size() == 1 && membership.isVoter(state.self())) {
+    if (membership.presentCount() == 1 && membership.isVoter(state.self())) {
       return Optional.of("no other member runs");
     }
     if (state.isStopped()

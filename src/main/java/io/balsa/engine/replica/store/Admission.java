@@ -155,7 +155,7 @@ public final class Admission {
   private Reply checkDisk(Op op) {
     long bytes = Growth.ofKeptValues(op, state.store(), 0);
     long freeBytes = state.view().diskUse().freeBytes();
-    long members = Math.max(1, state.membership().members().size());
+    long members = Math.max(1, state.membership().presentCount());
     if (bytes <= keptBytesMax
         || state.view().diskUse().equals(DiskUse.UNKNOWN)
         || proposals.keptBytes() + bytes <= freeBytes / 2 / members) {

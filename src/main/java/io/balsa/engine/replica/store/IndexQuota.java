@@ -75,7 +75,7 @@ public final class IndexQuota {
    * @param bytes by which it, and this member's other pending writes, can enlarge the index
    */
   boolean hasRoom(long bytes) {
-    long members = Math.max(1, state.membership().members().size());
+    long members = Math.max(1, state.membership().presentCount());
     long share = shareBytes();
     long keys = keyBytes();
     return bytes * members
@@ -108,7 +108,7 @@ public final class IndexQuota {
                   + " --memory-budget-bytes of every member",
               keyBytes(), newBytes, keyBytesMax()));
     }
-    long members = Math.max(1, state.membership().members().size());
+    long members = Math.max(1, state.membership().presentCount());
     long free = historyBytesMax() - store().historyIndexBytes();
     boolean isOverwrite = newBytes == 0 && (pendingBytes + bytes) * members <= free;
     if (free > 0 && (pendingBytes == 0 || isOverwrite)) {
@@ -135,9 +135,7 @@ public final class IndexQuota {
                   + " without one, or raise the heap or --memory-budget-bytes of every member",
               store().sessionBytes(), share));
     }
-    return pending * ANSWER_BYTES * state.membership().members().size() <= free
-        ? null
-        : nearlyFull();
+    return pending * ANSWER_BYTES * state.membership().presentCount() <= free ? null : nearlyFull();
   }
 
   /**
