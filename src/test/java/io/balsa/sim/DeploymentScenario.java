@@ -190,6 +190,31 @@ enum DeploymentScenario implements ManagedScenario {
     }
   },
 
+  /** An autoscaler and rollouts, neither of which waits for the other. */
+  HASTY_PLATFORM {
+    @Override
+    public void play(ManagedWorld world) {
+      world.voters = world.any(List.of(1, 3, 3, 5));
+      world.instancesMin = 1 + world.random.nextInt(3);
+      world.hasZones = world.random.nextBoolean();
+      world.voterTimeoutMillis = 3_000;
+      world.note(world.managedSettings("").toString());
+      world.deploy(world.instancesMin);
+      List<ManagedFault> steps =
+          List.of(ManagedFault.SCALE_UP, ManagedFault.SCALE_DOWN, ManagedFault.REPLACE);
+      int gapMillis = world.any(List.of(300, 1_000, 2_000));
+
+      withoutDisruption(
+          world,
+          () -> {
+            for (int step = 0; step < 20; step++) {
+              world.any(steps).happen(world, world.any(world.wanted()));
+              world.timeline.runUntil(world.timeline.now() + world.millis(gapMillis));
+            }
+          });
+    }
+  },
+
   /** The quorum ends, and comes back with the disks. */
   STOPS_BELOW_MIN_INSTANCES_KEEP_THE_VOTERS {
     @Override

@@ -2,6 +2,7 @@ package io.balsa.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ManagedSettings;
 import java.util.List;
@@ -146,6 +147,8 @@ enum FoundingScenario implements ManagedScenario {
     @Override
     public void play(ManagedWorld world) {
       List<SimHost> hosts = world.addManual(3);
+      int release = ClusterVersion.LATEST - world.random.nextInt(2);
+      hosts.forEach(host -> host.release = release);
       hosts.forEach(world::awaitReady);
       List<Long> ids = hosts.stream().map(SimHost::memberId).toList();
       SimHost early = world.add();
@@ -153,6 +156,7 @@ enum FoundingScenario implements ManagedScenario {
       assertThat(early.process.waitingFor).contains("does not manage its members yet");
 
       for (SimHost host : hosts) {
+        host.release = ClusterVersion.LATEST;
         host.managed = Optional.of(world.managedSettings(""));
         DeploymentScenario.restart(world, host);
       }

@@ -36,7 +36,9 @@ final class Histories {
     /** The only voter runs on a copy: it needs nobody to hear it. */
     ONLY_VOTER,
     /** Too few voters have kept their disks. */
-    LOST_MAJORITY
+    LOST_MAJORITY,
+    /** A majority of the outgoing voters is lost before a new voter knows that a change is over. */
+    INTERRUPTED_CHANGE
   }
 
   /** The run has met a {@link Limit}, and nothing is promised beyond it. */
@@ -103,7 +105,6 @@ final class Histories {
   void admitted(SimProcess process, JoinStep.Admitted step) {
     SimDisk before = admitted.put(Seat.of(step.identity()), process.disk);
     world.admitted(process, step, before != null && before != process.disk);
-    process.disk.clusterId = step.identity().clusterId();
   }
 
   void started(SimProcess process, MemberStore store) throws StorageException {
@@ -111,6 +112,7 @@ final class Histories {
         !process.disk.isCondemned,
         "%s runs on a disk that it has found incomplete",
         process.host.name);
+    process.disk.clusterId = store.identity().clusterId();
     List<SimProcess> runs = process.disk.runs;
     runs.add(process);
     SimProcess last = lastRuns.put(runs.get(0), process);

@@ -42,6 +42,9 @@ abstract class HostWorld {
   /** How long the transfer of a snapshot takes. */
   long snapshotNanos;
 
+  /** A factor on the times that networks, disks and threads take. */
+  int slowness = 1;
+
   /** The time of day at which the timeline began. Raising it lets days pass at no cost. */
   long epochMillis = 1_800_000_000_000L;
 
@@ -117,11 +120,15 @@ abstract class HostWorld {
   }
 
   boolean isCut(String from, String to) {
-    return !cutUntil.isEmpty() && timeline.now() < cutUntil.getOrDefault(List.of(from, to), 0L);
+    return wasCutSince(timeline.now(), from, to);
+  }
+
+  boolean wasCutSince(long nanos, String from, String to) {
+    return !cutUntil.isEmpty() && nanos < cutUntil.getOrDefault(List.of(from, to), 0L);
   }
 
   long latency() {
-    return (50 + random.nextInt(2_000)) * Timeline.MICROS;
+    return (50 + random.nextInt(2_000 * slowness)) * Timeline.MICROS;
   }
 
   // ---- Chance and records

@@ -191,7 +191,7 @@ enum ManagedFault {
   private static void terminateOnceReady(ManagedWorld world, SimHost old, SimHost next) {
     if (!next.isReady()) {
       soon(world, next, world.millis(1_000), () -> terminateOnceReady(world, old, next));
-    } else if (old.isWanted() && world.wanted().size() > world.instancesMin) {
+    } else if (old.isWanted() && readyCount(world) > world.instancesMin) {
       world.terminate(old);
     }
   }

@@ -33,7 +33,7 @@ enum ManagedFlaw {
   HEALS_UNDER_OLD_ID(DamageScenario.CORRUPT_DISK, "two disks were admitted"),
 
   /** A sole voter starts without asking its seeds. */
-  SOLE_VOTER_ASKS_NOBODY(DamageScenario.CLONED_SOLE_VOTER, "ONLY_VOTER") {
+  SOLE_VOTER_ASKS_NOBODY(DamageScenario.CLONED_SOLE_VOTER, "beside a witness") {
     @Override
     Holdings holdings(Holdings real) {
       return new Holdings(real.knowsMembers(), false, real.lastIndex());

@@ -2,16 +2,19 @@ package io.balsa.sim;
 
 import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.disk.ValueOptions;
+import io.balsa.engine.membership.Holdings;
 import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.Joining;
 import io.balsa.engine.membership.Lookout;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.engine.membership.Newcomer;
 import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.engine.membership.Sight;
 import io.balsa.engine.replica.snapshot.MemberStart;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.StorageException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,6 +28,7 @@ final class ManagedProcess extends SimProcess {
   private final ManagedSettings managed;
   private final Votes votes;
   private final ManagedFlaw flaw;
+  private Sight sightAtStart;
   private final Optional<Newcomer.Damaged> damage;
 
   /**
@@ -36,6 +40,11 @@ final class ManagedProcess extends SimProcess {
     this.flaw = ((ManagedWorld) host.world).planted;
     this.votes = ((ManagedWorld) host.world).votes;
     this.damage = damage;
+  }
+
+  @Override
+  boolean hasPort() {
+    return candidate.isPresent() || engine != null;
   }
 
   @Override
@@ -57,6 +66,9 @@ final class ManagedProcess extends SimProcess {
   private void resume(Identity identity) throws StorageException {
     MemberStore store = disk.open(directory, identity, world.random);
     MemberStart start = read(store);
+    long sinceNanos = world.timeline.now();
+    sightAtStart = world.sight(host);
+    List<SimProcess> witnesses = witnesses(identity, start.holdings());
     drive(
         Joining.ofReturning(
             settings, managed, identity, flaw.holdings(start.holdings()), world.random),
@@ -64,8 +76,31 @@ final class ManagedProcess extends SimProcess {
           if (last instanceof JoinStep.Outdated outdated) {
             throw new MembershipNotes(directory).disqualify(outdated.reason());
           }
+          Violation.unless(
+              witnesses.stream().noneMatch(each -> couldAsk(each, sinceNanos)),
+              "%s starts as the only voter on a copy, beside a witness",
+              host.name);
           serve(store, start, (JoinStep.Admitted) last);
         });
+  }
+
+  /** The processes that prove a sole voter's directory to be a copy. */
+  private List<SimProcess> witnesses(Identity identity, Holdings holdings) {
+    return world.running().stream()
+        .filter(each -> holdings.isSoleVoter() && each.disk.clusterId == identity.clusterId())
+        .filter(
+            each ->
+                each.host.memberId() == identity.memberId()
+                    || each.engine.state().appliedIndex() > holdings.lastIndex())
+        .toList();
+  }
+
+  private boolean couldAsk(SimProcess other, long sinceNanos) {
+    return other.isAlive()
+        && other.url.equals(other.host.url)
+        && sightAtStart.peers().contains(new Sight.Peer("", List.of(other.url)))
+        && !other.wasPausedSince(sinceNanos)
+        && !world.wasCutSince(sinceNanos, url, other.url);
   }
 
   private void heal(Newcomer.Damaged found) throws StorageException {
@@ -99,6 +134,7 @@ final class ManagedProcess extends SimProcess {
 
   private void create(JoinStep.Admitted admitted) throws StorageException {
     MemberStore store = disk.open(directory, admitted.identity(), world.random);
+    disk.clusterId = admitted.identity().clusterId();
     later(world.millis(20), () -> serve(store, read(store), admitted));
   }
 
@@ -156,7 +192,9 @@ final class ManagedProcess extends SimProcess {
   void shutDown(Runnable exited) {
     super.shutDown(
         () -> {
-          votes.exits(host.memberId());
+          if (engine != null) {
+            votes.exits(engine);
+          }
           exited.run();
         });
     if (flaw == ManagedFlaw.EXITS_WITHOUT_DISMISSAL) {

@@ -19,13 +19,14 @@ final class RandomLife implements ManagedScenario {
     world.voters = world.any(List.of(1, 3, 3, 3, 3, 3, 5));
     world.instancesMin = world.any(List.of(1, 1, 2, 3, 3, 3));
     world.voterTimeoutMillis = 3_000L + world.random.nextInt(7_000);
+    world.slowness = world.any(List.of(1, 1, 5, 20));
     world.hasZones = world.random.nextInt(3) == 0;
     world.dnsLagNanos = world.random.nextBoolean() ? 0 : world.millis(8_000);
     world.snapshotNanos = world.random.nextInt(4) > 0 ? 0 : world.millis(8_000);
     if (world.random.nextBoolean()) {
       world.foundsUntilMillis = ManagedSettings.FOUNDS_ALWAYS;
     }
-    world.note(world.managedSettings("").toString());
+    world.note(world.managedSettings("") + ", slowness " + world.slowness);
     for (int count = world.instancesMin + world.random.nextInt(4); count > 0; count--) {
       ManagedFault.addAnywhere(world);
     }
@@ -36,6 +37,11 @@ final class RandomLife implements ManagedScenario {
     } catch (Excluded e) {
       world.count(e.limit.name());
     }
+  }
+
+  @Override
+  public String toString() {
+    return "RANDOM_LIFE";
   }
 
   private static void suffer(ManagedWorld world) {
@@ -62,8 +68,14 @@ final class RandomLife implements ManagedScenario {
     boolean hasData =
         world.hosts.stream()
             .anyMatch(host -> host.disk.clusterId != 0 || host.disk.healedMillis != 0);
-    if (hasData ? !world.votes.hasMajority() : world.wallMillis() >= world.foundsUntilMillis) {
-      throw new Excluded(Limit.LOST_MAJORITY);
+    if (hasData || world.wallMillis() >= world.foundsUntilMillis) { // Otherwise they must found.
+      world
+          .votes
+          .limit()
+          .ifPresent(
+              limit -> {
+                throw new Excluded(limit);
+              });
     }
     throw new Violation("not back at the target: " + world.whyUnsettled());
   }

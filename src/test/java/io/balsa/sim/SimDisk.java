@@ -28,7 +28,7 @@ final class SimDisk {
   /** Of which it has committed entries; null for none. */
   Histories.History history;
 
-  /** Into which it was admitted; 0 for none. */
+  /** Of the member that it has; 0 for none. */
   long clusterId;
 
   /** Whether its founder could reach no member with data. */

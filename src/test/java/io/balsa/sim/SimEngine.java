@@ -76,7 +76,7 @@ final class SimEngine implements Outbox {
 
     private void plan() {
       process.later(
-          world.random.nextInt(microsMax) * Timeline.MICROS,
+          world.random.nextInt(microsMax * world.slowness) * Timeline.MICROS,
           () -> {
             inputs.element().run();
             inputs.remove();

@@ -80,8 +80,17 @@ class SimProcess {
     return isAlive;
   }
 
+  /** Whether it accepts connections. */
+  boolean hasPort() {
+    return true;
+  }
+
   boolean isPaused() {
-    return world.timeline.now() < pausedUntil;
+    return wasPausedSince(world.timeline.now());
+  }
+
+  boolean wasPausedSince(long nanos) {
+    return nanos < pausedUntil;
   }
 
   void pause(long nanos) {
@@ -261,7 +270,7 @@ class SimProcess {
       PeerAnswer absent = new PeerAnswer.None(Cause.ABSENT, asked);
       if (world.isCut(url, asked)) {
         later(CONNECT_NANOS, () -> take.accept(absent));
-      } else if (callee == null) {
+      } else if (callee == null || !callee.hasPort()) {
         take.accept(absent);
       } else {
         sawWitness |= describes && callee.disk.history != null;

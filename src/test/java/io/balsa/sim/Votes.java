@@ -1,16 +1,18 @@
 package io.balsa.sim;
 
 import io.balsa.engine.RosterEntry;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.Roster;
 import io.balsa.engine.replica.EngineInsight;
 import io.balsa.raft.message.ConfState;
+import io.balsa.sim.Histories.Limit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /**
  * Follows the configurations of a {@link ManagedWorld}, and judges them: only announced stops and
@@ -28,7 +30,7 @@ final class Votes {
 
   private final ManagedWorld world;
   private final Set<Long> announced = new TreeSet<>(); // Their stop, and have not returned.
-  private final Set<Long> released = new TreeSet<>(); // Were told to exit as learners.
+  private final Set<Long> released = new TreeSet<>(); // Were dismissed as learners.
   private ConfState configuration = ConfState.ofVoters(List.of());
   private long appliedIndex;
   private RosterEntry.Step lastStep;
@@ -98,37 +100,38 @@ final class Votes {
   }
 
   /** A process exits after an announced stop. */
-  void exits(long member) {
-    if (!configuration.isJoint() && configuration.learners().contains(member)) {
+  void exits(SimEngine engine) {
+    long member = engine.identity.memberId();
+    Membership known = engine.state().membership();
+    if (!known.isVoter(member) && known.roster().isAt(Roster.Stage.DISMISSED, member)) {
       released.add(member);
     }
   }
 
-  /**
-   * Whether a majority of the voters has survived, by the newest configuration that one of them
-   * knows. A former voter that exited as a learner counts too: it must not have been needed.
-   */
-  boolean hasMajority() {
+  /** Why the survivors cannot elect a leader; empty if they can. */
+  Optional<Limit> limit() {
     List<SimProcess> sound =
-        world.running().stream()
-            .filter(each -> !each.disk.isCondemned && each.host.refusal == null)
-            .toList();
-    Set<Long> ids = new TreeSet<>(released);
+        world.running().stream().filter(each -> !each.disk.isCondemned).toList();
+    Set<Long> ids = new TreeSet<>();
     sound.forEach(each -> ids.add(each.engine.identity.memberId()));
-    return hasMajority(configuration, ids)
-        && sound.stream()
+    if (configuration.voters().isEmpty() || !isMajority(ids, configuration.voters())) {
+      return Optional.of(Limit.LOST_MAJORITY);
+    }
+    ConfState known =
+        sound.stream()
             .filter(each -> configuration.voters().contains(each.engine.identity.memberId()))
             .map(each -> each.engine.state())
             .max(Comparator.comparingLong(EngineInsight.State::appliedIndex))
-            .filter(state -> hasMajority(state.confState(), ids))
-            .isPresent();
+            .orElseThrow()
+            .confState();
+    ids.addAll(released); // It is no excuse that they are missed.
+    return isMajority(ids, known.voters())
+            && (!known.isJoint() || isMajority(ids, known.votersOutgoing()))
+        ? Optional.empty()
+        : Optional.of(Limit.INTERRUPTED_CHANGE);
   }
 
-  private static boolean hasMajority(ConfState of, Set<Long> ids) {
-    return Stream.of(of.voters(), of.votersOutgoing())
-        .allMatch(
-            voters ->
-                voters.isEmpty()
-                    || 2 * voters.stream().filter(ids::contains).count() > voters.size());
+  private static boolean isMajority(Set<Long> ids, List<Long> voters) {
+    return 2 * voters.stream().filter(ids::contains).count() > voters.size();
   }
 }
