@@ -117,7 +117,8 @@ class ClientOverloadTest {
 
   @Test
   void aSlowDiskBesideQuickReadsIsNotTakenForAQueue() {
-    world.cluster.members().forEach(member -> member.syncNanos = 500 * Timeline.MILLIS);
+    // A sync takes up to twice this. At an election timeout, the leader would hand over.
+    world.cluster.members().forEach(member -> member.syncNanos = 420 * Timeline.MILLIS);
 
     List<Future<?>> writes = arrive(40, SECONDS, () -> Future.all(get(), put()));
 
