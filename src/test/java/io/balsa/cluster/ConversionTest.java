@@ -62,6 +62,6 @@ class ConversionTest {
 
   private static boolean isManaged(ServerProcess member) {
     JsonObject status = member.endpoint().get("/v1/status").json();
-    return status.getJsonObject("management", new JsonObject()).getBoolean("managed", false);
+    return status.getBoolean("managed", false);
   }
 }
