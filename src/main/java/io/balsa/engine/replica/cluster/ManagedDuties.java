@@ -44,6 +44,7 @@ public final class ManagedDuties {
   private boolean hadLeader;
   private long ledNanos;
   private boolean isLeaving;
+  private boolean wasVoter; // At some time since it began to stop.
   private boolean isDismissed;
 
   /**
@@ -103,6 +104,7 @@ public final class ManagedDuties {
       ledNanos = state.nowNanos();
     }
     if (isLeaving && !isDismissed) {
+      wasVoter |= state.membership().isVoter(state.self());
       reasonToExit().ifPresent(this::dismiss);
     }
     if (state.isStopped() || !state.knowsLeader() || state.view().transferring()) {
@@ -156,8 +158,11 @@ public final class ManagedDuties {
     if (membership.presentCount() == 1 && membership.isVoter(state.self())) {
       return Optional.of("no other member runs");
     }
+    // The others may not know yet that its vote has moved, and need it to elect a leader.
+    boolean isOutgoing = wasVoter && !membership.confState().voters().contains(state.self());
     if (state.isStopped()
-        || leaderlessMillis >= LEADERLESS_ELECTION_TIMEOUTS * state.options().electionMillis) {
+        || (!isOutgoing
+            && leaderlessMillis >= LEADERLESS_ELECTION_TIMEOUTS * state.options().electionMillis)) {
       return Optional.of("no leader is known");
     }
     return !state.isCatchingUp() && membership.roster().isAt(Stage.DISMISSED, state.self())
