@@ -122,11 +122,25 @@ enum DeploymentScenario implements ManagedScenario {
       SimHost outgoing = world.follower();
 
       world.terminate(outgoing);
-      while (outgoing.process != null) {
-        world.timeline.runUntil(world.timeline.nextTime());
-      }
-      world.cut(leader, world.hosts, Timeline.SECONDS); // What it has sent is lost with it.
-      world.destroy(leader);
+      world.stepUntil(() -> outgoing.process == null);
+      world.lose(leader);
+
+      world.settle();
+    }
+  },
+
+  /** B and D do not know that ABC has become ABD when A dies, and B pauses. They need C. */
+  OUTGOING_VOTER_WAITS_FOR_A_LATE_ELECTION {
+    @Override
+    public void play(ManagedWorld world) {
+      world.deploy(4);
+      SimHost leader = world.leader();
+      SimHost outgoing = world.follower();
+
+      world.terminate(outgoing);
+      world.stepUntil(() -> world.votes.configuration().learners().contains(outgoing.memberId()));
+      world.lose(leader);
+      world.voterHosts().get(0).process.pause(6 * Timeline.SECONDS);
 
       world.settle();
     }

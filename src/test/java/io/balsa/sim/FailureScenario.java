@@ -66,13 +66,10 @@ enum FailureScenario implements ManagedScenario {
       world.deploy(5);
       SimHost leader = world.leader();
       world.terminate(world.follower());
-      while (!world.votes.configuration().isJoint()) {
-        world.timeline.runUntil(world.timeline.nextTime());
-      }
+      world.stepUntil(() -> world.votes.configuration().isJoint());
       world.timeline.runUntil(world.timeline.now() + world.millis(8));
 
-      world.cut(leader, world.hosts, Timeline.SECONDS);
-      world.destroy(leader);
+      world.lose(leader);
 
       world.settle();
     }

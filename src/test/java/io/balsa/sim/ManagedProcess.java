@@ -110,9 +110,7 @@ final class ManagedProcess extends SimProcess {
       host.ended(DAMAGED_TWICE);
     } else if (flaw == ManagedFlaw.HEALS_UNDER_OLD_ID) {
       setAside();
-      world.histories.admitted(
-          this, new JoinStep.Admitted(found.former().orElseThrow(), Optional.empty()));
-      resume(found.former().get());
+      resume(found.former().orElseThrow());
     } else {
       join(found);
     }

@@ -140,6 +140,12 @@ final class ManagedWorld extends HostWorld {
     hosts.remove(host);
   }
 
+  /** The same, and what it has sent does not arrive. */
+  void lose(SimHost host) {
+    cut(host, hosts, Timeline.SECONDS);
+    destroy(host);
+  }
+
   /** Restarts instances at new addresses, or each at that of the next. */
   void move(List<SimHost> moved, boolean isRotated) {
     List<String> urls = moved.stream().map(host -> isRotated ? host.url : newUrl()).toList();
@@ -339,6 +345,15 @@ final class ManagedWorld extends HostWorld {
 
   void await(String what, int seconds, BooleanSupplier holds) {
     Violation.unless(comesTrue(seconds, holds), "waited %d s in vain for %s", seconds, what);
+  }
+
+  /** Stops at the very event that makes something true. */
+  void stepUntil(BooleanSupplier holds) {
+    long end = timeline.now() + SETTLE_SECONDS_MAX * Timeline.SECONDS;
+    while (!holds.getAsBoolean()) {
+      Violation.unless(timeline.now() < end, "the awaited event does not happen");
+      timeline.runUntil(timeline.nextTime());
+    }
   }
 
   void awaitReady(SimHost host) {
