@@ -258,7 +258,7 @@ public record Envelope(long origin, long number, Payload payload) {
   /** Whether the proposal is a {@link MachineEntry.Submission}, which must not enter the log. */
   public static boolean isSubmission(Entry entry) {
     try {
-      ByteReader reader = ofMachine(entry);
+      ByteReader reader = payloadOf(entry, MACHINE);
       return reader != null && MachineEntryCodec.isSubmission(reader);
     } catch (MalformedException e) {
       return false; // Applying it reports that.
@@ -268,21 +268,27 @@ public record Envelope(long origin, long number, Payload payload) {
   /** The payload of an entry that concerns a machine; else null. Decodes no other entries. */
   public static MachineEntry machineEntry(Entry entry) {
     try {
-      ByteReader reader = ofMachine(entry);
+      ByteReader reader = payloadOf(entry, MACHINE);
       return reader == null ? null : MachineEntryCodec.decode(reader);
     } catch (MalformedException e) {
       return null; // Applying it reports that.
     }
   }
 
-  private static ByteReader ofMachine(Entry entry) throws MalformedException {
+  /** Whether a normal entry is a {@link Publish} or a {@link RosterEntry}, without decoding it. */
+  public static boolean isAboutMembers(Entry entry) throws MalformedException {
+    return payloadOf(entry, PUBLISH) != null || payloadOf(entry, ROSTER) != null;
+  }
+
+  /** Reads the payload after its kind; null if the entry is of another kind. */
+  private static ByteReader payloadOf(Entry entry, int kind) throws MalformedException {
     if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
       return null;
     }
     ByteReader reader = new ByteReader(entry.data());
     reader.fixed64();
     reader.varint();
-    return reader.u8() == MACHINE ? reader : null;
+    return reader.u8() == kind ? reader : null;
   }
 
   public static Envelope decode(Bytes data) throws MalformedException {

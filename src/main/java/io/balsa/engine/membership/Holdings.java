@@ -1,9 +1,17 @@
 package io.balsa.engine.membership;
 
+import java.util.List;
+
 /**
  * What a member's log says at its start.
  *
  * @param knowsMembers false until a new member has caught up
- * @param isSoleVoter by its state, and its log has no later change of the members
+ * @param isSoleVoter at the end of its log. Then no later entry can be committed without its disk
+ * @param listedUrls its own peer URLs in the log
  */
-public record Holdings(boolean knowsMembers, boolean isSoleVoter, long lastIndex) {}
+public record Holdings(
+    boolean knowsMembers, boolean isSoleVoter, long lastIndex, List<String> listedUrls) {
+  public Holdings {
+    listedUrls = List.copyOf(listedUrls);
+  }
+}

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * What a managed member with data finds out before it starts. One without a log needs its cluster's
@@ -18,6 +19,8 @@ final class Returning implements Joining {
   private final Holdings holdings;
   private final Candidate self;
   private final Survey survey;
+  private final List<String> formerUrls; // The original of a copy may still run there.
+  private List<String> sought = List.of(); // What discovery showed when the round began.
   private boolean hasSeenAll; // Whether discovery worked when the round began.
 
   Returning(
@@ -31,6 +34,8 @@ final class Returning implements Joining {
     this.holdings = holdings;
     this.self = Candidate.of(place, settings, identity.memberId(), random.nextLong(), true);
     this.survey = new Survey(place);
+    this.formerUrls =
+        holdings.listedUrls().stream().filter(url -> !place.peerUrls().contains(url)).toList();
   }
 
   @Override
@@ -71,7 +76,7 @@ final class Returning implements Joining {
     }
     Optional<String> doubt =
         hasSeenAll
-            ? answers.keySet().stream()
+            ? sought.stream()
                 .flatMap(url -> survey.doubt(List.of(url)).stream())
                 .map(PeerAnswer.None::detail)
                 .findFirst()
@@ -90,7 +95,8 @@ final class Returning implements Joining {
 
   private JoinStep ask(Map<String, PeerAnswer> last, Sight sight, String line) {
     hasSeenAll = sight.failure().isEmpty();
-    List<String> urls = DiscoveredJoining.urlsOf(sight.peers());
+    sought = DiscoveredJoining.urlsOf(sight.peers());
+    List<String> urls = Stream.concat(sought.stream(), formerUrls.stream()).toList();
     long pauseMillis = last.isEmpty() && !urls.isEmpty() ? 0 : ManagedJoining.PAUSE_MILLIS;
     return survey
         .ask(pauseMillis, Survey.DESCRIBE, urls, JoinGrants.Callee.NOBODY, line)

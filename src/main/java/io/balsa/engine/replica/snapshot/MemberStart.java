@@ -1,6 +1,7 @@
 package io.balsa.engine.replica.snapshot;
 
 import io.balsa.engine.DiskInput;
+import io.balsa.engine.MemberInfo;
 import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.disk.ValueOptions;
 import io.balsa.engine.membership.Acquaintances;
@@ -8,11 +9,10 @@ import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.Founding;
 import io.balsa.engine.membership.Holdings;
 import io.balsa.engine.membership.JoinSettings;
+import io.balsa.engine.membership.Membership;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.Standing;
-import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
-import io.balsa.raft.message.EntryType;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.StorageException;
@@ -108,13 +108,14 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
 
   /** For {@link Joining#ofReturning}. */
   public Holdings holdings() {
-    ConfState configuration = recovery.state().membership().confState();
-    boolean isSoleVoter =
-        configuration.voters().equals(List.of(standing.memberId()))
-            && !configuration.isJoint()
-            && recovery.recovered().entries().stream()
-                .allMatch(entry -> entry.type() == EntryType.NORMAL);
-    return new Holdings(recovery.knowsMembers(), isSoleVoter, lastIndex(recovery));
+    long self = standing.memberId();
+    Membership last = recovery.state().membershipAfter(recovery.recovered().entries());
+    MemberInfo listed = last.members().get(self);
+    return new Holdings(
+        recovery.knowsMembers(),
+        last.confState().voters().equals(List.of(self)),
+        lastIndex(recovery),
+        listed == null ? List.of() : listed.peerUrls());
   }
 
   /** As {@link Recovery#withLeaseTimes}. */

@@ -196,6 +196,53 @@ public final class StateMachine {
     return membership;
   }
 
+  /** The members as they would be after the next entries of the log. Changes nothing. */
+  public Membership membershipAfter(List<Entry> entries) {
+    StateMachine forecast = withMembersOnly();
+    for (Entry entry : entries) {
+      try {
+        forecast.forecast(entry);
+      } catch (MalformedException e) {
+        throw unreadable(entry, e);
+      }
+    }
+    return forecast.membership;
+  }
+
+  private StateMachine withMembersOnly() {
+    ByteWriter writer = new ByteWriter(1024);
+    membership.encode(writer);
+    membership.roster().encode(writer);
+    numbers.encode(writer);
+    ByteReader reader = new ByteReader(writer.toBytes());
+    try {
+      Membership members = Membership.decode(membership.confState(), reader);
+      members.roster().decode(reader);
+      ClusterState managed = new ClusterState();
+      managed.raise(ClusterVersion.MANAGED); // Entries for the roster only follow that upgrade.
+      return new StateMachine(
+          new Store(new HeapValues()),
+          new Auth(),
+          managed,
+          members,
+          ProposalNumbers.decode(reader),
+          applied);
+    } catch (MalformedException e) {
+      throw new InvariantException("state: the members cannot be copied: " + e.getMessage());
+    }
+  }
+
+  private void forecast(Entry entry) throws MalformedException {
+    if (entry.type() != EntryType.NORMAL) {
+      applyChange(entry, Listener.NONE);
+    } else if (Envelope.isAboutMembers(entry)) {
+      applyNormal(entry, Effort.step(), Listener.NONE);
+    } else if (!entry.data().isEmpty()) {
+      Envelope.Id id = Envelope.idOf(entry);
+      numbers.put(id.origin(), Math.max(id.number(), numbers.last(id.origin())));
+    }
+  }
+
   public EntryId applied() {
     return applied;
   }
