@@ -53,6 +53,22 @@ enum DamageScenario implements ManagedScenario {
     }
   },
 
+  /** It became the only voter by a change in its log, and DNS does not list it yet. */
+  CLONED_SUCCESSOR_OF_A_SOLE_VOTER {
+    @Override
+    public void play(ManagedWorld world) {
+      world.instancesMin = 1;
+      world.deploy(1);
+      DeploymentScenario.rollOut(world, world::terminate);
+      SimHost host = world.leader();
+      world.dnsLagNanos = 15 * Timeline.SECONDS;
+      world.move(List.of(host), false);
+      world.awaitReady(host);
+
+      assertCloneJoins(world, host);
+    }
+  },
+
   /** The copy is of a time when it needed nobody to commit. */
   DISK_IS_REVERTED_TO_THAT_OF_A_SOLE_VOTER {
     @Override
@@ -78,7 +94,9 @@ enum DamageScenario implements ManagedScenario {
 
       world.revert(host, copy);
 
+      int runs = copy.runs.size();
       assertWaitsWithItsFiles(world, host, "to have a leader");
+      assertThat(copy.runs).hasSize(runs);
     }
   },
 

@@ -13,10 +13,8 @@ import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.StorageException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -72,8 +70,8 @@ final class Histories {
   private final Map<Seat, SimDisk> admitted = new HashMap<>();
   private final Map<Seat, SimProcess> lastHeard = new HashMap<>();
   private final Map<SimProcess, Map<Long, SimProcess>> heardBy = new HashMap<>();
-  private final Map<SimProcess, SimProcess> lastRuns = new HashMap<>(); // By the first.
-  private final Set<SimDisk> forks = new HashSet<>();
+  // The last run that was heard or has committed alone, by the first run on its disk.
+  private final Map<SimProcess, SimProcess> lastActive = new HashMap<>();
   private History restored; // Null unless it waits for its first entry.
   private long restoredCluster;
 
@@ -113,12 +111,7 @@ final class Histories {
         "%s runs on a disk that it has found incomplete",
         process.host.name);
     process.disk.clusterId = store.identity().clusterId();
-    List<SimProcess> runs = process.disk.runs;
-    runs.add(process);
-    SimProcess last = lastRuns.put(runs.get(0), process);
-    if (process.disk.copiedUnder != null || (last != null && !runs.contains(last))) {
-      forks.add(process.disk);
-    }
+    process.disk.runs.add(process);
     store.readCommitted(entry -> committed(process, entry));
   }
 
@@ -157,6 +150,7 @@ final class Histories {
     if (last != null && !caller.disk.runs.contains(last) && !areApart(listener, caller, last)) {
       throw new Excluded(Limit.NO_WITNESS);
     }
+    lastActive.put(caller.disk.runs.get(0), caller);
     if (listener.release >= ClusterVersion.DEMOTION && caller.release >= ClusterVersion.DEMOTION) {
       own.put(member, caller);
       listener.engine.afterDisk(() -> listener.disk.witnessed.put(member, caller));
@@ -181,8 +175,8 @@ final class Histories {
 
   void committed(SimProcess process, Entry entry) {
     SimDisk disk = process.disk;
-    if (forks.contains(disk) && process.engine != null && process.engine.isOnlyVoter()) {
-      throw new Excluded(Limit.ONLY_VOTER);
+    if (process.engine != null && process.engine.isOnlyVoter()) {
+      commitsAlone(process);
     }
     boolean isProposal = entry.type() == EntryType.NORMAL && !entry.data().isEmpty();
     if (disk.history == null && isProposal) {
@@ -199,6 +193,18 @@ final class Histories {
         entry.index());
     if (isProposal) {
       byEntry.put(entry.data(), disk.history);
+    }
+  }
+
+  private void commitsAlone(SimProcess process) {
+    List<SimProcess> runs = process.disk.runs;
+    SimProcess last = lastActive.put(runs.get(0), process);
+    if (process.disk.copiedUnder != null || (last != null && !runs.contains(last))) {
+      Violation.unless(
+          !process.hadWitness,
+          "%s is the only voter on a copy, beside a witness",
+          process.host.name);
+      throw new Excluded(Limit.ONLY_VOTER);
     }
   }
 

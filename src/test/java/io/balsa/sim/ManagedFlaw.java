@@ -36,7 +36,7 @@ enum ManagedFlaw {
   SOLE_VOTER_ASKS_NOBODY(DamageScenario.CLONED_SOLE_VOTER, "beside a witness") {
     @Override
     Holdings holdings(Holdings real) {
-      return new Holdings(real.knowsMembers(), false, real.lastIndex());
+      return new Holdings(real.knowsMembers(), false, real.lastIndex(), real.listedUrls());
     }
   },
 

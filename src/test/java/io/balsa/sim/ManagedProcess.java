@@ -28,7 +28,7 @@ final class ManagedProcess extends SimProcess {
   private final ManagedSettings managed;
   private final Votes votes;
   private final ManagedFlaw flaw;
-  private Sight sightAtStart;
+
   private final Optional<Newcomer.Damaged> damage;
 
   /**
@@ -67,7 +67,7 @@ final class ManagedProcess extends SimProcess {
     MemberStore store = disk.open(directory, identity, world.random);
     MemberStart start = read(store);
     long sinceNanos = world.timeline.now();
-    sightAtStart = world.sight(host);
+
     List<SimProcess> witnesses = witnesses(identity, start.holdings());
     drive(
         Joining.ofReturning(
@@ -76,18 +76,19 @@ final class ManagedProcess extends SimProcess {
           if (last instanceof JoinStep.Outdated outdated) {
             throw new MembershipNotes(directory).disqualify(outdated.reason());
           }
-          Violation.unless(
-              witnesses.stream().noneMatch(each -> couldAsk(each, sinceNanos)),
-              "%s starts as the only voter on a copy, beside a witness",
-              host.name);
+          hadWitness = witnesses.stream().anyMatch(each -> couldAsk(each, sinceNanos));
           serve(store, start, (JoinStep.Admitted) last);
         });
   }
 
-  /** The processes that prove a sole voter's directory to be a copy. */
+  /** The processes at known addresses that would prove a sole voter's directory to be a copy. */
   private List<SimProcess> witnesses(Identity identity, Holdings holdings) {
     return world.running().stream()
-        .filter(each -> holdings.isSoleVoter() && each.disk.clusterId == identity.clusterId())
+        .filter(
+            each ->
+                (each == disk.copiedUnder && holdings.listedUrls().contains(each.url))
+                    || world.sight(host).peers().contains(new Sight.Peer("", List.of(each.url))))
+        .filter(each -> each.disk.clusterId == identity.clusterId())
         .filter(
             each ->
                 each.host.memberId() == identity.memberId()
@@ -98,7 +99,6 @@ final class ManagedProcess extends SimProcess {
   private boolean couldAsk(SimProcess other, long sinceNanos) {
     return other.isAlive()
         && other.url.equals(other.host.url)
-        && sightAtStart.peers().contains(new Sight.Peer("", List.of(other.url)))
         && !other.wasPausedSince(sinceNanos)
         && !world.wasCutSince(sinceNanos, url, other.url);
   }

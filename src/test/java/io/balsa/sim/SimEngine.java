@@ -103,7 +103,9 @@ final class SimEngine implements Outbox {
   }
 
   boolean isOnlyVoter() {
-    return raft().status().configuration().voters().equals(List.of(identity.memberId()));
+    return raft().isLeader()
+        && !raft().status().configuration().isJoint()
+        && raft().status().configuration().voters().equals(List.of(identity.memberId()));
   }
 
   RawNode raft() {

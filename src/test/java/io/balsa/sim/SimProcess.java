@@ -54,6 +54,9 @@ class SimProcess {
   /** The URLs of its last round of descriptions. */
   List<String> described = List.of();
 
+  /** Whether it could have asked a process that proves its directory to be a copy. */
+  boolean hadWitness;
+
   String waitingFor = "starting";
 
   /** Null until it is a member. */
