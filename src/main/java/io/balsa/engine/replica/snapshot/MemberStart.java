@@ -113,7 +113,8 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
     MemberInfo listed = last.members().get(self);
     return new Holdings(
         recovery.knowsMembers(),
-        last.confState().voters().equals(List.of(self)),
+        // Until a joint change is committed, the former voters can go on without this member.
+        last.confState().voters().equals(List.of(self)) && !last.confState().isJoint(),
         lastIndex(recovery),
         listed == null ? List.of() : listed.peerUrls());
   }
