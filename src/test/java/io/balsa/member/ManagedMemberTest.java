@@ -292,6 +292,23 @@ class ManagedMemberTest {
   }
 
   @Test
+  void aCopyOfTheOnlyVoterJoinsItInsteadOfServing() throws Exception {
+    MemberSettings only = settings("a", 0).set("seeds", peerUrls.get(0)).set("minInstances", 1);
+    BalsaMember first = start(only);
+    awaitVoters(List.of(first));
+    first.close();
+    copy(directory.resolve("a"), directory.resolve("b"));
+    BalsaMember original = start(only);
+    original.put("k", "v");
+
+    BalsaMember copy = start(settings("b", 1));
+
+    until("it is ready", LIMIT, () -> get(copy, "/readyz").statusCode() == 200);
+    assertThat(value(copy, "k")).isEqualTo("v");
+    assertThat(copy.status().id()).isNotEqualTo(original.status().id());
+  }
+
+  @Test
   void aWatchAndALockOutliveADeletedDirectoryButASecondOneEndsTheMember() throws Exception {
     List<BalsaMember> all = three();
     BalsaMember c = all.get(2);
