@@ -30,7 +30,7 @@ enum ManagedFlaw {
   },
 
   /** A damaged member empties its directory, and keeps its id. */
-  HEALS_UNDER_OLD_ID(DamageScenario.CORRUPT_DISK, "not back at the target"),
+  HEALS_UNDER_OLD_ID(DamageScenario.CORRUPT_DISK, "on another data directory"),
 
   /** A sole voter starts without asking its seeds. */
   SOLE_VOTER_ASKS_NOBODY(DamageScenario.CLONED_SOLE_VOTER, "beside a witness") {

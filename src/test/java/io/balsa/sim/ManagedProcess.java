@@ -166,6 +166,8 @@ final class ManagedProcess extends SimProcess {
 
   @Override
   void damaged(String reason) {
+    Violation.unless(
+        disk.hasRelatives || disk.isCorrupt, "%s gives up a sound disk: %s", host.name, reason);
     world.note(host.name + " is damaged: " + reason);
     runAgain(Optional.of(new Newcomer.Damaged(former())));
   }

@@ -237,6 +237,7 @@ final class ManagedWorld extends HostWorld {
   /** Starts another instance from a snapshot of a volume that is in use. */
   SimHost addClone(SimHost of) {
     hasLostDisks = true;
+    of.disk.hasRelatives = true;
     SimHost clone = add(of.managed.orElseThrow().zone());
     clone.disk = of.disk.copy(of.engine() == null ? null : of.process);
     return clone;
@@ -280,7 +281,7 @@ final class ManagedWorld extends HostWorld {
     long cluster = step.identity().clusterId();
     note("%s is admitted as %x".formatted(process.host.name, step.identity().memberId()));
     Violation.unless(
-        !isIdTaken || hosts.stream().anyMatch(host -> host.disk.isCopy),
+        !isIdTaken || hosts.stream().anyMatch(host -> host.disk.hasRelatives),
         "two disks were admitted as member %x",
         step.identity().memberId());
     if (process instanceof ManagedProcess && step.cluster().isEmpty() && cluster != clusterId) {

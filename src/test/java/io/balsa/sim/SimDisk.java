@@ -37,7 +37,8 @@ final class SimDisk {
   /** Whether a process has learnt that it is incomplete. */
   boolean isCondemned;
 
-  boolean isCopy;
+  /** Whether it is a copy, or a second instance was started from a copy of it. */
+  boolean hasRelatives;
 
   /** Whether a fault has changed its files. */
   boolean isCorrupt;
@@ -59,7 +60,7 @@ final class SimDisk {
     copy.runs.addAll(runs);
     copy.witnessed.putAll(witnessed);
     copy.history = history;
-    copy.isCopy = true;
+    copy.hasRelatives = true;
     copy.clusterId = clusterId;
     copy.foundedBlind = foundedBlind;
     copy.isCondemned = isCondemned;
