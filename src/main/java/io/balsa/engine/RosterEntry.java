@@ -50,24 +50,44 @@ public sealed interface RosterEntry extends Envelope.Notice {
    * @param reason what and why, for people
    */
   record Step(Kind kind, long clockMillis, String reason) {
+    // Each is at the index of its number in the log and in snapshots: only append.
+    private static final List<Kind> KINDS =
+        List.of(
+            Kind.ENROLL,
+            Kind.PROMOTE,
+            Kind.SWAP,
+            Kind.SHRINK,
+            Kind.DISMISS,
+            Kind.ABSENT,
+            Kind.FORGET,
+            Kind.UPGRADE);
+
     public Step {
       reason = reason.replaceAll("\\p{Cntrl}", "?"); // It quotes names and URLs.
     }
 
     public void encode(ByteWriter writer) {
-      writer.u8(kind.ordinal()).fixed64(clockMillis).text(reason);
+      encode(kind, writer).fixed64(clockMillis).text(reason);
     }
 
     public static Step decode(ByteReader reader) throws MalformedException {
+      return new Step(decodeKind(reader), reader.fixed64(), reader.text());
+    }
+
+    public static ByteWriter encode(Kind kind, ByteWriter writer) {
+      return writer.u8(KINDS.indexOf(kind));
+    }
+
+    public static Kind decodeKind(ByteReader reader) throws MalformedException {
       int kind = reader.u8();
-      if (kind >= Kind.values().length) {
+      if (kind >= KINDS.size()) {
         throw new MalformedException("entry: unknown kind of step: " + kind);
       }
-      return new Step(Kind.values()[kind], reader.fixed64(), reader.text());
+      return KINDS.get(kind);
     }
   }
 
-  /** The kinds of steps. Their order is part of the log's format. */
+  /** The kinds of steps. */
   enum Kind {
     /** A process became a learner. */
     ENROLL,

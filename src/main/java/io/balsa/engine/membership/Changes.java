@@ -88,6 +88,11 @@ public record Changes(
     return id >= Message.APPLY_THREAD && id <= Message.NOBODY;
   }
 
+  /** Makes an id of random bits, never a reserved one. */
+  static long idOf(long bits) {
+    return (bits & ~2L) | 1;
+  }
+
   static Reply.Refused tooMany() {
     return new Reply.Refused(
         Refusal.CONFLICT, Text.format("a cluster has at most %d members", MEMBERS_MAX));

@@ -66,7 +66,7 @@ public record Founding(List<Founding.Founder> voters) {
   public long clusterId() {
     ByteWriter writer = new ByteWriter(256);
     encode(writer);
-    return Fnv1a.extend(Fnv1a.EMPTY, writer.toArray()) & ~2L | 1; // Never a reserved id.
+    return Changes.idOf(Fnv1a.extend(Fnv1a.EMPTY, writer.toArray()));
   }
 
   /** The highest cluster version that all founders know. */

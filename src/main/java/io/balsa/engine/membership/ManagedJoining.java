@@ -65,7 +65,7 @@ final class ManagedJoining implements Joining {
   }
 
   private long drawId() {
-    return random.nextLong() & ~2L | 1; // Never a reserved id.
+    return Changes.idOf(random.nextLong());
   }
 
   private void takeNewId() {

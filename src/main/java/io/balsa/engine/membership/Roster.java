@@ -8,10 +8,11 @@ import io.balsa.engine.RosterEntry.Kind;
 import io.balsa.engine.RosterEntry.Profile;
 import io.balsa.engine.RosterEntry.Step;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -27,7 +28,10 @@ public final class Roster {
   /** How many steps are remembered. */
   public static final int STEPS_MAX = 32;
 
-  /** How far a member is on its way out. The order is part of the snapshot's format. */
+  // Each is at the index of its number in snapshots: only append.
+  private static final List<Stage> STAGES = List.of(Stage.STAYING, Stage.LEAVING, Stage.DISMISSED);
+
+  /** How far a member is on its way out. */
   public enum Stage {
     STAYING,
     /** It has announced its stop, and waits for the others to take over. */
@@ -43,7 +47,7 @@ public final class Roster {
   private final SortedMap<Long, Long> absentSinceMillis = new TreeMap<>(); // Only learners.
   private final Set<Long> absent = Collections.unmodifiableSet(absentSinceMillis.keySet());
   private final Deque<Step> steps = new ArrayDeque<>();
-  private final long[] stepCounts = new long[Kind.values().length];
+  private final Map<Kind, Long> stepCounts = new EnumMap<>(Kind.class);
   // Since upgradeMillis, no member has reported a release below this version.
   private int upgradeVersion;
   private long upgradeMillis;
@@ -74,7 +78,7 @@ public final class Roster {
 
   /** How many steps of a kind the cluster has taken in its life. */
   public long count(Kind kind) {
-    return stepCounts[kind.ordinal()];
+    return stepCounts.getOrDefault(kind, 0L);
   }
 
   /** Since when all members are known to have this cluster version; empty if they are not. */
@@ -126,7 +130,7 @@ public final class Roster {
   }
 
   void took(Step step) {
-    stepCounts[step.kind().ordinal()]++;
+    stepCounts.merge(step.kind(), 1L, Long::sum);
     steps.add(step);
     if (steps.size() > STEPS_MAX) {
       steps.remove();
@@ -135,7 +139,7 @@ public final class Roster {
 
   /** Writes what the leader's decisions depend on; nothing in a cluster without managed members. */
   void fingerprint(ByteWriter writer) {
-    seats.forEach((member, seat) -> writer.fixed64(member).u8(seat.stage().ordinal()));
+    seats.forEach((member, seat) -> writer.fixed64(member).u8(STAGES.indexOf(seat.stage())));
     absentSinceMillis.keySet().forEach(writer::fixed64);
     if (upgradeVersion != 0) {
       writer.varint(upgradeVersion);
@@ -145,13 +149,14 @@ public final class Roster {
   public void encode(ByteWriter writer) {
     writer.varint(seats.size());
     seats.forEach(
-        (member, seat) -> seat.profile().encode(writer.fixed64(member).u8(seat.stage().ordinal())));
+        (member, seat) ->
+            seat.profile().encode(writer.fixed64(member).u8(STAGES.indexOf(seat.stage()))));
     writer.varint(absentSinceMillis.size());
     absentSinceMillis.forEach((member, since) -> writer.fixed64(member).fixed64(since));
     writer.varint(steps.size());
     steps.forEach(step -> step.encode(writer));
-    writer.varint(stepCounts.length);
-    Arrays.stream(stepCounts).forEach(writer::varint);
+    writer.varint(stepCounts.size());
+    stepCounts.forEach((kind, count) -> Step.encode(kind, writer).varint(count));
     writer.varint(upgradeVersion).fixed64(upgradeMillis);
   }
 
@@ -160,10 +165,10 @@ public final class Roster {
     for (int left = reader.count(Long.BYTES); left > 0; left--) {
       long member = reader.fixed64();
       int stage = reader.u8();
-      if (stage >= Stage.values().length) {
+      if (stage >= STAGES.size()) {
         throw new MalformedException("roster: unknown stage: " + stage);
       }
-      seats.put(member, new Seat(Profile.decode(reader), Stage.values()[stage]));
+      seats.put(member, new Seat(Profile.decode(reader), STAGES.get(stage)));
     }
     for (int left = reader.count(2 * Long.BYTES); left > 0; left--) {
       absentSinceMillis.put(reader.fixed64(), reader.fixed64());
@@ -171,12 +176,8 @@ public final class Roster {
     for (int left = reader.count(Long.BYTES); left > 0; left--) {
       steps.add(Step.decode(reader));
     }
-    int kinds = reader.count(1);
-    if (kinds > stepCounts.length) {
-      throw new MalformedException("roster: too many kinds of steps: " + kinds);
-    }
-    for (int kind = 0; kind < kinds; kind++) {
-      stepCounts[kind] = reader.varint();
+    for (int left = reader.count(2); left > 0; left--) {
+      stepCounts.put(Step.decodeKind(reader), reader.varint());
     }
     upgradeVersion = (int) reader.varint();
     upgradeMillis = reader.fixed64();
