@@ -226,8 +226,17 @@ public final class Steward {
 
     /** Whether somebody may be about to make this voter's stop harmless. */
     private boolean awaitsProspect(long leaving) {
-      return vigil.leavingMillis(leaving) < PROSPECT_MILLIS
-          && membership.present().stream().anyMatch(each -> isProspect(each.id()));
+      long millis = vigil.leavingMillis(leaving);
+      // The leader's view is up to a heartbeat old. A rolling restart goes on as soon as a voter
+      // has
+      // returned, which may be sooner.
+      boolean mayHaveReturned =
+          millis < electionMillis / 2
+              && !hasStayingQuorum()
+              && voters.stream().anyMatch(id -> stays(id) && !responds(id));
+      return mayHaveReturned
+          || (millis < PROSPECT_MILLIS
+              && membership.present().stream().anyMatch(each -> isProspect(each.id())));
     }
 
     private boolean isProspect(long id) {
