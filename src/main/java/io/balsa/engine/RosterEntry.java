@@ -60,7 +60,8 @@ public sealed interface RosterEntry extends Envelope.Notice {
             Kind.DISMISS,
             Kind.ABSENT,
             Kind.FORGET,
-            Kind.UPGRADE);
+            Kind.UPGRADE,
+            Kind.HEAL);
 
     public Step {
       reason = reason.replaceAll("\\p{Cntrl}", "?"); // It quotes names and URLs.
@@ -91,6 +92,8 @@ public sealed interface RosterEntry extends Envelope.Notice {
   enum Kind {
     /** A process became a learner. */
     ENROLL,
+    /** The same for a process whose data was corrupt or a copy. */
+    HEAL,
     /** The number of voters rose. */
     PROMOTE,
     /** A learner took a voter's vote. */

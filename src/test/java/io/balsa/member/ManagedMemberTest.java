@@ -306,6 +306,7 @@ class ManagedMemberTest {
     until("it is ready", LIMIT, () -> get(copy, "/readyz").statusCode() == 200);
     assertThat(value(copy, "k")).isEqualTo("v");
     assertThat(copy.status().id()).isNotEqualTo(original.status().id());
+    assertThat(original.status().steps()).anyMatch(step -> step.kind().equals("heal"));
   }
 
   @Test

@@ -38,7 +38,7 @@ public record Changes(
   /** Adds a member under an id that was never used. */
   public Decision add(Request.MemberAdd add) {
     if (add.id() != 0) {
-      return enroll(new MemberInfo(add.id(), add.name(), add.peerUrls(), List.of()));
+      return enroll(new MemberInfo(add.id(), add.name(), add.peerUrls(), List.of()), add.heals());
     }
     if (membership.isManaged()) {
       return managed("start the new instance with membership=managed, and it joins by itself");
@@ -61,7 +61,7 @@ public record Changes(
   }
 
   /** Adds a managed process as a learner, under the id that it has drawn. */
-  private Decision enroll(MemberInfo process) {
+  private Decision enroll(MemberInfo process, boolean heals) {
     if (!membership.isManaged()) {
       return new Decision.Refuse(Refusal.CONFLICT, ManagedJoining.NOT_MANAGED);
     }
@@ -70,14 +70,18 @@ public record Changes(
     }
     String reason =
         Text.format(
-            "%s (%x) joined as a learner from %s",
-            process.name(), process.id(), process.peerUrls().get(0));
+            "%s (%x) joined as a learner from %s%s",
+            process.name(),
+            process.id(),
+            process.peerUrls().get(0),
+            heals ? ", because its data was corrupt, deleted or a copy" : "");
     ConfChange change = ConfChange.of(OperationType.ADD_LEARNER, process.id());
     Envelope.Change context =
         new Envelope.Change(
             process,
             Envelope.Change.ANY_BASIS,
-            new RosterEntry.Step(RosterEntry.Kind.ENROLL, clockMillis, reason));
+            new RosterEntry.Step(
+                heals ? RosterEntry.Kind.HEAL : RosterEntry.Kind.ENROLL, clockMillis, reason));
     // A repeated request must not reach the leader, which would take it for a demotion.
     Reply.Refused refusal = membership.judge(change, context);
     return refusal == null ? new Decision.Propose(change, context) : new Decision.Refuse(refusal);

@@ -197,7 +197,8 @@ final class DiscoveredJoining implements Joining {
     sponsors.clear();
     sponsors.addAll(survey.urlsOf(ours));
     return enroll(
-        new PeerQuestion.Enroll(ours.get(0).clusterId(), settings.name(), settings.peerUrls(), 0),
+        new PeerQuestion.Enroll(
+            ours.get(0).clusterId(), settings.name(), settings.peerUrls(), 0, false),
         "");
   }
 

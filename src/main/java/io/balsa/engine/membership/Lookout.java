@@ -93,7 +93,7 @@ public final class Lookout implements Joining {
     }
     List<String> sponsors = survey.urlsOf(living);
     return ask(
-        new PeerQuestion.Enroll(identity.clusterId(), place.name(), place.peerUrls(), self),
+        new PeerQuestion.Enroll(identity.clusterId(), place.name(), place.peerUrls(), self, false),
         List.of(sponsors.get(enrolments++ % sponsors.size())),
         "the cluster has forgotten this member, enrolling again");
   }

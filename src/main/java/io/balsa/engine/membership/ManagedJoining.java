@@ -168,7 +168,8 @@ final class ManagedJoining implements Joining {
     List<String> sponsors = survey.urlsOf(living);
     return ask(
         0,
-        new PeerQuestion.Enroll(living.get(0).clusterId(), place.name(), place.peerUrls(), id),
+        new PeerQuestion.Enroll(
+            living.get(0).clusterId(), place.name(), place.peerUrls(), id, self.hasData()),
         List.of(sponsors.get(enrolments++ % sponsors.size())),
         "");
   }

@@ -240,7 +240,7 @@ public final class Membership {
   /** Takes an entry of the member {@code origin}; false if it is stale, and has no effect. */
   public boolean take(long origin, RosterEntry entry) {
     if (entry instanceof RosterEntry.Mark mark) {
-      if (mark.basis() != fingerprint()) {
+      if (mark.basis() != fingerprint() || !members.keySet().containsAll(mark.members())) {
         return false;
       }
       roster.mark(mark);

@@ -12,8 +12,9 @@ public sealed interface PeerQuestion
    * Add me as a learner. Answered by {@link PeerAnswer.Enrolled}.
    *
    * @param memberId that a managed process has drawn; 0 in manual mode
+   * @param heals whether it gives up damaged data
    */
-  record Enroll(long clusterId, String name, List<String> peerUrls, long memberId)
+  record Enroll(long clusterId, String name, List<String> peerUrls, long memberId, boolean heals)
       implements PeerQuestion {
     public Enroll {
       peerUrls = List.copyOf(peerUrls);

@@ -118,7 +118,9 @@ public final class Reception {
           "each of at most " + MemberInfo.PEER_URLS_MAX + " peer URLs must be " + Endpoint.RULE);
     }
     isEnrolling = true;
-    add.accept(new Request.MemberAdd(asked.name(), asked.peerUrls(), true, asked.memberId()));
+    add.accept(
+        new Request.MemberAdd(
+            asked.name(), asked.peerUrls(), true, asked.memberId(), asked.heals()));
     return Optional.empty();
   }
 

@@ -228,8 +228,7 @@ public final class Steward {
     private boolean awaitsProspect(long leaving) {
       long millis = vigil.leavingMillis(leaving);
       // The leader's view is up to a heartbeat old. A rolling restart goes on as soon as a voter
-      // has
-      // returned, which may be sooner.
+      // has returned, which may be sooner.
       boolean mayHaveReturned =
           millis < electionMillis / 2
               && !hasStayingQuorum()

@@ -277,8 +277,9 @@ public sealed interface Request {
    * @param name empty for one that tells its name when it starts, as with etcd
    * @param learner a learner first; a voter at once otherwise
    * @param id that a managed process has drawn for itself; 0 lets the member draw one
+   * @param heals whether that process gives up damaged data
    */
-  record MemberAdd(String name, List<String> peerUrls, boolean learner, long id)
+  record MemberAdd(String name, List<String> peerUrls, boolean learner, long id, boolean heals)
       implements Request {
     public MemberAdd {
       peerUrls = List.copyOf(peerUrls);
@@ -286,7 +287,7 @@ public sealed interface Request {
 
     /** Under a new id. */
     public MemberAdd(String name, List<String> peerUrls, boolean learner) {
-      this(name, peerUrls, learner, 0);
+      this(name, peerUrls, learner, 0, false);
     }
 
     @Override

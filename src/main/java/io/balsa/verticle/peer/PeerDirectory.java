@@ -94,6 +94,7 @@ public record PeerDirectory(Vertx vertx, Optional<PeerOptions.Tls> tls, long tim
             .setName(asked.name())
             .addAllPeerUrls(asked.peerUrls())
             .setMemberId(asked.memberId())
+            .setHeals(asked.heals())
             .build(),
         response -> new PeerAnswer.Enrolled(response.getRefusal()));
   }

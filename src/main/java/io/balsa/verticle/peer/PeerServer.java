@@ -156,7 +156,8 @@ final class PeerServer {
                 asked.getClusterId(),
                 asked.getName(),
                 asked.getPeerUrlsList(),
-                asked.getMemberId()),
+                asked.getMemberId(),
+                asked.getHeals()),
             add ->
                 replica()
                     .call(add, Reception.ENROLL_MILLIS)

@@ -8,6 +8,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.engine.Envelope;
 import io.balsa.engine.MachineEntry;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RosterEntry;
 import io.balsa.engine.membership.Membership;
 import io.balsa.engine.replica.state.StateMachine;
 import io.balsa.fuzz.Fuzzer;
@@ -196,13 +197,28 @@ class EngineFuzzTest {
 
   private static Bytes envelope(Random random) {
     Envelope.Payload payload =
-        switch (random.nextInt(5)) {
+        switch (random.nextInt(7)) {
           case 4 -> machineEntry(random);
+          case 5 -> rosterEntry(random);
+          case 6 -> new Envelope.Change(member(random.nextInt(4)), random.nextInt(2), step(random));
           case 0 -> new Envelope.Publish(member(random.nextInt(4)));
           case 1 -> new Envelope.Change(member(random.nextInt(4)), random.nextBoolean());
           default -> new Envelope.KeyValueCommand(new RandomCommands(random, 10).command(10));
         };
     return Envelope.seal(random.nextInt(4), random.nextInt(1_000), Envelope.encode(payload));
+  }
+
+  private static RosterEntry rosterEntry(Random random) {
+    return switch (random.nextInt(3)) {
+      case 0 -> new RosterEntry.Presence(new RosterEntry.Profile("zone", 5), random.nextBoolean());
+      case 1 -> new RosterEntry.Mark(step(random), random.nextLong(), List.of(1L, 2L));
+      default -> new RosterEntry.Withdrawal();
+    };
+  }
+
+  private static RosterEntry.Step step(Random random) {
+    RosterEntry.Kind[] kinds = RosterEntry.Kind.values();
+    return new RosterEntry.Step(kinds[random.nextInt(kinds.length)], random.nextLong(), "why");
   }
 
   private static MachineEntry machineEntry(Random random) {

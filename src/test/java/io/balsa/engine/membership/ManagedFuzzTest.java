@@ -1,0 +1,72 @@
+package io.balsa.engine.membership;
+
+import io.balsa.data.ByteReader;
+import io.balsa.data.ByteWriter;
+import io.balsa.data.Bytes;
+import io.balsa.data.MalformedException;
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RosterEntry;
+import io.balsa.fuzz.Fuzzer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** What managed members read from each other. */
+class ManagedFuzzTest {
+  @Test
+  void candidates() {
+    new Fuzzer<>(
+            getClass(),
+            "candidate",
+            MalformedException.class,
+            input -> Candidate.decode(Bytes.wrap(input)))
+        .samples(random -> candidate(random).encode().toArray())
+        .encodedBy(candidate -> candidate.encode().toArray())
+        .run();
+  }
+
+  @Test
+  void rosters() {
+    new Fuzzer<>(
+            getClass(),
+            "roster",
+            MalformedException.class,
+            input -> {
+              Roster roster = new Roster();
+              roster.decode(new ByteReader(Bytes.wrap(input)));
+              return encoded(roster);
+            })
+        .samples(random -> encoded(roster(random)).toArray())
+        .encodedBy(Bytes::toArray)
+        .run();
+  }
+
+  private static Candidate candidate(Random random) {
+    MemberInfo member =
+        new MemberInfo(Changes.idOf(random.nextLong()), "n", List.of("http://n:1"), List.of());
+    Founding.Founder self = new Founding.Founder(member, new RosterEntry.Profile("zone", 5));
+    Optional<Founding> plan =
+        Optional.of(new Founding(List.of(self))).filter(any -> random.nextBoolean());
+    return new Candidate(self, random.nextLong(), "token", 3, 3, random.nextBoolean(), false, plan);
+  }
+
+  private static Roster roster(Random random) {
+    Roster roster = new Roster();
+    RosterEntry.Kind[] kinds = RosterEntry.Kind.values();
+    for (long member = random.nextInt(4); member > 0; member--) {
+      roster.present(
+          member, new RosterEntry.Presence(new RosterEntry.Profile("", 5), random.nextBoolean()));
+      RosterEntry.Step step =
+          new RosterEntry.Step(kinds[random.nextInt(kinds.length)], member, "why");
+      roster.mark(new RosterEntry.Mark(step, 1, List.of(member)));
+    }
+    return roster;
+  }
+
+  private static Bytes encoded(Roster roster) {
+    ByteWriter writer = new ByteWriter(64);
+    roster.encode(writer);
+    return writer.toBytes();
+  }
+}
