@@ -15,6 +15,7 @@ import io.balsa.engine.ValueInput;
 import io.balsa.engine.membership.Acquaintances;
 import io.balsa.engine.membership.PeerGate;
 import io.balsa.engine.membership.Standing;
+import io.balsa.net.ListenAddresses;
 import io.balsa.raft.message.ConfState;
 import io.balsa.raft.message.Entry;
 import io.balsa.raft.message.EntryId;
@@ -196,6 +197,7 @@ public final class TestPeer {
 
   public void stop() {
     await(vertx.undeploy(deployment));
+    await(ListenAddresses.closedPortsAreReleased(vertx));
     consumers.forEach(MessageConsumer::unregister);
   }
 
