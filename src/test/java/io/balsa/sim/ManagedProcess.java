@@ -122,6 +122,9 @@ final class ManagedProcess extends SimProcess {
         last -> {
           JoinStep.Admitted admitted = (JoinStep.Admitted) last;
           candidate = Optional.empty();
+          disk.foundedBlind =
+              admitted.cluster().isEmpty()
+                  && world.hosts.stream().noneMatch(each -> each.disk.history != null);
           if (damage.isPresent()) {
             setAside();
           }

@@ -59,7 +59,7 @@ final class Returning implements Joining {
       return new JoinStep.Admitted(identity, Optional.empty());
     }
     for (ClusterDescription cluster : ours) {
-      if (cluster.memberId() == identity.memberId()) {
+      if (cluster.memberId() == identity.memberId() && cluster.pulse().isLed()) {
         return new JoinStep.Outdated(
             identity + " is running in another process: this data directory is a copy");
       }
@@ -74,13 +74,7 @@ final class Returning implements Joining {
       return ask(
           answers, sight, "waiting for another process, which has a copy of this data directory");
     }
-    Optional<String> doubt =
-        hasSeenAll
-            ? sought.stream()
-                .flatMap(url -> survey.doubt(List.of(url)).stream())
-                .map(PeerAnswer.None::detail)
-                .findFirst()
-            : Optional.of(sight.failure());
+    Optional<String> doubt = doubt(ours, sight);
     // Not for ever: a learner that hangs must not keep the only voter down.
     boolean isOverdue = survey.elapsedNanos() / 1_000_000 >= settings.voterTimeoutMillis();
     return doubt.isEmpty() || isOverdue
@@ -91,6 +85,20 @@ final class Returning implements Joining {
             doubt.get().isEmpty()
                 ? ""
                 : "the only voter waits for an instance that may have newer data: " + doubt.get());
+  }
+
+  /** Why another instance may still turn out to have newer data. */
+  private Optional<String> doubt(List<ClusterDescription> ours, Sight sight) {
+    if (ours.stream().anyMatch(cluster -> cluster.memberId() == identity.memberId())) {
+      // It is about to lead; or it is an older copy, from before this member was the only voter.
+      return Optional.of("another process runs as this member, without a leader");
+    }
+    return hasSeenAll
+        ? sought.stream()
+            .flatMap(url -> survey.doubt(List.of(url)).stream())
+            .map(PeerAnswer.None::detail)
+            .findFirst()
+        : Optional.of(sight.failure());
   }
 
   private JoinStep ask(Map<String, PeerAnswer> last, Sight sight, String line) {
