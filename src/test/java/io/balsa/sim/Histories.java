@@ -157,6 +157,12 @@ final class Histories {
     }
   }
 
+  /** A managed member is no witness of a learner that its cluster has forgotten. */
+  void forgot(SimProcess listener, long member) {
+    heardBy.computeIfAbsent(listener, any -> new HashMap<>()).remove(member);
+    listener.disk.witnessed.remove(member);
+  }
+
   /**
    * Whether two processes with one id are in different foundings, and the listener in the first.
    */

@@ -68,6 +68,8 @@ class ManagedSimulationTest {
   @ValueSource(
       longs = {
         1018531995, // The only voter restarts beside an older copy, which cannot lead.
+        720175299, // An old copy of a forgotten learner returns.
+        720176769,
         1018532305 // The only disk is reverted to the time before the founding.
       })
   void holdsInTheLifeOfASeed(long seed) {

@@ -108,6 +108,11 @@ final class SimStreams {
 
   void members(PeerInput.Members now) {
     gate.members(now);
+    members.stream()
+        .map(MemberInfo::id)
+        .filter(id -> now.members().stream().noneMatch(member -> member.id() == id))
+        .filter(id -> !now.removed().contains(id))
+        .forEach(id -> world.histories.forgot(process, id));
     members = now.members();
     absent = now.absent();
     inbound.values().removeIf(stream -> !stream.from.process.isAlive());
