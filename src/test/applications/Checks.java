@@ -132,6 +132,9 @@ public final class Checks {
     var connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
     connection.setReadTimeout(WAIT_SECONDS * 1000);
     connection.setRequestProperty("Accept", "*/*");
+    // Reactor Netty 1.2 stops reading a keep-alive connection when a request that it had queued
+    // completes synchronously (reactor/reactor-netty#4361).
+    connection.setRequestProperty("Connection", "close");
     if (body != null) {
       connection.setDoOutput(true);
       connection.getOutputStream().write(body.getBytes(UTF_8));
