@@ -47,17 +47,18 @@ public class BalsaOptions {
 
   /** Where a setter is not named like the flag. */
   private static final Map<String, Flag> NAMES_OF_SETTERS =
-      Map.of(
-          "listenPeerUrl", Flag.LISTEN_PEER_URLS,
-          "advertisePeerUrls", Flag.INITIAL_ADVERTISE_PEER_URLS,
-          "heartbeatIntervalMillis", Flag.HEARTBEAT_INTERVAL,
-          "electionTimeoutMillis", Flag.ELECTION_TIMEOUT,
-          "requestTimeoutMillis", Flag.REQUEST_TIMEOUT,
-          "voterTimeoutMillis", Flag.VOTER_TIMEOUT,
-          "upgradeDelayMillis", Flag.UPGRADE_DELAY,
-          "machineTimeoutMillis", Flag.MACHINE_TIMEOUT,
-          "watchProgressNotifyIntervalMillis", Flag.WATCH_PROGRESS_NOTIFY_INTERVAL,
-          "warningUnaryRequestDurationMillis", Flag.WARNING_UNARY_REQUEST_DURATION);
+      Map.ofEntries(
+          Map.entry("listenPeerUrl", Flag.LISTEN_PEER_URLS),
+          Map.entry("advertisePeerUrls", Flag.INITIAL_ADVERTISE_PEER_URLS),
+          Map.entry("heartbeatIntervalMillis", Flag.HEARTBEAT_INTERVAL),
+          Map.entry("electionTimeoutMillis", Flag.ELECTION_TIMEOUT),
+          Map.entry("requestTimeoutMillis", Flag.REQUEST_TIMEOUT),
+          Map.entry("voterTimeoutMillis", Flag.VOTER_TIMEOUT),
+          Map.entry("upgradeDelayMillis", Flag.UPGRADE_DELAY),
+          Map.entry("machineTimeoutMillis", Flag.MACHINE_TIMEOUT),
+          Map.entry("watchProgressNotifyIntervalMillis", Flag.WATCH_PROGRESS_NOTIFY_INTERVAL),
+          Map.entry("warningUnaryRequestDurationMillis", Flag.WARNING_UNARY_REQUEST_DURATION),
+          Map.entry("backupIntervalMillis", Flag.BACKUP_INTERVAL));
 
   private final JsonObject values;
   private final List<Machine<?, ?>> machines = new ArrayList<>();
@@ -202,6 +203,16 @@ public class BalsaOptions {
     return put(Flag.UPGRADE_DELAY, upgradeDelayMillis);
   }
 
+  /** Sets the backup that empty instances found their cluster from, as {@code PATH@DATE}. */
+  public BalsaOptions setRestoreFrom(String restoreFrom) {
+    return put(Flag.RESTORE_FROM, restoreFrom);
+  }
+
+  /** Sets the order to recover from a lost majority, as the warning {@code no-quorum} gives it. */
+  public BalsaOptions setRecover(String recover) {
+    return put(Flag.RECOVER, recover);
+  }
+
   /** Sets the peer URLs to advertise to the other members; by default the listen URL. */
   public BalsaOptions setInitialAdvertisePeerUrls(List<String> initialAdvertisePeerUrls) {
     return put(Flag.INITIAL_ADVERTISE_PEER_URLS, initialAdvertisePeerUrls);
@@ -307,6 +318,21 @@ public class BalsaOptions {
     return put(Flag.AUTO_COMPACTION_RETENTION, autoCompactionRetention);
   }
 
+  /** Sets the directory for scheduled backups; by default there are none. */
+  public BalsaOptions setBackupDir(String backupDir) {
+    return put(Flag.BACKUP_DIR, backupDir);
+  }
+
+  /** Sets the time between scheduled backups; by default an hour. */
+  public BalsaOptions setBackupIntervalMillis(long backupIntervalMillis) {
+    return put(Flag.BACKUP_INTERVAL, backupIntervalMillis);
+  }
+
+  /** Sets how many scheduled backups of a cluster are kept; by default 24. */
+  public BalsaOptions setBackupKeep(int backupKeep) {
+    return put(Flag.BACKUP_KEEP, backupKeep);
+  }
+
   /**
    * Sets whether to use Raft's pre-vote phase, which keeps a rejoining member from disrupting the
    * leader.
@@ -338,6 +364,33 @@ public class BalsaOptions {
     return put(Flag.TRUSTED_CA_FILE, trustedCaFile);
   }
 
+  /** Sets the password of the certificate file, if that is a key store. */
+  public BalsaOptions setKeystorePassword(String keystorePassword) {
+    return put(Flag.KEYSTORE_PASSWORD, keystorePassword);
+  }
+
+  /** Sets the password of the trusted CA file, if that is a key store. */
+  public BalsaOptions setTruststorePassword(String truststorePassword) {
+    return put(Flag.TRUSTSTORE_PASSWORD, truststorePassword);
+  }
+
+  /**
+   * Sets the secrets for mutual TLS among members. The first is presented, and all are accepted.
+   */
+  public BalsaOptions setClusterSecret(List<String> clusterSecret) {
+    return put(Flag.CLUSTER_SECRET, clusterSecret);
+  }
+
+  /** Sets a file with the cluster secrets, one on each line. */
+  public BalsaOptions setClusterSecretFile(String clusterSecretFile) {
+    return put(Flag.CLUSTER_SECRET_FILE, clusterSecretFile);
+  }
+
+  /** Sets whether members may talk in plain text; with a secret, only until all of them have it. */
+  public BalsaOptions setInsecurePeers(boolean insecurePeers) {
+    return put(Flag.INSECURE_PEERS, insecurePeers);
+  }
+
   /** Sets the PEM file with the certificate for {@code https} peer URLs. */
   public BalsaOptions setPeerCertFile(String peerCertFile) {
     return put(Flag.PEER_CERT_FILE, peerCertFile);
@@ -351,6 +404,26 @@ public class BalsaOptions {
   /** Sets the PEM file with the CAs for peers, which must then present a certificate. */
   public BalsaOptions setPeerTrustedCaFile(String peerTrustedCaFile) {
     return put(Flag.PEER_TRUSTED_CA_FILE, peerTrustedCaFile);
+  }
+
+  /** Sets a separate certificate for connections to other members. */
+  public BalsaOptions setPeerClientCertFile(String peerClientCertFile) {
+    return put(Flag.PEER_CLIENT_CERT_FILE, peerClientCertFile);
+  }
+
+  /** Sets the private key of the peer client certificate. */
+  public BalsaOptions setPeerClientKeyFile(String peerClientKeyFile) {
+    return put(Flag.PEER_CLIENT_KEY_FILE, peerClientKeyFile);
+  }
+
+  /** Sets the password of the peer certificate files, if they are key stores. */
+  public BalsaOptions setPeerKeystorePassword(String peerKeystorePassword) {
+    return put(Flag.PEER_KEYSTORE_PASSWORD, peerKeystorePassword);
+  }
+
+  /** Sets the password of the peer CA file, if that is a key store. */
+  public BalsaOptions setPeerTruststorePassword(String peerTruststorePassword) {
+    return put(Flag.PEER_TRUSTSTORE_PASSWORD, peerTruststorePassword);
   }
 
   /** Sets the common names that are allowed in peer certificates. */

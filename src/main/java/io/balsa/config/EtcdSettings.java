@@ -50,8 +50,6 @@ public final class EtcdSettings {
           "max-snapshots",
           "max-wals",
           "metrics",
-          "peer-client-cert-file",
-          "peer-client-key-file",
           "proxy-dial-timeout",
           "proxy-failure-wait",
           "proxy-read-timeout",

@@ -69,6 +69,16 @@ public enum Flag {
       "24h",
       "DURATION",
       "How long an upgrade of Balsa can be rolled back, before the cluster version rises"),
+  /** {@link ManagedConfig#restoreFrom}. */
+  RESTORE_FROM(
+      null,
+      "PATH[@DATE]",
+      "After a total loss: found the cluster from this backup, or the newest one in this directory. DATE is the last day on which that may happen. Default for DATE: --found"),
+  /** {@link ManagedSettings#recovery}. */
+  RECOVER(
+      null,
+      "ORDER",
+      "After a lost majority: continue with the data of one survivor. The warning no-quorum has the value"),
   /** {@link MemberConfig#advertisePeerUrls}. */
   INITIAL_ADVERTISE_PEER_URLS(
       null,
@@ -174,26 +184,64 @@ public enum Flag {
       "AMOUNT",
       "History to retain: a duration such as 30m, a number of hours, or a number of revisions. 0"
           + " disables auto-compaction"),
+  /** {@link BackupConfig#directory}. */
+  BACKUP_DIR(
+      null, "DIR", "Directory for scheduled backups, which the leader writes. Default: no backups"),
+  /** {@link BackupConfig#intervalMillis}. */
+  BACKUP_INTERVAL("1h", "DURATION", "Time between scheduled backups"),
+  /** {@link BackupConfig#kept}. */
+  BACKUP_KEEP("24", "N", "How many scheduled backups of a cluster to keep"),
   /** {@link MemberConfig#clientTls}. */
-  CERT_FILE(null, "FILE", "Certificate for https client URLs (PEM)"),
+  CERT_FILE(
+      null, "FILE", "Certificate for https client URLs (PEM, or a PKCS12 key store with its key)"),
   /** {@link MemberConfig#clientTls}. */
   KEY_FILE(null, "FILE", "Private key of --cert-file (PEM)"),
   /** {@link MemberConfig#clientTls}. */
   TRUSTED_CA_FILE(
-      null, "FILE", "CA certificates (PEM) for client certificates. Enables mutual TLS"),
+      null, "FILE", "CA certificates (PEM or PKCS12) for client certificates. Enables mutual TLS"),
   /** {@link MemberConfig#clientTls}. */
   CLIENT_CERT_AUTH(
       "false", "BOOL", "Require client certificates. Needs --trusted-ca-file, which implies it"),
+  /** {@link MemberConfig#clientTls}. */
+  KEYSTORE_PASSWORD(null, "PASSWORD", "Password of --cert-file, if that is a key store"),
+  /** {@link MemberConfig#clientTls}. */
+  TRUSTSTORE_PASSWORD(null, "PASSWORD", "Password of --trusted-ca-file, if that is a key store"),
+  /** {@link MemberConfig#peerSecurity}. */
+  CLUSTER_SECRET(
+      null,
+      "SECRET,...",
+      "Shared secret for mutual TLS among members. With several, the first is presented and all are accepted. Other processes can read a command line, so prefer the variable or --cluster-secret-file"),
+  /** {@link MemberConfig#peerSecurity}. */
+  CLUSTER_SECRET_FILE(null, "FILE", "File with the cluster secrets, one on each line"),
+  /** {@link MemberConfig#peerSecurity}. */
+  INSECURE_PEERS(
+      "false",
+      "BOOL",
+      "Allow unauthenticated peer traffic in plain text. With a secret: only until all members have it"),
   /** {@link MemberConfig#peerTls}. */
-  PEER_CERT_FILE(null, "FILE", "Certificate for https peer URLs (PEM)"),
+  PEER_CERT_FILE(
+      null, "FILE", "Certificate for https peer URLs (PEM, or a PKCS12 key store with its key)"),
   /** {@link MemberConfig#peerTls}. */
   PEER_KEY_FILE(null, "FILE", "Private key of --peer-cert-file (PEM)"),
   /** {@link MemberConfig#peerTls}. */
   PEER_TRUSTED_CA_FILE(
-      null, "FILE", "CA certificates (PEM) for peer certificates. Enables mutual TLS"),
+      null, "FILE", "CA certificates (PEM or PKCS12) for peer certificates. Enables mutual TLS"),
   /** {@link MemberConfig#peerTls}. */
   PEER_CLIENT_CERT_AUTH(
       "false", "BOOL", "Require peer certificates. Needs --peer-trusted-ca-file, which implies it"),
+  /** {@link MemberConfig#peerTls}. */
+  PEER_CLIENT_CERT_FILE(
+      null, "FILE", "Certificate for connections to other members. Default: --peer-cert-file"),
+  /** {@link MemberConfig#peerTls}. */
+  PEER_CLIENT_KEY_FILE(null, "FILE", "Private key of --peer-client-cert-file (PEM)"),
+  /** {@link MemberConfig#peerTls}. */
+  PEER_KEYSTORE_PASSWORD(
+      null,
+      "PASSWORD",
+      "Password of --peer-cert-file and --peer-client-cert-file, if they are key stores"),
+  /** {@link MemberConfig#peerTls}. */
+  PEER_TRUSTSTORE_PASSWORD(
+      null, "PASSWORD", "Password of --peer-trusted-ca-file, if that is a key store"),
   /** {@link MemberConfig.PeerTls#allowedCommonNames}. */
   PEER_CERT_ALLOWED_CN(null, "NAME,...", "Allowed common names (CN) in peer certificates"),
   /** {@link MemberConfig.PeerTls#allowedHostnames}. */
@@ -326,8 +374,9 @@ public enum Flag {
       case HAZELCAST_JOIN -> "Hazelcast";
       case HEARTBEAT_INTERVAL -> "Elections and timeouts";
       case SNAPSHOT_COUNT -> "Limits and compaction";
+      case BACKUP_DIR -> "Backups";
       case CERT_FILE -> "Client TLS";
-      case PEER_CERT_FILE -> "Peer TLS";
+      case CLUSTER_SECRET -> "Peer TLS";
       case CORS -> "Access";
       case MACHINES -> "State machines";
       case LOG_LEVEL -> "Logging and tracing";

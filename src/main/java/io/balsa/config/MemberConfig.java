@@ -44,6 +44,8 @@ import java.util.stream.Stream;
  * @param budget no larger than the heap, and large enough for the largest request
  * @param clientTls present if a client URL is https
  * @param peerTls present if the peer URL is https
+ * @param peerSecurity what else protects the peer port
+ * @param backups present if backups are scheduled
  * @param web limits on requests from browsers
  * @param signedTokens empty if the members remember the tokens that they issue
  * @param machines the application's, in all their versions
@@ -71,6 +73,8 @@ public record MemberConfig(
     EventBus eventBus,
     Optional<PemFiles> clientTls,
     Optional<PeerTls> peerTls,
+    PeerSecurity peerSecurity,
+    Optional<BackupConfig> backups,
     WebAccess web,
     Optional<SignedTokens> signedTokens,
     MachineCode machines,
@@ -150,6 +154,8 @@ public record MemberConfig(
         eventBus,
         clientTls,
         peerTls,
+        peerSecurity,
+        backups,
         web,
         signedTokens,
         machines,
@@ -291,14 +297,10 @@ public record MemberConfig(
         autoCompaction(settings),
         settings.get(Flag.PRE_VOTE).bool(),
         settings.get(Flag.EVENT_BUS).oneOf(EventBus.class),
-        tls(
-            settings,
-            Flag.LISTEN_CLIENT_URLS,
-            Flag.CERT_FILE,
-            Flag.KEY_FILE,
-            Flag.TRUSTED_CA_FILE,
-            Flag.CLIENT_CERT_AUTH),
-        peerTls(settings),
+        TlsSettings.ofClients(settings),
+        PeerSecurity.certificates(settings),
+        PeerSecurity.of(settings, isManaged),
+        BackupConfig.of(settings),
         web(settings),
         AuthTokenSetting.signedTokens(settings.get(Flag.AUTH_TOKEN)),
         MachineSettings.read(settings),
@@ -564,33 +566,6 @@ public record MemberConfig(
             byRevision ? AutoCompaction.Mode.REVISION : AutoCompaction.Mode.PERIODIC, retained);
   }
 
-  private static Optional<PeerTls> peerTls(Settings settings) throws BadSettingException {
-    Optional<PemFiles> files =
-        tls(
-            settings,
-            Flag.LISTEN_PEER_URLS,
-            Flag.PEER_CERT_FILE,
-            Flag.PEER_KEY_FILE,
-            Flag.PEER_TRUSTED_CA_FILE,
-            Flag.PEER_CLIENT_CERT_AUTH);
-    Optional<Setting> commonNames = settings.find(Flag.PEER_CERT_ALLOWED_CN);
-    Optional<Setting> hostnames = settings.find(Flag.PEER_CERT_ALLOWED_HOSTNAME);
-    Optional<Setting> names = commonNames.or(() -> hostnames);
-    if (names.isPresent() && files.map(PemFiles::authorities).isEmpty()) {
-      throw names.get().refused("needs " + Flag.PEER_TRUSTED_CA_FILE.option());
-    }
-    if (commonNames.isPresent() && hostnames.isPresent()) {
-      throw commonNames.get().refused("cannot be combined with " + hostnames.get().origin());
-    }
-    return files.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new PeerTls(
-                files.get(),
-                commonNames.isPresent() ? commonNames.get().texts() : List.of(),
-                hostnames.isPresent() ? hostnames.get().texts() : List.of()));
-  }
-
   private static WebAccess web(Settings settings) throws BadSettingException {
     Optional<Setting> origins = settings.find(Flag.CORS);
     return new WebAccess(
@@ -598,42 +573,5 @@ public record MemberConfig(
         settings.get(Flag.HOST_WHITELIST).texts(),
         List.of(),
         settings.get(Flag.PAGE_WRITES).bool());
-  }
-
-  private static Optional<PemFiles> tls(
-      Settings settings, Flag listening, Flag certFlag, Flag keyFlag, Flag caFlag, Flag authFlag)
-      throws BadSettingException {
-    Setting urls = settings.get(listening);
-    boolean isUsed = ListenUrls.of(settings, listening).stream().anyMatch(Endpoint::tls);
-    Optional<Setting> cert = settings.find(certFlag);
-    Optional<Setting> key = settings.find(keyFlag);
-    Optional<Setting> ca = settings.find(caFlag);
-    Setting auth = settings.get(authFlag);
-    if (isUsed && cert.isEmpty()) {
-      throw urls.refused("needs " + certFlag.option() + " and " + keyFlag.option() + " for https");
-    }
-    // The operator of a certificate without an https URL believes that TLS is on.
-    for (Optional<Setting> file : List.of(cert, key, ca)) {
-      if (file.isPresent() && !isUsed) {
-        throw file.get().refused("needs an https URL in " + listening.option());
-      }
-    }
-    if (auth.given() && auth.bool() != ca.isPresent()) {
-      throw auth.refused(
-          ca.isPresent() ? "must be true with " + ca.get().origin() : "needs " + caFlag.option());
-    }
-    if (!isUsed) {
-      return Optional.empty();
-    }
-    if (key.isEmpty()) {
-      throw cert.get().refused("needs " + keyFlag.option());
-    }
-    key.get()
-        .privateKeyOf(cert.get(), "RSA", "EC"); // Report a wrong key now, not to the first client.
-    if (ca.isPresent()) {
-      ca.get().certificates();
-    }
-    return Optional.of(
-        new PemFiles(cert.get().file(), key.get().file(), ca.isPresent() ? ca.get().file() : null));
   }
 }

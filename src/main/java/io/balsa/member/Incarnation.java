@@ -129,7 +129,8 @@ final class Incarnation {
         member.tls()::ends,
         verticles.peers()::stats,
         () -> gate.foreign(System.nanoTime()),
-        member::discoveryTrouble);
+        member::discoveryTrouble,
+        member.warnings());
   }
 
   /** Completes when the member knows a leader, or after a short time without one. */

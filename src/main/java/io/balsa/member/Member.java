@@ -175,7 +175,8 @@ public final class Member {
             opened -> {
               tls = opened;
               MemberContext member =
-                  new MemberContext(vertx, context, config, tls, bookings, startDiscovery());
+                  new MemberContext(
+                      vertx, context, config, tls, bookings, startDiscovery(), tls::warnings);
               life =
                   config.managed().isPresent()
                       ? new ManagedLife(member, new Ending())

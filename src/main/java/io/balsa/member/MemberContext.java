@@ -5,6 +5,7 @@ import io.balsa.data.Bookings;
 import io.balsa.discovery.Discovery;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.engine.request.Reply;
 import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.file.LocalFileSystem;
@@ -23,6 +24,7 @@ import java.util.function.Supplier;
  *     the last verticle has stopped
  * @param config with the ports that were taken
  * @param discovery null if the configuration lists the members, or the member is alone
+ * @param warnings of the parts that run beside the engine; any thread
  */
 record MemberContext(
     Vertx vertx,
@@ -30,7 +32,8 @@ record MemberContext(
     MemberConfig config,
     MemberTls tls,
     Bookings bookings,
-    Discovery discovery) {
+    Discovery discovery,
+    Supplier<List<Reply.Warning>> warnings) {
   MemberOptions options(Identity identity) {
     return new MemberOptions(config, identity, bookings);
   }

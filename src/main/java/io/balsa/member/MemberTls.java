@@ -88,6 +88,11 @@ final class MemberTls {
     return () -> peers.leave(use);
   }
 
+  /** What leaves the peer port unprotected. */
+  List<Reply.Warning> warnings() {
+    return List.of();
+  }
+
   /** When the certificates end that this member shows. */
   List<Reply.Certificate> ends() {
     return Stream.of(ends("client", clients), ends("peer", peers))

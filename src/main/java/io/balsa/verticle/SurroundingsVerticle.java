@@ -33,6 +33,7 @@ public final class SurroundingsVerticle extends VerticleBase {
   private final Supplier<List<PeerStats>> peers;
   private final Supplier<List<Reply.Foreign>> foreign;
   private final Supplier<Optional<String>> discoveryTrouble;
+  private final Supplier<List<Reply.Warning>> warnings;
   private final long startedMillis =
       ProcessHandle.current().info().startInstant().orElseGet(Instant::now).toEpochMilli();
   private final long firstClocksMillis;
@@ -46,7 +47,8 @@ public final class SurroundingsVerticle extends VerticleBase {
       Supplier<List<Reply.Certificate>> certificates,
       Supplier<List<PeerStats>> peers,
       Supplier<List<Reply.Foreign>> foreign,
-      Supplier<Optional<String>> discoveryTrouble) {
+      Supplier<Optional<String>> discoveryTrouble,
+      Supplier<List<Reply.Warning>> warnings) {
     this(
         addresses,
         dataDir,
@@ -55,6 +57,7 @@ public final class SurroundingsVerticle extends VerticleBase {
         peers,
         foreign,
         discoveryTrouble,
+        warnings,
         FIRST_CLOCKS_MILLIS);
   }
 
@@ -67,6 +70,7 @@ public final class SurroundingsVerticle extends VerticleBase {
       Supplier<List<PeerStats>> peers,
       Supplier<List<Reply.Foreign>> foreign,
       Supplier<Optional<String>> discoveryTrouble,
+      Supplier<List<Reply.Warning>> warnings,
       long firstClocksMillis) {
     this.addresses = addresses;
     this.dataDir = dataDir;
@@ -75,6 +79,7 @@ public final class SurroundingsVerticle extends VerticleBase {
     this.peers = peers;
     this.foreign = foreign;
     this.discoveryTrouble = discoveryTrouble;
+    this.warnings = warnings;
     this.firstClocksMillis = firstClocksMillis;
   }
 
@@ -113,7 +118,8 @@ public final class SurroundingsVerticle extends VerticleBase {
                 certificates.get(),
                 links,
                 foreignMembers(),
-                discoveryTrouble.get().orElse(""))));
+                discoveryTrouble.get().orElse(""),
+                warnings.get())));
   }
 
   /** Sorted, so that all members word their warning alike. */

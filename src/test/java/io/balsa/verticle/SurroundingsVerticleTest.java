@@ -58,6 +58,7 @@ class SurroundingsVerticleTest {
                 () -> PEERS,
                 () -> List.of(new Reply.Foreign(2, "y\n\033[2J"), new Reply.Foreign(3, "x")),
                 Optional::empty,
+                List::of,
                 1))
         .await();
 

@@ -605,6 +605,7 @@ public sealed interface Reply {
    * @param links to the other members
    * @param foreign with names that are safe to print
    * @param discoveryTrouble why discovery is down; empty if it works or is not used
+   * @param warnings of the parts that run beside the engine
    */
   record Surroundings(
       long clockMillis,
@@ -615,7 +616,8 @@ public sealed interface Reply {
       List<Certificate> certificates,
       List<Link> links,
       List<Foreign> foreign,
-      String discoveryTrouble) {
+      String discoveryTrouble,
+      List<Warning> warnings) {
     /** Before the first look. */
     public static final Surroundings UNKNOWN =
         new Surroundings(0, 0, 0, "", "", List.of(), List.of(), List.of(), "");
@@ -624,6 +626,31 @@ public sealed interface Reply {
       certificates = List.copyOf(certificates);
       links = List.copyOf(links);
       foreign = List.copyOf(foreign);
+      warnings = List.copyOf(warnings);
+    }
+
+    /** Without warnings. */
+    public Surroundings(
+        long clockMillis,
+        long startedMillis,
+        long heapBytes,
+        String dataDir,
+        String peerUrl,
+        List<Certificate> certificates,
+        List<Link> links,
+        List<Foreign> foreign,
+        String discoveryTrouble) {
+      this(
+          clockMillis,
+          startedMillis,
+          heapBytes,
+          dataDir,
+          peerUrl,
+          certificates,
+          links,
+          foreign,
+          discoveryTrouble,
+          List.of());
     }
 
     /** The same with only some of the links. */
@@ -637,7 +664,8 @@ public sealed interface Reply {
           certificates,
           links.stream().filter(kept).toList(),
           foreign,
-          discoveryTrouble);
+          discoveryTrouble,
+          warnings);
     }
   }
 
@@ -698,6 +726,9 @@ public sealed interface Reply {
     public static final String CERTIFICATE_ENDS = "certificate-ends";
     public static final String CLOCKS_APART = "clocks-apart";
     public static final String NO_DISCOVERY = "no-discovery";
+    public static final String PEERS_INSECURE = "peers-insecure";
+    public static final String BACKUP_OVERDUE = "backup-overdue";
+    public static final String BACKUP_LOCAL = "backup-local";
     public static final String MACHINE_STUCK = "machine-stuck";
     public static final String MACHINE_MISSING = "machine-missing";
     public static final String MACHINE_NEWER = "machine-newer";
@@ -724,6 +755,9 @@ public sealed interface Reply {
             CERTIFICATE_ENDS,
             CLOCKS_APART,
             NO_DISCOVERY,
+            PEERS_INSECURE,
+            BACKUP_OVERDUE,
+            BACKUP_LOCAL,
             MACHINE_STUCK,
             MACHINE_MISSING,
             MACHINE_NEWER,

@@ -397,6 +397,8 @@ class AuthCallsTest {
             plain.eventBus(),
             plain.clientTls(),
             plain.peerTls(),
+            plain.peerSecurity(),
+            plain.backups(),
             plain.web(),
             Optional.of(tokens),
             plain.machines(),

@@ -39,17 +39,18 @@ final class SelfCheck {
       long syncMicros,
       Surroundings surroundings,
       LongFunction<String> names) {
-    return Stream.of(
-            diverged(agreement, names),
-            diskFull(disk),
-            nearQuota(store),
-            heapSmall(memory),
-            syncSlow(syncMicros),
-            certificateEnds(surroundings),
-            clocksApart(surroundings, names),
-            noDiscovery(surroundings))
-        .flatMap(Optional::stream)
-        .toList();
+    Stream<Warning> own =
+        Stream.of(
+                diverged(agreement, names),
+                diskFull(disk),
+                nearQuota(store),
+                heapSmall(memory),
+                syncSlow(syncMicros),
+                certificateEnds(surroundings),
+                clocksApart(surroundings, names),
+                noDiscovery(surroundings))
+            .flatMap(Optional::stream);
+    return Stream.concat(own, surroundings.warnings().stream()).toList();
   }
 
   /**

@@ -1,0 +1,72 @@
+package io.balsa.restore;
+
+import io.balsa.data.Text;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The file name of a scheduled backup. A file gets it only after it has been verified.
+ *
+ * @param taken by its writer's clock, in whole seconds
+ */
+public record BackupName(long clusterId, Instant taken, long revision) {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final Pattern FORM =
+      Pattern.compile("balsa-([0-9a-f]{16})-([0-9]{8}T[0-9]{6}Z)-r([0-9]{1,18})\\.db");
+
+  /** Orders the backups of one cluster. Revisions count first, because clocks may be wrong. */
+  public static final Comparator<BackupName> OLDEST_FIRST =
+      Comparator.comparingLong(BackupName::revision).thenComparing(BackupName::taken);
+
+  public BackupName {
+    taken = taken.truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** Empty for the name of any other file. */
+  public static Optional<BackupName> parse(String fileName) {
+    Matcher parts = FORM.matcher(fileName);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          new BackupName(
+              Long.parseUnsignedLong(parts.group(1), 16),
+              TIME.parse(parts.group(2), Instant::from),
+              Long.parseLong(parts.group(3))));
+    } catch (DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The backups in a directory, of all clusters, {@link #OLDEST_FIRST}. */
+  public static List<BackupName> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .flatMap(file -> parse(file.getFileName().toString()).stream())
+          .sorted(OLDEST_FIRST)
+          .toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  public String fileName() {
+    return Text.format("balsa-%016x-%s-r%d.db", clusterId, TIME.format(taken), revision);
+  }
+}
