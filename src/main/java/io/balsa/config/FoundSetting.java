@@ -26,12 +26,21 @@ final class FoundSetting {
 
   /** The end of the permission, as in {@link ManagedSettings#foundsUntilMillis}. */
   static long untilMillis(Setting found, Instant now) throws BadSettingException {
-    String text = found.value().strip();
+    return untilMillis(found, found.value().strip(), Flag.FOUND.key() + "=", now);
+  }
+
+  /**
+   * The same for a date within a setting.
+   *
+   * @param lead what precedes the date in an example
+   */
+  static long untilMillis(Setting found, String text, String lead, Instant now)
+      throws BadSettingException {
     if (text.equalsIgnoreCase("always")) {
       return ManagedSettings.FOUNDS_ALWAYS;
     }
     LocalDate today = LocalDate.ofInstant(now, ZoneOffset.UTC);
-    String example = Flag.FOUND.key() + "=" + today.plusDays(1);
+    String example = lead + today.plusDays(1);
     LocalDate day;
     try {
       day = date(text);

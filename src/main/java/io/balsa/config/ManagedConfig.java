@@ -2,6 +2,7 @@ package io.balsa.config;
 
 import io.balsa.data.Endpoint;
 import io.balsa.engine.membership.ManagedSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,8 +13,10 @@ import java.util.Optional;
  *
  * @param seeds peer URLs, whose host names may each stand for many instances; empty with Hazelcast,
  *     and for an instance that is alone
+ * @param restoreFrom a backup, or a directory of scheduled backups
  */
-public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
+public record ManagedConfig(
+    ManagedSettings settings, List<Endpoint> seeds, Optional<Path> restoreFrom) {
   private static final List<Flag> OWN_FLAGS =
       List.of(
           Flag.SEEDS,
@@ -21,7 +24,9 @@ public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
           Flag.FOUND,
           Flag.ZONE,
           Flag.VOTER_TIMEOUT,
-          Flag.UPGRADE_DELAY);
+          Flag.UPGRADE_DELAY,
+          Flag.RESTORE_FROM,
+          Flag.RECOVER);
   private static final String PEER_SOURCES =
       Flag.SEEDS.option() + " or " + Flag.DISCOVERY.option() + " hazelcast";
   private static final int MEMBERS_MAX = 64;
@@ -81,8 +86,11 @@ public record ManagedConfig(ManagedSettings settings, List<Endpoint> seeds) {
                 : ManagedSettings.FOUNDS_NEVER,
             isAlone,
             voterTimeoutMillis(settings, electionMillis),
-            settings.get(Flag.UPGRADE_DELAY).millis(Duration.ZERO, UPGRADE_DELAY_MAX)),
-        seeds);
+            settings.get(Flag.UPGRADE_DELAY).millis(Duration.ZERO, UPGRADE_DELAY_MAX),
+            RescueSettings.restore(settings, now),
+            RescueSettings.recovery(settings)),
+        seeds,
+        RescueSettings.restoreFrom(settings));
   }
 
   private static List<Endpoint> seeds(Settings settings, List<String> peerUrls)

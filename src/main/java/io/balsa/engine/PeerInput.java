@@ -2,10 +2,12 @@ package io.balsa.engine;
 
 import io.balsa.data.Bytes;
 import io.balsa.mvcc.PlaceSearch;
+import io.balsa.raft.message.EntryId;
 import io.balsa.raft.message.Message;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -49,11 +51,19 @@ public sealed interface PeerInput {
    * @param token of its settings
    * @param isLed whether it has a leader, and has caught up with it
    * @param hadLeader whether it has had one since its start
+   * @param last the last entry of its log
+   * @param order of its settings
    */
-  record Pulse(String token, long appliedIndex, boolean isLed, boolean hadLeader)
+  record Pulse(
+      String token,
+      long appliedIndex,
+      boolean isLed,
+      boolean hadLeader,
+      EntryId last,
+      Optional<RecoveryOrder> order)
       implements PeerInput {
     /** Of a member in manual mode. */
-    public static final Pulse NONE = new Pulse("", 0, false, false);
+    public static final Pulse NONE = new Pulse("", 0, false, false, EntryId.ZERO, Optional.empty());
   }
 
   /** Where members of this cluster have just answered, by id. The log may not have them yet. */

@@ -2,6 +2,7 @@ package io.balsa.engine;
 
 import io.balsa.data.LeaderPriority;
 import io.balsa.engine.request.Reply;
+import io.balsa.raft.message.EntryId;
 import io.balsa.storage.DiskUse;
 import java.util.Collections;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
  * The state of consensus as the raft loop last saw it.
  *
  * @param leader 0 for none known
+ * @param last the last entry of the log
  * @param commitAtStart what was committed when this member came, {@link #UNKNOWN} until a leader
  *     has said so
  * @param progress on the leader only
@@ -27,6 +29,7 @@ public record RaftView(
     long term,
     long leader,
     boolean isLeader,
+    EntryId last,
     long commitIndex,
     long commitAtStart,
     boolean isVoter,

@@ -128,6 +128,9 @@ public sealed interface ReplicaInput {
    */
   record Leave() implements ReplicaInput {}
 
+  /** What a person can do about the lost quorum of a managed cluster; empty if nothing is known. */
+  record WayOut(String advice) implements ReplicaInput {}
+
   /** The member is stopping: refuse what is pending. */
   record Stop() implements ReplicaInput {}
 

@@ -8,11 +8,11 @@ import java.util.Optional;
  *
  * @param former the identity under which it ran; empty if only the data directory may know it
  */
-record Damage(String reason, Optional<Identity> former) {
-  /** For clients and probes. */
-  String explain(String waitingFor) {
+record Damage(String reason, Optional<Identity> former) implements Rebirth {
+  @Override
+  public String explain(String waitingFor) {
     return "the member is rejoining, because its data cannot be used: "
         + reason
-        + (waitingFor.isEmpty() ? "" : "; " + waitingFor);
+        + Rebirth.suffix(waitingFor);
   }
 }

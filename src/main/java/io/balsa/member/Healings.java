@@ -60,7 +60,7 @@ final class Healings {
 
   /** Makes the directory fresh, once a majority has admitted the new member. */
   void complete(DataDir directory) throws StorageException {
-    if (directory.setAsideDamaged()) {
+    if (directory.setAside(DataDir.DAMAGED)) {
       LOG.info("kept the old data path={}", directory.root().resolve(DataDir.DAMAGED));
     }
     // Not before the move: after a crash, the same damage would count twice.

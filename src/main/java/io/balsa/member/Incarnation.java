@@ -161,7 +161,7 @@ final class Incarnation {
   /** For a managed member, after its deployment. */
   Joining lookout() {
     return new Lookout(
-        member.joinSettings(), member.managed(), store.identity(), gate, verticles.out()::toPeers);
+        member.joinSettings(), member.managed(), store.identity(), gate, verticles.out());
   }
 
   /** Announces the stop to the other members. */

@@ -1,5 +1,6 @@
 package io.balsa.member;
 
+import io.balsa.data.Text;
 import io.balsa.engine.disk.MembershipNotes;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.JoinStep;
@@ -28,7 +29,8 @@ final class ManagedArrival {
   private final MemberContext member;
   private final Vertx vertx;
   private final Healings healings;
-  private final Optional<Damage> damage;
+  private final Optional<Rebirth> rebirth;
+  private final Rescue rescue;
   private final Future<Void> aborted;
   private final Consumer<String> waiting;
 
@@ -42,40 +44,66 @@ final class ManagedArrival {
       MemberData data, Optional<Discovered> discovered, Optional<ClusterDescription> cluster) {}
 
   /**
-   * @param damage present if the data in the directory must not be used
+   * @param rebirth present if the member in the directory must not run again
    * @param aborted fails if the arrival must not go on
    * @param waiting gets the reason whenever the member waits for others, with its peer port open
    */
   ManagedArrival(
       MemberContext member,
       Healings healings,
-      Optional<Damage> damage,
+      Optional<Rebirth> rebirth,
       Future<Void> aborted,
       Consumer<String> waiting) {
     this.member = member;
     this.vertx = member.vertx();
     this.healings = healings;
-    this.damage = damage;
+    this.rebirth = rebirth;
+    this.rescue = new Rescue(member, aborted);
     this.aborted = aborted;
     this.waiting = waiting;
   }
 
-  /** Fails with a {@link DamagedException} if the data must not be used; all is closed then. */
+  /** The cluster of the member in the directory was recovered without it. */
+  static final class ReplacedException extends StorageException {
+    private static final long serialVersionUID = 1L;
+
+    final long successor;
+
+    ReplacedException(long successor) {
+      super(Text.format("the cluster was recovered as cluster %x", successor));
+      this.successor = successor;
+    }
+  }
+
+  /**
+   * Fails with a {@link DamagedException} or a {@link ReplacedException} if the data must not be
+   * used; all is closed then.
+   */
   Future<Arrived> arrive() {
-    return member.openDirectory(
-        directory ->
-            damage.isPresent()
-                ? heal(directory, damage.get())
-                : vertx
-                    .executeBlocking(directory::identity)
-                    .compose(
-                        stored ->
-                            stored.isPresent()
-                                ? resume(directory, stored.get())
-                                : join(directory)));
+    Rebirth reason = rebirth.orElse(null);
+    if (reason instanceof Damage damage) {
+      return member.openDirectory(directory -> heal(directory, damage));
+    }
+    if (reason instanceof Rebirth.Replaced replaced) {
+      return member.openDirectory(directory -> follow(directory, replaced.successor()));
+    }
+    return reason instanceof Rebirth.Recovering recovering
+        ? rescue.recover(recovering.order()).compose(done -> member.openDirectory(this::take))
+        : member.openDirectory(this::take);
+  }
+
+  private Future<Arrived> take(DataDir directory) {
+    return vertx
+        .executeBlocking(
+            () -> {
+              directory.discard(DataDir.RECOVERING); // A crash has left it.
+              return directory.identity();
+            })
+        .compose(stored -> stored.isPresent() ? resume(directory, stored.get()) : join(directory));
   }
 
   private Future<Arrived> resume(DataDir directory, Identity stored) {
+    rescue.noteUnused();
     Identity identity = new Identity(stored.clusterId(), stored.memberId(), member.config().name());
     return vertx
         .executeBlocking(() -> read(directory, identity))
@@ -91,6 +119,7 @@ final class ManagedArrival {
             data.start().holdings(),
             new SecureRandom());
     return drive(directory, returning)
+        .map(JoinStep.Admitted.class::cast)
         .compose(
             admitted ->
                 vertx.executeBlocking(
@@ -110,11 +139,43 @@ final class ManagedArrival {
     return vertx
         .<Newcomer>executeBlocking(
             () ->
-                directory.hasDamaged() // A crash has interrupted a healing.
+                directory.hasFormerData() // A crash has interrupted its rejoining.
                     ? new Newcomer.Damaged(Optional.empty())
                     : new Newcomer.Empty(new MembershipNotes(directory).candidate()))
         .compose(newcomer -> enroll(directory, newcomer))
-        .compose(admitted -> vertx.executeBlocking(() -> create(directory, admitted)));
+        .compose(
+            last ->
+                last instanceof JoinStep.Restore step
+                    ? restore(directory, step)
+                    : vertx.executeBlocking(() -> create(directory, last)));
+  }
+
+  private Future<Arrived> restore(DataDir directory, JoinStep.Restore step) {
+    waitingFor("the member is restoring the backup " + step.backup().detail());
+    return rescue
+        .restore(directory, step)
+        .compose(
+            done ->
+                vertx.executeBlocking(
+                    () ->
+                        new Arrived(
+                            read(directory, step.identity()), Optional.empty(), Optional.empty())));
+  }
+
+  private Future<Arrived> follow(DataDir directory, long successor) {
+    LOG.warn(
+        "joining the recovered cluster as a new member, the old files stay until it is admitted cluster={}",
+        Long.toHexString(successor));
+    return enroll(directory, new Newcomer.Replaced(successor))
+        .compose(
+            admitted ->
+                vertx.executeBlocking(
+                    () -> {
+                      directory.setAside(DataDir.REPLACED);
+                      LOG.info(
+                          "kept the old data path={}", directory.root().resolve(DataDir.REPLACED));
+                      return create(directory, admitted);
+                    }));
   }
 
   private Future<Arrived> heal(DataDir directory, Damage found) {
@@ -146,7 +207,7 @@ final class ManagedArrival {
     }
   }
 
-  private Future<JoinStep.Admitted> enroll(DataDir directory, Newcomer newcomer) {
+  private Future<JoinStep> enroll(DataDir directory, Newcomer newcomer) {
     return drive(
         directory,
         Joining.ofManaged(
@@ -154,10 +215,12 @@ final class ManagedArrival {
             member.managed(),
             newcomer,
             new SecureRandom(),
-            System::currentTimeMillis));
+            System::currentTimeMillis,
+            rescue::offer));
   }
 
-  private Arrived create(DataDir directory, JoinStep.Admitted admitted) throws StorageException {
+  private Arrived create(DataDir directory, JoinStep last) throws StorageException {
+    JoinStep.Admitted admitted = (JoinStep.Admitted) last;
     Identity identity = admitted.identity();
     LOG.info(
         "{} member={} cluster={}",
@@ -176,7 +239,8 @@ final class ManagedArrival {
             MemberStart.ofManaged(store, member.joinSettings(), values, new SecureRandom()));
   }
 
-  private Future<JoinStep.Admitted> drive(DataDir directory, Joining joining) {
+  /** Fails unless the last step lets the process run. */
+  private Future<JoinStep> drive(DataDir directory, Joining joining) {
     MembershipNotes notes = new MembershipNotes(directory);
     return new JoinDriver(member, joining, aborted)
         .answering(Optional.empty())
@@ -184,8 +248,8 @@ final class ManagedArrival {
         .run()
         .compose(
             last ->
-                last instanceof JoinStep.Admitted admitted
-                    ? Future.succeededFuture(admitted)
+                last instanceof JoinStep.Admitted || last instanceof JoinStep.Restore
+                    ? Future.succeededFuture(last)
                     : vertx
                         .executeBlocking(() -> failure(notes, last))
                         .compose(Future::failedFuture));
@@ -193,10 +257,13 @@ final class ManagedArrival {
 
   private void waitingFor(String line) {
     String reason = line.isEmpty() ? "the member is looking for its cluster" : line;
-    waiting.accept(damage.map(found -> found.explain(reason)).orElse(reason));
+    waiting.accept(rebirth.map(found -> found.explain(reason)).orElse(reason));
   }
 
   private static StorageException failure(MembershipNotes notes, JoinStep last) {
+    if (last instanceof JoinStep.Replaced replaced) {
+      return new ReplacedException(replaced.successor());
+    }
     return last instanceof JoinStep.Outdated outdated
         ? notes.disqualify(outdated.reason())
         : notes.refuse((JoinStep.Refused) last);

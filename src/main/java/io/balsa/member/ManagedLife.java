@@ -2,6 +2,7 @@ package io.balsa.member;
 
 import io.balsa.bus.Addresses;
 import io.balsa.bus.StandIn;
+import io.balsa.engine.membership.JoinStep;
 import io.balsa.engine.membership.ManagedSettings;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
@@ -24,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The life of a member with {@code membership=managed}: a sequence of runs behind one {@link
  * StandIn}. Each run finds the member's place in its cluster, and then serves as one {@link
- * Incarnation}. Another run follows if the data is damaged, or the cluster has forgotten the
- * member.
+ * Incarnation}. Another run follows if the cluster has forgotten the member, or for a {@link
+ * Rebirth}.
  *
  * <p>All its steps run on the member's context.
  */
@@ -76,12 +77,12 @@ final class ManagedLife implements Life {
         });
   }
 
-  private void begin(Optional<Damage> damage) {
+  private void begin(Optional<Rebirth> rebirth) {
     if (isStopping) {
       started.tryFail(Member.vertxClosed(member.config()));
       return;
     }
-    Run next = new Run(damage);
+    Run next = new Run(rebirth);
     run = next;
     next.live().onComplete(how -> ended(next, how.cause()));
   }
@@ -91,11 +92,17 @@ final class ManagedLife implements Life {
    */
   private void ended(Run last, Throwable failure) {
     if (failure == null || isStopping) {
-      begin(Optional.empty());
+      begin(last.next);
+      return;
+    }
+    if (failure instanceof ManagedArrival.ReplacedException replaced) {
+      rejoin(new Rebirth.Replaced(replaced.successor));
       return;
     }
     // A healing that fails before it serves would fail again.
-    boolean mayHeal = !member.managed().isAlone() && (last.damage.isEmpty() || last.hasServed);
+    boolean mayHeal =
+        !member.managed().isAlone()
+            && (last.rebirth.filter(Damage.class::isInstance).isEmpty() || last.hasServed);
     if (!mayHeal || !(failure instanceof StorageException storage)) {
       fail(failure);
       return;
@@ -104,12 +111,12 @@ final class ManagedLife implements Life {
         .vertx()
         .executeBlocking(() -> last.damageBehind(storage))
         .otherwise(Optional.empty())
-        .onSuccess(damage -> damage.ifPresentOrElse(this::heal, () -> fail(failure)));
+        .onSuccess(damage -> damage.ifPresentOrElse(this::rejoin, () -> fail(failure)));
   }
 
-  private void heal(Damage damage) {
-    standIn.hold(damage.explain(""));
-    begin(Optional.of(damage));
+  private void rejoin(Rebirth rebirth) {
+    standIn.hold(rebirth.explain(""));
+    begin(Optional.of(rebirth));
   }
 
   private void fail(Throwable cause) {
@@ -237,16 +244,17 @@ final class ManagedLife implements Life {
 
   /** From taking the data directory until it is given back. */
   private final class Run implements Incarnation.Events {
-    private final Optional<Damage> damage;
+    private final Optional<Rebirth> rebirth;
     private final Promise<Void> aborted = context.promise(); // Fails to end all questions to peers.
     private final Promise<Void> over = context.promise(); // The incarnation must stop.
     private final Promise<Void> released = context.promise(); // Fails if its stop has failed.
     private volatile Incarnation incarnation; // Null until the data is read.
     private volatile boolean isServing;
     private boolean hasServed;
+    private Optional<Rebirth> next = Optional.empty(); // If it is ended on purpose.
 
-    Run(Optional<Damage> damage) {
-      this.damage = damage;
+    Run(Optional<Rebirth> rebirth) {
+      this.rebirth = rebirth;
     }
 
     /** Completes when all is released; fails with the reason unless it was ended on purpose. */
@@ -256,7 +264,7 @@ final class ManagedLife implements Life {
           .compose(
               none ->
                   new ManagedArrival(
-                          member, healings, damage, aborted.future(), ManagedLife.this::waiting)
+                          member, healings, rebirth, aborted.future(), ManagedLife.this::waiting)
                       .arrive())
           .compose(this::deploy)
           .compose(deployed -> serve())
@@ -299,12 +307,24 @@ final class ManagedLife implements Life {
                 }
                 if (last.failed()) {
                   failed(last.cause());
-                } else { // Its only last step is JoinStep.Forgotten.
-                  LOG.warn("the cluster has forgotten this member, restarting it to enroll again");
-                  retire("the cluster has forgotten this member, which enrolls again");
-                  over.tryComplete();
+                } else {
+                  restartFor(last.result());
                 }
               });
+    }
+
+    private void restartFor(JoinStep step) {
+      if (step instanceof JoinStep.Recover recover) {
+        next = Optional.of(new Rebirth.Recovering(recover.order()));
+      } else if (step instanceof JoinStep.Replaced replaced) {
+        next = Optional.of(new Rebirth.Replaced(replaced.successor()));
+      }
+      String reason =
+          next.map(it -> it.explain(""))
+              .orElse("the cluster has forgotten this member, which enrolls again");
+      LOG.warn("restarting the member reason=\"{}\"", reason);
+      retire(reason);
+      over.tryComplete();
     }
 
     /** Takes the incarnation out of service, before it stops. */

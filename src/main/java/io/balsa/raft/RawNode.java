@@ -437,6 +437,11 @@ public final class RawNode {
     return raft.log.lastIndex();
   }
 
+  /** The term and index of the last entry of the log, whether it is durable or not. */
+  public EntryId last() {
+    return raft.log.last();
+  }
+
   /** Returns the id of this term's leader, or 0 if none is known. */
   public long leader() {
     return raft.leader();

@@ -6,6 +6,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
 import io.balsa.engine.DiskInput.KeepLeaderLoss;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.machine.MachineCode;
 import io.balsa.storage.DataDir;
@@ -44,9 +45,33 @@ public final class LostMajority implements AutoCloseable {
 
   private LostMajority(DataDir directory) throws StorageException {
     this.directory = directory;
-    this.draft = directory.root().resolve("recovering.tmp");
+    this.draft = directory.root().resolve(DataDir.RECOVERING);
     this.old = directory.identity().orElseThrow();
     this.identity = new Identity(newId(), newId(), old.name());
+  }
+
+  /**
+   * Carries out an order in the data directory of a stopped member. What an earlier recovery has
+   * kept is deleted.
+   *
+   * @return the contents that the new cluster begins with
+   * @throws StorageException also if the directory is not what the order names; then nothing is
+   *     changed
+   */
+  public static Contents recover(
+      Path dataDir, RecoveryOrder order, MachineCode code, Progress progress)
+      throws StorageException {
+    try (LostMajority lost = open(dataDir, code, progress)) {
+      RecoveryOrder found =
+          new RecoveryOrder(lost.old.clusterId(), lost.old.memberId(), lost.survivor.last());
+      if (!found.equals(order)) {
+        throw new StorageException(
+            Text.format("data directory %s has the log of %s, not of %s", dataDir, found, order));
+      }
+      lost.directory.discard(DataDir.REPLACED);
+      lost.found();
+      return lost.contents;
+    }
   }
 
   /** Random, because several survivors may be recovered by mistake. */

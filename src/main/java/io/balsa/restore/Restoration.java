@@ -4,6 +4,7 @@ import io.balsa.config.InitialCluster;
 import io.balsa.config.RestoreConfig;
 import io.balsa.data.MalformedException;
 import io.balsa.data.Text;
+import io.balsa.engine.MemberInfo;
 import io.balsa.engine.backup.Progress;
 import io.balsa.engine.replica.state.ClusterState;
 import io.balsa.mvcc.NoValues;
@@ -15,6 +16,7 @@ import io.balsa.storage.file.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedMap;
 
 /**
@@ -160,6 +162,31 @@ public final class Restoration {
     return contents;
   }
 
+  /**
+   * Founds a cluster of one voter in an empty data directory, which the caller holds. After a crash
+   * it is complete, or empty but for a draft.
+   *
+   * @throws StorageException if the file is damaged; then nothing is changed
+   */
+  public static Contents restore(
+      Path file, DataDir directory, Identity identity, List<String> peerUrls, Progress progress)
+      throws StorageException {
+    Reading reading = new Reading(false, progress);
+    Path draft = directory.root().resolve(DataDir.RECOVERING);
+    try {
+      Contents contents = inspect(file, reading, PASSES);
+      MemberInfo founder =
+          new MemberInfo(identity.memberId(), identity.name(), peerUrls, List.of());
+      write(file, identity, List.of(founder), reading, draft);
+      directory.replaceBy(draft);
+      return contents;
+    } catch (OutOfMemoryError e) {
+      throw tooLarge(file);
+    } finally {
+      directory.discard(DataDir.RECOVERING);
+    }
+  }
+
   private static StorageException tooLarge(Path file) {
     return new StorageException(
         Text.format(
@@ -192,11 +219,17 @@ public final class Restoration {
             .orElseThrow(() -> new IllegalArgumentException("no founder is " + config.name()))
             .id();
     Identity identity = new Identity(cluster.clusterId(), self, config.name());
+    write(path, identity, cluster.members(), reading, draft);
+  }
+
+  private static void write(
+      Path path, Identity identity, List<MemberInfo> founders, Reading reading, Path draft)
+      throws StorageException {
     try (MemberStore store = Drafts.open(draft, identity);
         BackupFile file = new BackupFile(path, reading.skipHashCheck())) {
       Restorer restorer = new Restorer(store);
       restorer.read(file.file(), file.contentBytes(), reading.pass(PASSES - 1, PASSES));
-      restorer.found(cluster.members());
+      restorer.found(founders);
     } catch (MalformedException e) {
       throw unreadable(path, e);
     } catch (IOException e) {

@@ -29,13 +29,13 @@ public final class DataDir implements AutoCloseable {
    */
   public static final String RESTORING = "restoring.tmp";
 
-  /** Where a recovery from a lost majority prepares the data that replaces the old. */
+  /** Where a recovery, or a managed member's restore, prepares the data for {@link #replaceBy}. */
   public static final String RECOVERING = "recovering.tmp";
 
   /** The new data of a {@link #replaceBy} that the next {@link #open} completes. */
   public static final String NEXT = "member.next";
 
-  /** What {@link #setAsideDamaged} keeps of the earlier data. */
+  /** What a member keeps of its damaged data. */
   public static final String DAMAGED = "member.damaged";
 
   private static final String SEGMENT = "[0-9a-f]{16}\\.wal";
@@ -101,31 +101,41 @@ public final class DataDir implements AutoCloseable {
   }
 
   /**
-   * Moves the member's data to {@link #DAMAGED}, in place of older data there. The directory is
-   * fresh then. After a crash the member's data is complete under one of the two names.
+   * Moves the member's data to {@link #DAMAGED} or {@link #REPLACED}, in place of older data there.
+   * The directory is fresh then. After a crash the member's data is complete under one of the two
+   * names.
    *
    * @return false if there was no data to move; older data stays then
    */
-  public boolean setAsideDamaged() throws StorageException {
+  public boolean setAside(String name) throws StorageException {
     Path member = root.resolve("member");
     try {
       if (!files.exists(member)) {
         return false;
       }
-      if (hasDamaged()) {
-        deleteTree(root.resolve(DAMAGED));
-        files.syncDirectory(root);
-      }
-      files.renameDurably(member, root.resolve(DAMAGED));
+      discard(name);
+      files.renameDurably(member, root.resolve(name));
       return true;
     } catch (IOException e) {
-      throw new StorageException(Text.format("storage: cannot move %s to %s", member, DAMAGED), e);
+      throw new StorageException(Text.format("storage: cannot move %s to %s", member, name), e);
     }
   }
 
-  /** Whether it has data that was {@linkplain #setAsideDamaged set aside}. */
-  public boolean hasDamaged() throws IOException {
-    return files.exists(root.resolve(DAMAGED));
+  /** Whether it has data that was set aside or replaced. */
+  public boolean hasFormerData() throws IOException {
+    return files.exists(root.resolve(DAMAGED)) || files.exists(root.resolve(REPLACED));
+  }
+
+  /** Deletes former data or a draft, if that is there. */
+  public void discard(String name) throws StorageException {
+    try {
+      if (files.exists(root.resolve(name))) {
+        deleteTree(root.resolve(name));
+        files.syncDirectory(root);
+      }
+    } catch (IOException e) {
+      throw new StorageException("storage: cannot delete " + root.resolve(name), e);
+    }
   }
 
   /** Deletes a link, and not what it points to. */

@@ -53,7 +53,7 @@ class ForgottenMemberTest {
     until("it reads", LIMIT, () -> frozen.endpoint().get(ClientPort.kv("meanwhile")).isApplied());
     frozen.awaitReady();
     assertThat(frozen.status().orElseThrow().self()).isEqualTo(id);
-    assertThat(frozen.logText()).contains("restarting it to enroll again");
+    assertThat(frozen.logText()).contains("forgotten this member, which enrolls again");
     assertThat(frozen.dataDirectory().resolve("member.damaged")).doesNotExist();
   }
 }

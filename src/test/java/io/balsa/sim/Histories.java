@@ -90,9 +90,14 @@ final class Histories {
    * @param cluster the id of the next one; 0 for any
    */
   void restore(History from, int writes, long cluster) {
+    restore(from, from.acknowledged.subList(0, writes), cluster);
+  }
+
+  /** The same with these of its acknowledged writes. */
+  void restore(History from, List<Bytes> writes, long cluster) {
     living.clear();
     restored = new History();
-    restored.acknowledged.addAll(from.acknowledged.subList(0, writes));
+    restored.acknowledged.addAll(writes);
     restored.revision = from.revision;
     restoredCluster = cluster;
     living.add(restored);

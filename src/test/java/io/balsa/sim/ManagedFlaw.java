@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.engine.membership.Candidate;
+import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.Holdings;
 import io.balsa.engine.membership.PeerAnswer;
 import java.util.LinkedHashMap;
@@ -37,6 +38,18 @@ enum ManagedFlaw {
     @Override
     Holdings holdings(Holdings real) {
       return new Holdings(real.knowsMembers(), false, real.lastIndex(), real.listedUrls());
+    }
+  },
+
+  /** A survivor does not compare its log with those of the others. */
+  RECOVERS_WITHOUT_COMPARING(RescueScenario.SHORTER_LOG_IS_NOT_RECOVERED, "has lost the write") {
+    @Override
+    Map<String, PeerAnswer> answers(Map<String, PeerAnswer> given) {
+      Map<String, PeerAnswer> taken = new LinkedHashMap<>(given);
+      taken
+          .values()
+          .removeIf(its -> its instanceof ClusterDescription cluster && !cluster.pulse().isLed());
+      return taken;
     }
   },
 

@@ -11,9 +11,12 @@ import io.balsa.engine.membership.Newcomer;
 import io.balsa.engine.membership.PeerAnswer;
 import io.balsa.engine.membership.Sight;
 import io.balsa.engine.replica.snapshot.MemberStart;
+import io.balsa.storage.DataDir;
 import io.balsa.storage.Identity;
 import io.balsa.storage.MemberStore;
 import io.balsa.storage.file.StorageException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,17 +32,19 @@ final class ManagedProcess extends SimProcess {
   private final Votes votes;
   private final ManagedFlaw flaw;
 
-  private final Optional<Newcomer.Damaged> damage;
+  private final ManagedWorld platform;
+  private final Optional<Newcomer> rebirth;
 
   /**
-   * @param damage present if the run before has found that the data must not be used
+   * @param rebirth present if the run before has found that the data must not be used
    */
-  ManagedProcess(SimHost host, Optional<Newcomer.Damaged> damage) {
+  ManagedProcess(SimHost host, Optional<Newcomer> rebirth) {
     super(host);
     this.managed = host.managed.orElseThrow();
-    this.flaw = ((ManagedWorld) host.world).planted;
-    this.votes = ((ManagedWorld) host.world).votes;
-    this.damage = damage;
+    this.platform = (ManagedWorld) host.world;
+    this.flaw = platform.planted;
+    this.votes = platform.votes;
+    this.rebirth = rebirth;
   }
 
   @Override
@@ -49,17 +54,29 @@ final class ManagedProcess extends SimProcess {
 
   @Override
   void arrive() throws StorageException {
-    if (damage.isPresent()) {
-      heal(damage.get());
+    if (rebirth.orElse(null) instanceof Newcomer.Damaged damage) {
+      heal(damage);
+      return;
+    }
+    if (rebirth.isPresent()) {
+      join(rebirth.get());
       return;
     }
     Optional<Identity> stored = directory.identity();
     if (stored.isPresent()) {
       resume(stored.get());
-    } else if (disk.healedMillis != 0) { // A crash has interrupted a healing.
+    } else if (hasFormerData()) { // A crash has interrupted its rejoining.
       join(new Newcomer.Damaged(Optional.empty()));
     } else {
       join(new Newcomer.Empty(new MembershipNotes(directory).candidate()));
+    }
+  }
+
+  private boolean hasFormerData() {
+    try {
+      return directory.hasFormerData();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -75,6 +92,10 @@ final class ManagedProcess extends SimProcess {
         last -> {
           if (last instanceof JoinStep.Outdated outdated) {
             throw new MembershipNotes(directory).disqualify(outdated.reason());
+          }
+          if (last instanceof JoinStep.Replaced replaced) {
+            runAgain(Optional.of(new Newcomer.Replaced(replaced.successor())));
+            return;
           }
           hadWitness = witnesses.stream().anyMatch(each -> couldAsk(each, sinceNanos));
           serve(store, start, (JoinStep.Admitted) last);
@@ -118,14 +139,29 @@ final class ManagedProcess extends SimProcess {
 
   private void join(Newcomer newcomer) throws StorageException {
     drive(
-        Joining.ofManaged(settings, managed, newcomer, world.random, world::wallMillis),
+        Joining.ofManaged(
+            settings,
+            managed,
+            newcomer,
+            world.random,
+            world::wallMillis,
+            () -> platform.rescues.offer(host)),
         last -> {
+          if (last instanceof JoinStep.Restore restore) {
+            candidate = Optional.empty();
+            later(
+                world.millis(2_000),
+                () -> foundOn(platform.rescues.restore(this, restore.identity())));
+            return;
+          }
           JoinStep.Admitted admitted = (JoinStep.Admitted) last;
           candidate = Optional.empty();
           disk.foundedBlind =
               admitted.cluster().isEmpty()
                   && world.hosts.stream().noneMatch(each -> each.disk.history != null);
-          if (damage.isPresent()) {
+          if (newcomer instanceof Newcomer.Replaced) {
+            follow();
+          } else if (rebirth.isPresent()) {
             setAside();
           }
           world.histories.admitted(this, admitted);
@@ -140,11 +176,24 @@ final class ManagedProcess extends SimProcess {
   }
 
   private void setAside() throws StorageException {
-    directory.setAsideDamaged();
+    directory.setAside(DataDir.DAMAGED);
     world.count("healed");
     disk = new SimDisk(disk.files);
     disk.healedMillis = world.wallMillis();
     host.disk = disk;
+  }
+
+  private void follow() throws StorageException {
+    directory.setAside(DataDir.REPLACED);
+    world.count("followed");
+    disk = new SimDisk(disk.files);
+    host.disk = disk;
+  }
+
+  /** The new data takes the place of the old at once, as it does by a rename. */
+  private void foundOn(SimDisk founded) {
+    host.disk = founded;
+    runAgain(Optional.empty());
   }
 
   private MemberStart read(MemberStore store) throws StorageException {
@@ -159,11 +208,19 @@ final class ManagedProcess extends SimProcess {
     admitted.cluster().ifPresentOrElse(engine::introduce, engine::begin);
     if (flaw != ManagedFlaw.NO_LOOKOUT) {
       drive(
-          new Lookout(settings, managed, engine.identity, engine.streams.gate, engine::toPeers),
-          forgotten -> {
-            world.count("forgotten");
-            runAgain(Optional.empty());
-          });
+          new Lookout(settings, managed, engine.identity, engine.streams.gate, engine),
+          this::restartFor);
+    }
+  }
+
+  private void restartFor(JoinStep step) throws StorageException {
+    if (step instanceof JoinStep.Recover) {
+      foundOn(platform.rescues.recover(this));
+    } else if (step instanceof JoinStep.Replaced replaced) {
+      runAgain(Optional.of(new Newcomer.Replaced(replaced.successor())));
+    } else {
+      world.count("forgotten");
+      runAgain(Optional.empty());
     }
   }
 
@@ -183,7 +240,7 @@ final class ManagedProcess extends SimProcess {
     }
   }
 
-  private void runAgain(Optional<Newcomer.Damaged> found) {
+  private void runAgain(Optional<Newcomer> found) {
     if (isStopping() || host.managed.isEmpty()) {
       host.ended(null);
     } else {

@@ -14,7 +14,8 @@ interface ManagedScenario {
             FoundingScenario.values(),
             DeploymentScenario.values(),
             FailureScenario.values(),
-            DamageScenario.values())
+            DamageScenario.values(),
+            RescueScenario.values())
         .flatMap(Stream::of)
         .toList();
   }

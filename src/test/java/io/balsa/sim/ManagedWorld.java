@@ -3,6 +3,7 @@ package io.balsa.sim;
 import io.balsa.config.InitialCluster;
 import io.balsa.data.Bytes;
 import io.balsa.engine.ClusterVersion;
+import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.ReplicaOptions;
 import io.balsa.engine.membership.JoinSettings;
 import io.balsa.engine.membership.JoinStep;
@@ -41,6 +42,7 @@ final class ManagedWorld extends HostWorld {
 
   final ManagedFlaw planted;
   final Votes votes = new Votes(this);
+  final Rescues rescues = new Rescues(this);
 
   // The settings of the instances that are added from now on.
   int instancesMin = 3;
@@ -50,6 +52,8 @@ final class ManagedWorld extends HostWorld {
   long foundsUntilMillis = wallMillis() + DAY_MILLIS;
   long voterTimeoutMillis = 6_000;
   long upgradeDelayMillis = DAY_MILLIS;
+  Optional<ManagedSettings.Restore> restore = Optional.empty();
+  Optional<RecoveryOrder> recovery = Optional.empty();
 
   /** For up to so long, DNS gives answers that are out of date. */
   long dnsLagNanos;
@@ -88,7 +92,15 @@ final class ManagedWorld extends HostWorld {
         foundsUntilMillis,
         false,
         voterTimeoutMillis,
-        upgradeDelayMillis);
+        upgradeDelayMillis,
+        restore,
+        recovery);
+  }
+
+  /** Gives instances the present settings, for their next start. */
+  void reconfigure(List<SimHost> changed) {
+    changed.forEach(
+        host -> host.managed = Optional.of(managedSettings(host.managed.orElseThrow().zone())));
   }
 
   /** Starts an instance with a new name, a new address and an empty disk. */
@@ -307,6 +319,12 @@ final class ManagedWorld extends HostWorld {
         founder.described.size() >= founder.host.managed.orElseThrow().instancesMin(),
         "%s founds with too few instances",
         founder.host.name);
+    Violation.unless(
+        hosts.stream()
+            .filter(host -> founder.described.contains(host.url) && host.process != null)
+            .noneMatch(host -> host.managed.orElseThrow().restores(wallMillis())),
+        "%s founds an empty cluster beside a restore",
+        founder.host.name);
     if (!witnesses.isEmpty()) {
       throw new Excluded(Limit.BLIND_FOUNDING);
     }
@@ -316,9 +334,17 @@ final class ManagedWorld extends HostWorld {
     votes.founded();
   }
 
+  /** A restore or a recovery has founded this cluster in place of the last one. */
+  void succeededBy(long cluster) {
+    clusterId = cluster;
+    votes.founded();
+  }
+
   @Override
   void applied(SimProcess process) {
-    votes.applied(process);
+    if (process.engine.identity.clusterId() == clusterId) {
+      votes.applied(process);
+    }
   }
 
   // ---- Time

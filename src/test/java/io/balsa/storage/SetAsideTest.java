@@ -24,7 +24,7 @@ class SetAsideTest {
 
   private boolean setAside() throws StorageException {
     try (DataDir directory = DataDir.open(files, ROOT)) {
-      return directory.setAsideDamaged();
+      return directory.setAside(DataDir.DAMAGED);
     }
   }
 
@@ -49,7 +49,7 @@ class SetAsideTest {
         DataDir directory = DataDir.open(files, ROOT);
         files.losePowerAtCall(call);
         try {
-          isDone = directory.setAsideDamaged();
+          isDone = directory.setAside(DataDir.DAMAGED);
         } catch (StorageException powerLost) {
           assertThat(files.hasLostPower()).isTrue();
         }

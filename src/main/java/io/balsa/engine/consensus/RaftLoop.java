@@ -578,6 +578,7 @@ public final class RaftLoop {
         status.term(),
         status.leader(),
         isLeader,
+        node.last(),
         status.commit(),
         commitAtStart.index(),
         status.isVoter(options.memberId()),

@@ -7,6 +7,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.Names;
 import io.balsa.engine.ClusterVersion;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.RosterEntry;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,8 @@ import java.util.Optional;
  * @param mayFound whether its settings permit a founding at this time
  * @param hasData whether its directory has had a member. Then there is a cluster, and nobody founds
  * @param plan the founding that it agrees to
+ * @param backup present if a new cluster must begin with a backup
+ * @param order of its settings. A running survivor reads it here, and so needs no restart
  */
 public record Candidate(
     Founding.Founder self,
@@ -28,7 +31,9 @@ public record Candidate(
     int voters,
     boolean mayFound,
     boolean hasData,
-    Optional<Founding> plan)
+    Optional<Founding> plan,
+    Optional<BackupOffer> backup,
+    Optional<RecoveryOrder> order)
     implements PeerAnswer {
   /** A process with these settings. */
   static Candidate of(
@@ -43,12 +48,20 @@ public record Candidate(
         settings.voters(),
         false,
         hasData,
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        settings.recovery());
   }
 
   /** The same process with another permission and plan. */
   Candidate with(boolean permitted, Optional<Founding> agreed) {
-    return new Candidate(self, run, token, instancesMin, voters, permitted, hasData, agreed);
+    return new Candidate(
+        self, run, token, instancesMin, voters, permitted, hasData, agreed, backup, order);
+  }
+
+  Candidate offering(Optional<BackupOffer> offer) {
+    return new Candidate(
+        self, run, token, instancesMin, voters, mayFound, hasData, plan, offer, order);
   }
 
   long id() {
@@ -67,7 +80,9 @@ public record Candidate(
     writer.fixed64(run).text(token).varint(instancesMin).varint(voters);
     writer.bool(mayFound).bool(hasData).bool(plan.isPresent());
     plan.ifPresent(founding -> founding.encode(writer));
-    return writer.toBytes();
+    writer.bool(backup.isPresent());
+    backup.ifPresent(offer -> offer.encode(writer));
+    return writer.text(order.map(RecoveryOrder::toString).orElse("")).toBytes();
   }
 
   /** Reads what {@link #encode} wrote. */
@@ -82,7 +97,9 @@ public record Candidate(
             (int) reader.varint(),
             reader.bool(),
             reader.bool(),
-            reader.bool() ? Optional.of(Founding.decode(reader)) : Optional.empty());
+            reader.bool() ? Optional.of(Founding.decode(reader)) : Optional.empty(),
+            reader.bool() ? Optional.of(BackupOffer.decode(reader)) : Optional.empty(),
+            RecoveryOrder.parse(reader.text()));
     if (Changes.isReserved(candidate.id())
         || !Names.isName(candidate.self.member().name())
         || candidate.voters < 1

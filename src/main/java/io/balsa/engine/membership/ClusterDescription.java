@@ -50,6 +50,16 @@ public record ClusterDescription(
     return pulse.token().isEmpty() || pulse.token().equals(token);
   }
 
+  /**
+   * Whether this cluster was recovered from another one. A recovered cluster lists all members of
+   * the lost one as removed.
+   *
+   * @param members of the other cluster
+   */
+  boolean succeeds(long otherId, Collection<Long> members) {
+    return clusterId != otherId && members.stream().anyMatch(removed::contains);
+  }
+
   /** Whether a process has run as this member, so that no empty directory may take its id. */
   boolean hasRun(long id) {
     return met.contains(id) || member(id).filter(MemberInfo::hasStarted).isPresent();

@@ -17,8 +17,9 @@ import java.util.List;
  * The first state of a managed cluster, on which its founders agree.
  *
  * @param voters ordered by id; other instances enroll afterwards
+ * @param restores whether it begins with the backup of its only voter
  */
-public record Founding(List<Founding.Founder> voters) {
+public record Founding(List<Founding.Founder> voters, boolean restores) {
   /** One of the first voters. */
   public record Founder(MemberInfo member, Profile profile) {
     void encode(ByteWriter writer) {
@@ -35,8 +36,22 @@ public record Founding(List<Founding.Founder> voters) {
     voters = List.copyOf(voters);
   }
 
-  /** The same for the same candidates, in any order. Their zones take turns. */
+  /**
+   * The same for the same candidates, in any order. The one with the newest backup founds alone, so
+   * that no other needs the file.
+   */
   static Founding of(Collection<Candidate> candidates) {
+    return candidates.stream()
+        .filter(each -> each.backup().filter(BackupOffer::isReady).isPresent())
+        .max(
+            Comparator.<Candidate>comparingLong(each -> each.backup().orElseThrow().revision())
+                .thenComparingLong(Candidate::id))
+        .map(holder -> new Founding(List.of(holder.self()), true))
+        .orElseGet(() -> empty(candidates));
+  }
+
+  /** The zones take turns. */
+  private static Founding empty(Collection<Candidate> candidates) {
     int instancesMin = candidates.stream().mapToInt(Candidate::instancesMin).max().orElseThrow();
     int target = candidates.stream().mapToInt(Candidate::voters).min().orElseThrow();
     int odd = candidates.size() - 1 + candidates.size() % 2;
@@ -53,7 +68,7 @@ public record Founding(List<Founding.Founder> voters) {
       chosen.add(next);
     }
     chosen.sort(byId);
-    return new Founding(chosen);
+    return new Founding(chosen, false);
   }
 
   private static long inZoneOf(Founder founder, List<Founder> among) {
@@ -83,6 +98,7 @@ public record Founding(List<Founding.Founder> voters) {
   void encode(ByteWriter writer) {
     writer.varint(voters.size());
     voters.forEach(founder -> founder.encode(writer));
+    writer.bool(restores);
   }
 
   static Founding decode(ByteReader reader) throws MalformedException {
@@ -90,6 +106,6 @@ public record Founding(List<Founding.Founder> voters) {
     for (int left = reader.count(Long.BYTES); left > 0; left--) {
       voters.add(Founder.decode(reader));
     }
-    return new Founding(voters);
+    return new Founding(voters, reader.bool());
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.engine.membership;
 
+import io.balsa.engine.RecoveryOrder;
 import io.balsa.storage.Identity;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,17 @@ public sealed interface JoinStep {
    * So the member must start again from its directory before it enrolls.
    */
   record Forgotten() implements JoinStep {}
+
+  /** The member stops, and turns its data into a cluster of its own. */
+  record Recover(RecoveryOrder order) implements JoinStep {}
+
+  /**
+   * The member's cluster was recovered without it. It stops, and joins that one as a new member.
+   */
+  record Replaced(long successor) implements JoinStep {}
+
+  /** The process founds a cluster of one voter, from the backup that it has offered. */
+  record Restore(Identity identity, BackupOffer backup) implements JoinStep {}
 
   /**
    * The process is this member.

@@ -4,6 +4,7 @@ import io.balsa.storage.Identity;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -36,23 +37,27 @@ public interface Joining {
 
   /**
    * For a managed data directory that is empty or damaged. It ends with {@link JoinStep.Admitted},
-   * and only then may damaged files be moved; or with {@link JoinStep.Refused}.
+   * and only then may damaged files be moved; or with {@link JoinStep.Restore} or {@link
+   * JoinStep.Refused}.
    *
    * @param clockMillis gives the time of day
+   * @param backup gives what is known of the backup to restore, without waiting. It is asked only
+   *     while no cluster is in sight
    */
   static Joining ofManaged(
       JoinSettings place,
       ManagedSettings settings,
       Newcomer newcomer,
       RandomGenerator random,
-      LongSupplier clockMillis) {
-    return new ManagedJoining(place, settings, newcomer, random, clockMillis);
+      LongSupplier clockMillis,
+      Supplier<BackupOffer> backup) {
+    return new ManagedJoining(place, settings, newcomer, random, clockMillis, backup);
   }
 
   /**
    * For a managed member whose store is open, and which was not just admitted. It runs before the
    * transport does, so the caller answers on the peer port. It ends with {@link JoinStep.Admitted},
-   * mostly at once, or with {@link JoinStep.Outdated}.
+   * mostly at once, or with {@link JoinStep.Outdated} or {@link JoinStep.Replaced}.
    */
   static Joining ofReturning(
       JoinSettings place,

@@ -1,14 +1,19 @@
 package io.balsa.engine.membership;
 
+import io.balsa.engine.MemberInfo;
+import io.balsa.engine.Outbox;
 import io.balsa.engine.PeerInput;
+import io.balsa.engine.RecoveryOrder;
+import io.balsa.engine.ReplicaInput;
 import io.balsa.storage.Identity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Keeps a running managed member in touch with its cluster. It never admits: the caller drives it
@@ -17,37 +22,51 @@ import java.util.function.Consumer;
  * <p>Without a leader it asks all in sight, because every address that it knows may have changed.
  * If the cluster has forgotten it, it enrolls again with its data. With a leader it only looks for
  * another cluster behind the same seeds.
+ *
+ * <p>When no member in sight has a leader, it tells a person how to recover, carries out a {@link
+ * RecoveryOrder} that names it, and follows a cluster that was recovered without it.
  */
 public final class Lookout implements Joining {
   private static final long PAUSE_MILLIS = 1_000;
   private static final long FOREIGN_NANOS = 10_000_000_000L;
 
   private final JoinSettings place;
-  private final String token;
+  private final ManagedSettings settings;
   private final Identity identity;
   private final PeerGate gate;
-  private final Consumer<PeerInput> transport;
+  private final Outbox out;
   private final Survey survey;
   private Map<Long, List<String>> sighted = Map.of();
   private OptionalLong askedNanos = OptionalLong.empty();
+  private final Lasting leaderless = new Lasting();
+  private final Lasting ordered = new Lasting();
+  private final Lasting doubted = new Lasting();
+  private String advice = "";
   private int enrolments;
+
+  /** How long something has been true in every round. */
+  private static final class Lasting {
+    private OptionalLong sinceNanos = OptionalLong.empty();
+
+    /** -1 unless it is true. */
+    long millis(boolean isTrue, long nowNanos) {
+      sinceNanos = isTrue ? OptionalLong.of(sinceNanos.orElse(nowNanos)) : OptionalLong.empty();
+      return isTrue ? (nowNanos - sinceNanos.getAsLong()) / 1_000_000 : -1;
+    }
+  }
 
   /**
    * For a member whose transport runs. One thread, which need not be that of the gate.
    *
-   * @param transport gets the addresses that were found
+   * @param out takes the addresses that were found, and advice for the status
    */
   public Lookout(
-      JoinSettings place,
-      ManagedSettings settings,
-      Identity identity,
-      PeerGate gate,
-      Consumer<PeerInput> transport) {
+      JoinSettings place, ManagedSettings settings, Identity identity, PeerGate gate, Outbox out) {
     this.place = place;
-    this.token = settings.token();
+    this.settings = settings;
     this.identity = identity;
     this.gate = gate;
-    this.transport = transport;
+    this.out = out;
     this.survey = new Survey(place);
   }
 
@@ -62,14 +81,22 @@ public final class Lookout implements Joining {
   public JoinStep next(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
     survey.take(answers, nowNanos);
     List<ClusterDescription> ours = new ArrayList<>();
+    List<ClusterDescription> foreign = new ArrayList<>();
     for (ClusterDescription cluster : survey.answers(ClusterDescription.class)) {
       if (cluster.clusterId() == identity.clusterId()) {
         ours.add(cluster);
-      } else if (cluster.pulse().token().equals(token)) {
+      } else if (cluster.pulse().token().equals(settings.token())) {
+        foreign.add(cluster);
         gate.sawForeign(cluster, nowNanos);
       }
     }
     PeerInput.Pulse own = gate.reception().pulse();
+    List<ClusterDescription> living =
+        ours.stream().filter(cluster -> cluster.pulse().isLed()).toList();
+    Optional<JoinStep> rescue = rescue(own.isLed() || !living.isEmpty(), ours, foreign, nowNanos);
+    if (rescue.isPresent()) {
+      return rescue.get();
+    }
     if (own.isLed()) {
       tell(List.of());
       return ask(
@@ -79,8 +106,6 @@ public final class Lookout implements Joining {
       tell(ours);
     }
     long self = identity.memberId();
-    List<ClusterDescription> living =
-        ours.stream().filter(cluster -> cluster.pulse().isLed()).toList();
     // A removed member is told so by the peers that it now dials.
     if (living.isEmpty()
         || living.stream()
@@ -96,6 +121,68 @@ public final class Lookout implements Joining {
         new PeerQuestion.Enroll(identity.clusterId(), place.name(), place.peerUrls(), self, false),
         List.of(sponsors.get(enrolments++ % sponsors.size())),
         "the cluster has forgotten this member, enrolling again");
+  }
+
+  /** A cluster that has a leader is never given up: the other one was recovered by mistake. */
+  private Optional<JoinStep> rescue(
+      boolean isLed,
+      List<ClusterDescription> ours,
+      List<ClusterDescription> foreign,
+      long nowNanos) {
+    Optional<ClusterDescription> self = gate.reception().outline().filter(any -> !isLed);
+    boolean isLost = leaderless.millis(self.isPresent(), nowNanos) >= settings.steadyMillis();
+    if (self.isEmpty()) {
+      ordered.millis(false, nowNanos);
+      doubted.millis(false, nowNanos);
+      advise("");
+      return Optional.empty();
+    }
+    List<Long> members = self.get().members().stream().map(MemberInfo::id).toList();
+    Optional<ClusterDescription> successor =
+        foreign.stream()
+            .filter(cluster -> cluster.succeeds(identity.clusterId(), members))
+            .findFirst();
+    if (successor.isPresent()) {
+      // Lost voters that return must not get the time to elect a leader of their own.
+      return isLost || !self.get().pulse().hadLeader()
+          ? Optional.of(new JoinStep.Replaced(successor.get().clusterId()))
+          : Optional.empty();
+    }
+    Survivors survivors =
+        new Survivors(identity.clusterId(), Stream.concat(self.stream(), ours.stream()).toList());
+    List<RecoveryOrder> orders = orders(ours);
+    advise(survivors.advice(orders));
+    Optional<RecoveryOrder> own =
+        survivors
+            .choose(orders)
+            .filter(
+                order ->
+                    order.survivor() == identity.memberId()
+                        && order.last().equals(self.get().pulse().last()));
+    // An instance that hangs may have a longer log, but must not prevent the recovery for ever.
+    long doubtMillis = doubted.millis(own.isPresent() && survey.mayHideData(), nowNanos);
+    return ordered.millis(own.isPresent(), nowNanos) >= settings.steadyMillis()
+            && (doubtMillis < 0 || doubtMillis >= settings.voterTimeoutMillis())
+        ? own.map(JoinStep.Recover::new)
+        : Optional.empty();
+  }
+
+  /** Of all instances in sight. New ones may have an order that the survivors' settings lack. */
+  private List<RecoveryOrder> orders(List<ClusterDescription> ours) {
+    return Stream.of(
+            settings.recovery().stream(),
+            ours.stream().flatMap(member -> member.pulse().order().stream()),
+            survey.answers(Candidate.class).stream()
+                .flatMap(candidate -> candidate.order().stream()))
+        .flatMap(orders -> orders)
+        .toList();
+  }
+
+  private void advise(String now) {
+    if (!now.equals(advice)) {
+      advice = now;
+      out.toReplica(new ReplicaInput.WayOut(now));
+    }
   }
 
   /** The addresses in sight at which no present member is listed. */
@@ -116,7 +203,7 @@ public final class Lookout implements Joining {
     }
     if (!now.equals(sighted)) {
       sighted = now;
-      transport.accept(new PeerInput.Sighted(now));
+      out.toPeers(new PeerInput.Sighted(now));
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -32,15 +33,18 @@ final class ManagedJoining implements Joining {
 
   private final JoinSettings place;
   private final ManagedSettings settings;
+  private final Newcomer newcomer;
   private final Optional<Identity> former;
   private final RandomGenerator random;
   private final LongSupplier clockMillis;
+  private final Supplier<BackupOffer> backup;
   private final Survey survey;
   private Candidate self;
   private PeerQuestion asked; // Null before the first round.
   private String trouble = ""; // Of discovery, when the round began.
   private Map<String, Long> seen = Map.of(); // The run at each URL.
   private long seenSinceNanos;
+  private BackupOffer offer = BackupOffer.UNCHECKED;
   private int enrolments;
 
   ManagedJoining(
@@ -48,10 +52,13 @@ final class ManagedJoining implements Joining {
       ManagedSettings settings,
       Newcomer newcomer,
       RandomGenerator random,
-      LongSupplier clockMillis) {
+      LongSupplier clockMillis,
+      Supplier<BackupOffer> backup) {
     this.place = place;
     this.settings = settings;
+    this.newcomer = newcomer;
     this.random = random;
+    this.backup = backup;
     this.clockMillis = clockMillis;
     this.survey = new Survey(place);
     this.former =
@@ -60,7 +67,7 @@ final class ManagedJoining implements Joining {
         newcomer instanceof Newcomer.Empty empty ? empty.kept() : Optional.empty();
     long id = kept.map(Candidate::id).orElseGet(this::drawId);
     this.self =
-        Candidate.of(place, settings, id, random.nextLong(), newcomer instanceof Newcomer.Damaged)
+        Candidate.of(place, settings, id, random.nextLong(), !(newcomer instanceof Newcomer.Empty))
             .with(false, kept.flatMap(Candidate::plan));
   }
 
@@ -109,9 +116,17 @@ final class ManagedJoining implements Joining {
               "data directory %s is damaged, and without seeds no member can supply its data",
               place.dataDir()));
     }
+    lookAtBackup();
+    Optional<BackupOffer> lacking = self.backup().filter(each -> !each.isReady());
+    if (lacking.isPresent()) {
+      String why = BackupOffer.obstacle(List.of(lacking.get())).orElseThrow();
+      return lacking.get().state() == BackupOffer.State.CHECKING
+          ? ask(PAUSE_MILLIS, Survey.DESCRIBE, List.of(), why)
+          : new JoinStep.Refused(why);
+    }
     Founding plan = Founding.of(List.of(self));
     if (self.plan().equals(Optional.of(plan))) {
-      return admitted(plan.clusterId(), Optional.empty());
+      return founded(plan);
     }
     self = self.with(true, Optional.of(plan));
     return ask(0, Survey.DESCRIBE, List.of(), ""); // So that the plan is stored.
@@ -120,20 +135,21 @@ final class ManagedJoining implements Joining {
   // ---- Joining
 
   private JoinStep join(List<ClusterDescription> all, Sight sight) {
-    List<ClusterDescription> clusters =
-        all.stream()
-            .filter(cluster -> former.isEmpty() || cluster.clusterId() == former.get().clusterId())
-            .toList();
+    List<ClusterDescription> clusters = all.stream().filter(this::mayJoin).toList();
     if (clusters.isEmpty()) {
       return describe(
           PAUSE_MILLIS,
           sight,
-          Text.format(
-              "waiting for a member of cluster %x, whose damaged data this directory has; only cluster %x answers",
-              former.orElseThrow().clusterId(), all.get(0).clusterId()));
+          newcomer instanceof Newcomer.Replaced replaced
+              ? Text.format(
+                  "waiting for a member of the recovered cluster %x", replaced.successor())
+              : Text.format(
+                  "waiting for a member of cluster %x, whose damaged data this directory has; only cluster %x answers",
+                  former.orElseThrow().clusterId(), all.get(0).clusterId()));
     }
     if (former.isPresent()
         && clusters.stream()
+            .filter(cluster -> cluster.clusterId() == former.get().clusterId())
             .anyMatch(cluster -> cluster.removed().contains(former.get().memberId()))) {
       return new JoinStep.Refused(
           Text.format(
@@ -169,23 +185,45 @@ final class ManagedJoining implements Joining {
     return ask(
         0,
         new PeerQuestion.Enroll(
-            living.get(0).clusterId(), place.name(), place.peerUrls(), id, self.hasData()),
+            living.get(0).clusterId(),
+            place.name(),
+            place.peerUrls(),
+            id,
+            newcomer instanceof Newcomer.Damaged),
         List.of(sponsors.get(enrolments++ % sponsors.size())),
         "");
   }
 
-  private static String whyNotLiving(List<ClusterDescription> clusters) {
+  /** A directory with data belongs to its cluster, or to the one that was recovered from that. */
+  private boolean mayJoin(ClusterDescription cluster) {
+    if (newcomer instanceof Newcomer.Replaced replaced) {
+      return cluster.clusterId() == replaced.successor();
+    }
+    return former
+        .map(
+            own ->
+                cluster.clusterId() == own.clusterId()
+                    || cluster.succeeds(own.clusterId(), List.of(own.memberId())))
+        .orElse(true);
+  }
+
+  private String whyNotLiving(List<ClusterDescription> clusters) {
     long id = clusters.get(0).clusterId();
     return clusters.stream().allMatch(cluster -> cluster.pulse().token().isEmpty())
         ? Text.format("waiting for cluster %x: %s", id, NOT_MANAGED)
         : Text.format(
-            "waiting for cluster %x to have a leader: start a majority of its voters on their disks, or recover it if they are lost",
-            id);
+            "waiting for cluster %x to have a leader: %s%s",
+            id,
+            Survivors.among(id, clusters).advice(settings.recovery().stream().toList()),
+            self.backup().isPresent()
+                ? "; restore-from applies only when all instances are empty"
+                : "");
   }
 
   // ---- Founding
 
   private JoinStep found(Map<String, PeerAnswer> answers, Sight sight, long nowNanos) {
+    lookAtBackup();
     Map<String, Long> runs = new TreeMap<>();
     Map<Long, Candidate> candidates = new TreeMap<>(); // A process may have several addresses.
     answers.forEach(
@@ -212,8 +250,10 @@ final class ManagedJoining implements Joining {
             && candidates.values().stream().allMatch(each -> each.plan().equals(plan))
             && Set.copyOf(urlsOf(sight)).equals(answers.keySet());
     long clusterId = plan.get().clusterId();
-    if (isAgreed && plan.get().includes(identity(clusterId))) {
-      return admitted(clusterId, Optional.empty());
+    // Its own answer shows the backup as it was a round ago.
+    boolean isCurrent = candidates.get(self.run()).backup().equals(self.backup());
+    if (isAgreed && isCurrent && plan.get().includes(identity(clusterId))) {
+      return founded(plan.get());
     }
     if (isSettled) {
       self = self.with(self.mayFound(), plan);
@@ -221,14 +261,29 @@ final class ManagedJoining implements Joining {
     return describe(
         PAUSE_MILLIS,
         sight,
-        Text.format("waiting for %d instances to agree on founding a cluster", candidates.size()));
+        Text.format(
+            "waiting for %d instances to agree on %s a cluster",
+            candidates.size(), plan.get().restores() ? "restoring" : "founding"));
+  }
+
+  private void lookAtBackup() {
+    if (!self.hasData() && settings.restores(clockMillis.getAsLong())) {
+      offer = backup.get();
+    }
+    refresh();
+  }
+
+  private JoinStep founded(Founding plan) {
+    return plan.restores()
+        ? new JoinStep.Restore(identity(plan.clusterId()), offer)
+        : admitted(plan.clusterId(), Optional.empty());
   }
 
   /** Why these answers permit no founding, and what to do. */
   private Optional<String> obstacle(Map<String, PeerAnswer> answers, List<Candidate> candidates) {
     if (self.hasData() || candidates.stream().anyMatch(Candidate::hasData)) {
       return Optional.of(
-          "an instance has data of a cluster, but no member of it answers; start its voters, or recover it if they are lost");
+          "an instance has data of a cluster, but no member of it answers; start its voters, or if all are lost, empty every data directory and set restore-from");
     }
     if (!trouble.isEmpty()) {
       return Optional.of(trouble);
@@ -255,12 +310,17 @@ final class ManagedJoining implements Joining {
               "%d of %d instances run; start more (a StatefulSet needs podManagementPolicy Parallel), or lower min-instances",
               candidates.size(), needed));
     }
+    List<BackupOffer> offers = candidates.stream().flatMap(each -> each.backup().stream()).toList();
     if (candidates.stream().noneMatch(Candidate::mayFound)) {
       reasons.add(
-          Text.format(
-              "no cluster answers, and founding is not permitted; if one runs behind other seeds, add those; to begin a new, empty one, set found=%s",
-              tomorrow()));
+          "no cluster answers, and founding is not permitted; if one runs behind other seeds, add those; "
+              + (offers.isEmpty()
+                  ? Text.format(
+                      "to restore a backup, set restore-from=PATH@%s; to begin a new, empty one, set found=%<s",
+                      tomorrow())
+                  : Text.format("to restore the backup, append @%s to restore-from", tomorrow())));
     }
+    BackupOffer.obstacle(offers).ifPresent(reasons::add);
     if (candidates.stream().map(Candidate::id).distinct().count() < candidates.size()) {
       reasons.add("two instances have copies of one data directory");
     }
@@ -281,8 +341,15 @@ final class ManagedJoining implements Joining {
 
   private JoinStep ask(long pauseMillis, PeerQuestion question, List<String> urls, String line) {
     asked = question;
-    self = self.with(clockMillis.getAsLong() < settings.foundsUntilMillis(), self.plan());
+    refresh();
     return survey.ask(pauseMillis, question, urls, JoinGrants.Callee.NOBODY, line).showing(self);
+  }
+
+  private void refresh() {
+    long nowMillis = clockMillis.getAsLong();
+    self =
+        self.with(settings.mayFound(nowMillis), self.plan())
+            .offering(Optional.of(offer).filter(any -> settings.restores(nowMillis)));
   }
 
   private static List<String> urlsOf(Sight sight) {

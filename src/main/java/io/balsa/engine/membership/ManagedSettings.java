@@ -1,5 +1,9 @@
 package io.balsa.engine.membership;
 
+import io.balsa.engine.RecoveryOrder;
+import java.util.Optional;
+import java.util.OptionalLong;
+
 /**
  * The settings of a member with {@code membership=managed}.
  *
@@ -13,6 +17,8 @@ package io.balsa.engine.membership;
  * @param isAlone whether it has no way to find peers, and so founds without asking
  * @param voterTimeoutMillis a voter that is silent for so long loses its vote to a learner
  * @param upgradeDelayMillis how long the cluster version stays after the last member's upgrade
+ * @param restore present if a new cluster must begin with a backup
+ * @param recovery the setting {@code recover}
  */
 public record ManagedSettings(
     String token,
@@ -22,7 +28,9 @@ public record ManagedSettings(
     long foundsUntilMillis,
     boolean isAlone,
     long voterTimeoutMillis,
-    long upgradeDelayMillis) {
+    long upgradeDelayMillis,
+    Optional<Restore> restore,
+    Optional<RecoveryOrder> recovery) {
   /** Without a permission to found. */
   public static final long FOUNDS_NEVER = 0;
 
@@ -31,6 +39,49 @@ public record ManagedSettings(
 
   /** The longest that a stopping member waits for the others to take over. */
   public static final long HANDOVER_MILLIS_MAX = 10_000;
+
+  /**
+   * When the setting {@code restore-from} applies.
+   *
+   * @param untilMillis the end of its own permission to found, after which it counts as not set;
+   *     empty if it depends on that of {@code found}
+   */
+  public record Restore(OptionalLong untilMillis) {}
+
+  /** Without a backup to restore and without an order to recover. */
+  public ManagedSettings(
+      String token,
+      int instancesMin,
+      int voters,
+      String zone,
+      long foundsUntilMillis,
+      boolean isAlone,
+      long voterTimeoutMillis,
+      long upgradeDelayMillis) {
+    this(
+        token,
+        instancesMin,
+        voters,
+        zone,
+        foundsUntilMillis,
+        isAlone,
+        voterTimeoutMillis,
+        upgradeDelayMillis,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Whether a cluster that is founded at this time of day must begin with a backup. */
+  public boolean restores(long clockMillis) {
+    return restore.isPresent() && clockMillis < restore.get().untilMillis().orElse(Long.MAX_VALUE);
+  }
+
+  /** Whether it permits a founding at this time of day. */
+  boolean mayFound(long clockMillis) {
+    long restoresUntilMillis =
+        restore.map(it -> it.untilMillis().orElse(FOUNDS_NEVER)).orElse(FOUNDS_NEVER);
+    return clockMillis < Math.max(foundsUntilMillis, restoresUntilMillis);
+  }
 
   /** Whether it may found an empty cluster after a total loss. */
   public boolean foundsAlways() {

@@ -18,4 +18,7 @@ public sealed interface Newcomer {
    * @param former empty if the identity cannot be read
    */
   record Damaged(Optional<Identity> former) implements Newcomer {}
+
+  /** Its member's cluster has lost its majority, and was recovered as another one. */
+  record Replaced(long successor) implements Newcomer {}
 }

@@ -43,6 +43,11 @@ public final class Reception {
     return pulse;
   }
 
+  /** Whether this member has {@code membership=managed}. */
+  public boolean isManaged() {
+    return !pulse.token().isEmpty();
+  }
+
   /** The peer URLs of the members that are not absent. Any thread. */
   Set<String> presentUrls() {
     PeerInput.Members now = members;
@@ -57,6 +62,21 @@ public final class Reception {
   /** As whom this member answers a {@link JoinRequest}: it grants by its log alone. */
   public JoinGrants.Callee callee() {
     return new JoinGrants.Callee(self.clusterId(), self.memberId(), Set.of());
+  }
+
+  /** The same as {@link #describe}, without the members that are gone or were met. Any thread. */
+  Optional<ClusterDescription> outline() {
+    return Optional.ofNullable(members)
+        .map(
+            now ->
+                new ClusterDescription(
+                    self.clusterId(),
+                    self.memberId(),
+                    now.members(),
+                    now.learners(),
+                    Set.of(),
+                    Set.of(),
+                    pulse));
   }
 
   /** The cluster; empty until this member knows it. */

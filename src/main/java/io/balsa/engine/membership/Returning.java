@@ -1,6 +1,7 @@
 package io.balsa.engine.membership;
 
 import io.balsa.data.Text;
+import io.balsa.engine.RecoveryOrder;
 import io.balsa.storage.Identity;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,8 @@ import java.util.stream.Stream;
 /**
  * What a managed member with data finds out before it starts. One without a log needs its cluster's
  * members. A sole voter needs nobody to commit, so no peer could stop it once it runs: it first
- * asks whether its directory is a copy.
+ * asks whether its directory is a copy. With an order to recover its cluster, any member first asks
+ * whether that has happened: lost voters that return together could elect a leader.
  */
 final class Returning implements Joining {
   private final ManagedSettings settings;
@@ -45,6 +47,13 @@ final class Returning implements Joining {
         survey.answers(ClusterDescription.class).stream()
             .filter(cluster -> cluster.clusterId() == identity.clusterId())
             .toList();
+    Optional<RecoveryOrder> order =
+        settings.recovery().filter(it -> it.clusterId() == identity.clusterId());
+    boolean isLed = ours.stream().anyMatch(cluster -> cluster.pulse().isLed());
+    Optional<ClusterDescription> successor = successor(order).filter(any -> !isLed);
+    if (successor.isPresent()) {
+      return new JoinStep.Replaced(successor.get().clusterId());
+    }
     if (!holdings.knowsMembers()) {
       return ours.isEmpty()
           ? ask(
@@ -55,8 +64,15 @@ final class Returning implements Joining {
                   identity.clusterId()))
           : new JoinStep.Admitted(identity, Optional.of(ours.get(0)));
     }
-    if (!holdings.isSoleVoter() || settings.isAlone()) {
+    if (settings.isAlone() || (!holdings.isSoleVoter() && (order.isEmpty() || isLed))) {
       return new JoinStep.Admitted(identity, Optional.empty());
+    }
+    if (!holdings.isSoleVoter()) {
+      return unlessInDoubt(
+          unanswered(sight),
+          answers,
+          sight,
+          "waiting for an instance that may have recovered the cluster: ");
     }
     for (ClusterDescription cluster : ours) {
       if (cluster.memberId() == identity.memberId() && cluster.pulse().isLed()) {
@@ -74,25 +90,41 @@ final class Returning implements Joining {
       return ask(
           answers, sight, "waiting for another process, which has a copy of this data directory");
     }
-    Optional<String> doubt = doubt(ours, sight);
-    // Not for ever: a learner that hangs must not keep the only voter down.
+    // It is about to lead; or it is an older copy, from before this member was the only voter.
+    boolean hasRival = ours.stream().anyMatch(cluster -> cluster.memberId() == identity.memberId());
+    return unlessInDoubt(
+        hasRival
+            ? Optional.of("another process runs as this member, without a leader")
+            : unanswered(sight),
+        answers,
+        sight,
+        "the only voter waits for an instance that may have newer data: ");
+  }
+
+  /** The only voter's cluster has lost no majority, so it gives way only if a person says so. */
+  private Optional<ClusterDescription> successor(Optional<RecoveryOrder> order) {
+    List<Long> members =
+        Stream.concat(
+                Stream.of(identity.memberId()).filter(any -> !holdings.isSoleVoter()),
+                order.stream().map(RecoveryOrder::survivor))
+            .toList();
+    return survey.answers(ClusterDescription.class).stream()
+        .filter(cluster -> cluster.pulse().token().equals(settings.token()))
+        .filter(cluster -> cluster.succeeds(identity.clusterId(), members))
+        .findFirst();
+  }
+
+  private JoinStep unlessInDoubt(
+      Optional<String> doubt, Map<String, PeerAnswer> answers, Sight sight, String line) {
+    // Not for ever: a learner that hangs must not keep a voter down.
     boolean isOverdue = survey.elapsedNanos() / 1_000_000 >= settings.voterTimeoutMillis();
     return doubt.isEmpty() || isOverdue
         ? new JoinStep.Admitted(identity, Optional.empty())
-        : ask(
-            answers,
-            sight,
-            doubt.get().isEmpty()
-                ? ""
-                : "the only voter waits for an instance that may have newer data: " + doubt.get());
+        : ask(answers, sight, doubt.get().isEmpty() ? "" : line + doubt.get());
   }
 
-  /** Why another instance may still turn out to have newer data. */
-  private Optional<String> doubt(List<ClusterDescription> ours, Sight sight) {
-    if (ours.stream().anyMatch(cluster -> cluster.memberId() == identity.memberId())) {
-      // It is about to lead; or it is an older copy, from before this member was the only voter.
-      return Optional.of("another process runs as this member, without a leader");
-    }
+  /** Why an instance may still turn out to have data. */
+  private Optional<String> unanswered(Sight sight) {
     return hasSeenAll
         ? sought.stream()
             .flatMap(url -> survey.doubt(List.of(url)).stream())

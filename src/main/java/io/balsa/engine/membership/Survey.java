@@ -96,6 +96,12 @@ final class Survey {
     return Optional.empty();
   }
 
+  /** Whether a process had its port open in the last round, but gave no answer. */
+  boolean mayHideData() {
+    return misses.values().stream()
+        .anyMatch(miss -> miss.cause() == Cause.SLOW || miss.cause() == Cause.UNTRUSTED);
+  }
+
   /** Whether a peer with these URLs has said that it waits without data. */
   boolean isEmpty(List<String> urls) {
     return urls.stream()

@@ -124,6 +124,8 @@ public final class Replica {
       parts.clientGone(gone.answerTo());
     } else if (input instanceof ReplicaInput.Leave) {
       managed.leave();
+    } else if (input instanceof ReplicaInput.WayOut way) {
+      state.setWayOut(way.advice());
     } else if (input instanceof ReplicaInput.Stop) {
       stop();
     } else if (input instanceof ReplicaInput.StopInOrder) {

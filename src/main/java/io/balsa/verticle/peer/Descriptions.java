@@ -5,9 +5,11 @@ import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.MemberInfo;
 import io.balsa.engine.PeerInput;
+import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.membership.Candidate;
 import io.balsa.engine.membership.ClusterDescription;
 import io.balsa.engine.membership.PeerAnswer;
+import io.balsa.raft.message.EntryId;
 import io.balsa.wire.proto.DescribeResponse;
 import io.balsa.wire.proto.Member;
 import java.util.ArrayList;
@@ -28,7 +30,10 @@ final class Descriptions {
             .addAllMet(cluster.met())
             .setToken(cluster.pulse().token())
             .setAppliedIndex(cluster.pulse().appliedIndex())
-            .setIsLed(cluster.pulse().isLed());
+            .setIsLed(cluster.pulse().isLed())
+            .setLastTerm(cluster.pulse().last().term())
+            .setLastIndex(cluster.pulse().last().index())
+            .setRecover(cluster.pulse().order().map(RecoveryOrder::toString).orElse(""));
     for (MemberInfo member : cluster.members()) {
       response.addMembers(
           Member.newBuilder()
@@ -76,6 +81,8 @@ final class Descriptions {
             response.getToken(),
             response.getAppliedIndex(),
             response.getIsLed(),
-            response.getIsLed()));
+            response.getIsLed(),
+            new EntryId(response.getLastTerm(), response.getLastIndex()),
+            RecoveryOrder.parse(response.getRecover())));
   }
 }

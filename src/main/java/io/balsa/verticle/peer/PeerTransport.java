@@ -393,8 +393,15 @@ public final class PeerTransport {
                 () -> raft(new RaftInput.Unreachable(id)),
                 () -> raft(new RaftInput.Gone(id)),
                 this::removed,
-                cluster -> raft(new RaftInput.Replaced(cluster)),
+                this::replaced,
                 traces));
+  }
+
+  /** The lookout of a managed member finds that out too, and the member then rejoins. */
+  private void replaced(long cluster) {
+    if (!gate.reception().isManaged()) {
+      raft(new RaftInput.Replaced(cluster));
+    }
   }
 
   private void removed() {

@@ -5,8 +5,10 @@ import io.balsa.data.ByteWriter;
 import io.balsa.data.Bytes;
 import io.balsa.data.MalformedException;
 import io.balsa.engine.MemberInfo;
+import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.RosterEntry;
 import io.balsa.fuzz.Fuzzer;
+import io.balsa.raft.message.EntryId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -47,8 +49,21 @@ class ManagedFuzzTest {
         new MemberInfo(Changes.idOf(random.nextLong()), "n", List.of("http://n:1"), List.of());
     Founding.Founder self = new Founding.Founder(member, new RosterEntry.Profile("zone", 5));
     Optional<Founding> plan =
-        Optional.of(new Founding(List.of(self))).filter(any -> random.nextBoolean());
-    return new Candidate(self, random.nextLong(), "token", 3, 3, random.nextBoolean(), false, plan);
+        Optional.of(new Founding(List.of(self), random.nextBoolean()))
+            .filter(any -> random.nextBoolean());
+    return new Candidate(
+        self,
+        random.nextLong(),
+        "token",
+        3,
+        3,
+        random.nextBoolean(),
+        false,
+        plan,
+        Optional.of(new BackupOffer(BackupOffer.State.READY, "b.db", random.nextLong(), 7))
+            .filter(any -> random.nextBoolean()),
+        Optional.of(new RecoveryOrder(random.nextLong(), 1, new EntryId(2, 3)))
+            .filter(any -> random.nextBoolean()));
   }
 
   private static Roster roster(Random random) {

@@ -244,6 +244,7 @@ public final class SoloReplica implements Outbox {
         term,
         leader,
         leader == 1,
+        new EntryId(term, index),
         index,
         commitAtStart,
         voter,

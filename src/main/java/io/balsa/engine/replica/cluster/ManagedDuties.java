@@ -70,7 +70,9 @@ public final class ManagedDuties {
                       settings.token(),
                       state.applied().index(),
                       state.knowsLeader() && state.isCaughtUp(),
-                      hadLeader);
+                      hadLeader,
+                      state.view().last(),
+                      settings.recovery());
               if (!now.equals(pulse)) {
                 pulse = now;
                 state.out().toPeers(now);

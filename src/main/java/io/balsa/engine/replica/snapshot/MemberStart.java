@@ -49,7 +49,13 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
     boolean isFounder =
         settings.founderIds().contains(identity.memberId())
             || recovery.recovered().snapshot().last().index() == GENESIS_INDEX;
-    return of(store, settings, recovery, isFounder, random);
+    return of(
+        store,
+        settings,
+        recovery,
+        isFounder,
+        settings.isDiscovered() ? settings.founderIds() : Set.of(),
+        random);
   }
 
   /**
@@ -66,13 +72,16 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
         notes
             .candidate()
             .flatMap(Candidate::plan)
-            .filter(plan -> plan.includes(store.identity()) && Recovery.isBlank(store));
+            .filter(
+                plan ->
+                    !plan.restores() && plan.includes(store.identity()) && Recovery.isBlank(store));
     Recovery recovery =
         founding.isPresent()
             ? Recovery.found(store, founding.get(), values)
             : Recovery.of(store, values);
     notes.dropCandidate();
-    return of(store, settings, recovery, false, random); // No second founding repeats its id.
+    return of(
+        store, settings, recovery, false, Set.of(), random); // No second founding repeats its id.
   }
 
   private static MemberStart of(
@@ -80,6 +89,7 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
       JoinSettings settings,
       Recovery recovery,
       boolean isFounder,
+      Set<Long> discoveredFounders,
       RandomGenerator random) {
     MembershipNotes notes = new MembershipNotes(store.directory());
     Identity identity = store.identity();
@@ -91,7 +101,7 @@ public record MemberStart(Recovery recovery, Standing standing, Acquaintances ac
             lastIndex(recovery) > GENESIS_INDEX
                 || recovery.state().membership().members().size() == 1,
             recovery.state().cluster().isRestored(),
-            settings.isDiscovered() ? settings.founderIds() : Set.of());
+            discoveredFounders);
     // A member without a peer URL has no peers.
     return new MemberStart(
         recovery,

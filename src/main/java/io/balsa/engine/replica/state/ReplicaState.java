@@ -30,6 +30,7 @@ public final class ReplicaState {
   private long nowNanos;
   private long leaderLostNanos; // Or when this member started.
   private boolean isLeaving;
+  private String wayOut = "";
   private boolean isStopped;
 
   /** The state before the raft loop has reported anything. */
@@ -44,6 +45,7 @@ public final class ReplicaState {
             0,
             0,
             false,
+            machine.applied(),
             0,
             RaftView.UNKNOWN,
             false,
@@ -65,6 +67,15 @@ public final class ReplicaState {
 
   public void setLeaving() {
     isLeaving = true;
+  }
+
+  /** As in {@link ReplicaInput.WayOut}. */
+  public String wayOut() {
+    return wayOut;
+  }
+
+  public void setWayOut(String advice) {
+    wayOut = advice;
   }
 
   public void setStopped() {

@@ -51,7 +51,8 @@ final class ManagedStatus {
       return Optional.of(
           new Warning(
               Warning.NO_QUORUM,
-              "no leader is known, and without a quorum no voter is replaced: a person is needed unless a majority of the voters returns; see balsa doctor"));
+              "no leader is known, and without a quorum no voter is replaced"
+                  + (state.wayOut().isEmpty() ? "" : ": " + state.wayOut())));
     }
     // The log of a member that catches up may end before the conversion.
     return state.membership().isManaged() || !state.isCaughtUp()
