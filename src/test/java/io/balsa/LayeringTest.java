@@ -256,6 +256,7 @@ class LayeringTest {
                   "api..",
                   "config",
                   "discovery",
+                  "restore",
                   "verticle..")),
           entry(
               "restore",
@@ -274,6 +275,7 @@ class LayeringTest {
                   "engine.MemoryBudget",
                   "engine.machine",
                   "machine",
+                  "engine.RecoveryOrder",
                   "engine.ReplicaOptions",
                   "port",
                   "engine.membership.ManagedSettings",

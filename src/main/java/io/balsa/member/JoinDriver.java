@@ -65,6 +65,9 @@ final class JoinDriver {
 
   /** For a process without a transport: answers on its peer port while it asks others. */
   JoinDriver answering(Optional<KeptGrants> grants) {
+    if (!member.config().hasPeerUrl()) {
+      return this;
+    }
     beforeAsking =
         () -> {
           if (port == null) {

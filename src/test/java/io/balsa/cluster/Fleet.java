@@ -49,6 +49,7 @@ final class Fleet implements AutoCloseable {
   private final Deque<Place> free; // Addresses are used again, the oldest first.
   private final int clientPort = Ports.free();
   private final int peerPort = Ports.free();
+  private final Map<String, String> settings = new TreeMap<>();
   private final List<Instance> running = new ArrayList<>();
   private final List<Instance> all = new ArrayList<>();
 
@@ -81,6 +82,11 @@ final class Fleet implements AutoCloseable {
       return status().map(status -> status.getJsonObject("self").getString("id")).orElse("");
     }
 
+    /** The text of its warnings. */
+    String warnings() {
+      return status().map(status -> status.getJsonArray("warnings").encode()).orElse("");
+    }
+
     @Override
     public String toString() {
       return name;
@@ -99,7 +105,7 @@ final class Fleet implements AutoCloseable {
                         .mapToObj(i -> new Place("127.0.0." + (11 + i), List.of()))
                         .toList());
     this.free = new ArrayDeque<>(places);
-    Map<String, String> settings = new TreeMap<>(more);
+    settings.put("insecure-peers", "true");
     settings.put("membership", "managed");
     settings.put("found", LocalDate.now(ZoneOffset.UTC).plusDays(1).toString());
     settings.put("listen-client-urls", "http://0.0.0.0:" + clientPort); // For the probes.
@@ -113,6 +119,13 @@ final class Fleet implements AutoCloseable {
     } else {
       settings.put("seeds", "app-peers:" + peerPort);
     }
+    configure(more);
+  }
+
+  /** Changes the settings of all instances, for their next start. An empty value removes one. */
+  void configure(Map<String, String> changes) throws IOException {
+    settings.putAll(changes);
+    settings.values().removeIf(String::isEmpty);
     Files.write(
         directory.resolve("balsa.properties"),
         settings.entrySet().stream().map(Object::toString).toList());
@@ -146,6 +159,12 @@ final class Fleet implements AutoCloseable {
 
   /** Starts them at once, and waits until they are ready. */
   void start(List<Instance> instances) throws IOException {
+    launch(instances);
+    instances.forEach(this::awaitReady);
+  }
+
+  /** The same without waiting. */
+  void launch(List<Instance> instances) throws IOException {
     for (Instance instance : instances) {
       instance.place = free.remove();
       running.add(instance);
@@ -160,7 +179,6 @@ final class Fleet implements AutoCloseable {
                   ProcessBuilder.Redirect.appendTo(instance.home.resolve("balsa.log").toFile()))
               .start();
     }
-    instances.forEach(this::awaitReady);
   }
 
   void awaitReady(Instance instance) {
@@ -226,7 +244,11 @@ final class Fleet implements AutoCloseable {
   }
 
   void kill(Instance instance) throws IOException {
-    end(List.of(instance), Process::destroyForcibly);
+    kill(List.of(instance));
+  }
+
+  void kill(List<Instance> instances) throws IOException {
+    end(instances, Process::destroyForcibly);
   }
 
   private void end(List<Instance> instances, Consumer<Process> how) throws IOException {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -73,11 +74,13 @@ record YearJournal(List<YearJournal.Line> lines) {
    * Checks the promises.
    *
    * @param stored the revision of each key, read after this journal
+   * @param givenUp the writes that a person has accepted to lose
    */
-  void verify(Map<String, Long> stored) {
+  void verify(Map<String, Long> stored, Predicate<Line> givenUp) {
     assertThat(of("put")).isNotEmpty();
     assertThat(
             of("put").stream()
+                .filter(givenUp.negate())
                 .filter(put -> stored.getOrDefault(put.detail(), 0L) != put.number())
                 .limit(5))
         .as("acknowledged writes that are lost")

@@ -8,23 +8,32 @@ import io.balsa.jdk.BalsaStore;
 import io.balsa.jdk.Item;
 import io.balsa.kit.Await;
 import io.balsa.kit.Seed;
+import io.balsa.restore.BackupName;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A year of an application without an operator: its platform starts, stops and loses instances and
@@ -37,6 +46,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class YearTest {
   private static final boolean IS_TIMED = Boolean.getBoolean("timed");
   private static final long PAUSE_MILLIS_MAX = 200;
+  private static final Pattern ORDER = Pattern.compile("recover=([^,]+),");
+  private static final int BALLAST_KEYS = 40; // Of 1 MB, so that a kill can hit a backup.
   private static final long REDUNDANCY_MILLIS_MAX = 60_000;
 
   @RegisterExtension final Servers servers = new Servers();
@@ -44,6 +55,8 @@ class YearTest {
   private final List<String> missedAims = new ArrayList<>();
   private Fleet fleet;
   private long beganNanos;
+  private int votersMax = 3;
+  private Predicate<YearJournal.Line> givenUp = put -> false;
 
   @Test
   void shortForm() throws IOException {
@@ -64,6 +77,22 @@ class YearTest {
   @Test
   void withHazelcast() throws IOException {
     wholeYear(true);
+  }
+
+  /** Each step is a change of the one file of settings, and restarts. */
+  @ParameterizedTest(name = "Hazelcast: {0}")
+  @ValueSource(booleans = {false, true})
+  void secondYear(boolean usesHazelcast) throws IOException {
+    votersMax = 5;
+    begin(usesHazelcast);
+    scaleTo(3);
+    secure();
+    scaleTo(5);
+    killDuringBackup();
+    loseMajority();
+    loseAll();
+    restartAll();
+    finish();
   }
 
   private void wholeYear(boolean usesHazelcast) throws IOException {
@@ -96,6 +125,7 @@ class YearTest {
             ? Map.of("min-instances", "1")
             : Map.of("min-instances", "1", "voter-timeout", "6s");
     fleet = servers.closeLater(new Fleet(servers.directory(), usesHazelcast, settings));
+    fleet.configure(Map.of("max-voters", Integer.toString(votersMax)));
     fleet.add(1);
     settled("founded");
   }
@@ -191,14 +221,129 @@ class YearTest {
     assertThat(instances).map(Instance::id).isEqualTo(ids);
   }
 
-  private void finish() throws IOException {
-    YearJournal journal = journalOf(fleet.all());
-    Map<String, Long> stored = new HashMap<>();
-    try (BalsaStore store = BalsaStore.connect(fleet.running().get(0).port().base().toString());
-        Stream<Item> items = store.scan("year/")) {
-      items.forEach(item -> stored.put(item.key(), item.modRevision()));
+  /** Turns the secret on with new instances, and rotates it by restarts. */
+  private void secure() throws IOException {
+    String first = newSecret();
+    String second = newSecret();
+    long sinceNanos = System.nanoTime();
+    fleet.configure(Map.of("cluster-secret", first));
+    rollOut();
+    until(
+        "no member speaks plain text",
+        Fleet.LIMIT,
+        () ->
+            fleet.running().stream().noneMatch(each -> each.warnings().contains("peers-insecure")));
+    fleet.configure(
+        Map.of(
+            "insecure-peers",
+            "",
+            "backup-dir",
+            backups().toString(),
+            "backup-interval",
+            "5s",
+            "backup-keep",
+            "3"));
+    for (String secrets : List.of(first + "," + second, second + "," + first, second)) {
+      fleet.configure(Map.of("cluster-secret", secrets));
+      for (Instance instance : fleet.running()) {
+        stopGracefully(List.of(instance));
+        fleet.start(List.of(instance));
+      }
     }
-    journal.verify(stored);
+    settled("secured the cluster, and rotated its secret");
+    assertThat(journalOf(fleet.all()).during(sinceNanos, System.nanoTime()).of("failed")).isEmpty();
+    for (Instance instance : fleet.all()) {
+      assertThat(instance.home.resolve("balsa.log")).content().doesNotContain(first, second);
+    }
+  }
+
+  private void killDuringBackup() throws IOException {
+    try (BalsaStore store = BalsaStore.connect(leader().port().base().toString())) {
+      for (int i = 0; i < BALLAST_KEYS; i++) {
+        store.put("ballast/" + i, new byte[1 << 20]);
+      }
+    }
+    Instance writer = leader();
+    until("a backup is being written", Fleet.LIMIT, () -> hasDraft(backups()));
+    fleet.kill(writer);
+    assertThat(BackupName.list(backups())).isNotEmpty();
+    fleet.start(List.of(writer));
+    settled("killed the leader during a backup");
+  }
+
+  private void loseMajority() throws IOException {
+    List<Instance> instances = new ArrayList<>(fleet.running());
+    Collections.shuffle(instances, random);
+    List<Instance> survivors = instances.subList(3, 5);
+    fleet.kill(instances.subList(0, 3));
+    String order =
+        Await.value(
+            "a warning says how to recover",
+            Fleet.LIMIT,
+            () ->
+                ORDER
+                    .matcher(survivors.get(0).warnings())
+                    .results()
+                    .map(it -> it.group(1))
+                    .findFirst());
+    giveUpAfter(
+        journalOf(survivors).of("put").stream()
+            .mapToLong(YearJournal.Line::number)
+            .max()
+            .orElseThrow());
+    fleet.configure(Map.of("recover", order));
+    fleet.stop(survivors);
+    fleet.start(survivors);
+    fleet.add(1);
+    settled("recovered from two of five voters");
+    verify();
+  }
+
+  private void loseAll() throws IOException {
+    long recovered =
+        journalOf(fleet.running()).of("put").stream()
+            .mapToLong(YearJournal.Line::number)
+            .max()
+            .orElseThrow();
+    until(
+        "the recovered cluster has a backup",
+        Fleet.LIMIT,
+        () -> newestBackup().revision() >= recovered);
+    fleet.kill(fleet.running());
+    BackupName newest = newestBackup();
+    giveUpAfter(newest.revision());
+    fleet.configure(
+        Map.of(
+            "restore-from",
+            backups().resolve(newest.fileName())
+                + "@"
+                + LocalDate.now(ZoneOffset.UTC).plusDays(1)));
+    List<Instance> empty = List.of(fleet.create(), fleet.create(), fleet.create());
+    fleet.launch(empty);
+    Instance founder =
+        Await.value(
+            "the backup is being restored",
+            Fleet.LIMIT,
+            () ->
+                empty.stream()
+                    .filter(each -> Files.exists(each.disk().resolve("recovering.tmp")))
+                    .findFirst());
+    fleet.kill(founder);
+    report(
+        "killed "
+            + founder
+            + (Files.exists(founder.disk().resolve("member")) ? " after" : " during")
+            + " its restore");
+    fleet.start(List.of(founder));
+    settled("restored the scheduled backup");
+    try (BalsaStore store = BalsaStore.connect(founder.port().base().toString());
+        Stream<Item> ballast = store.scan("ballast/")) {
+      assertThat(ballast.count()).isEqualTo(BALLAST_KEYS);
+    }
+  }
+
+  private void finish() throws IOException {
+    YearJournal journal = verify();
     report(
         "%d acknowledged writes, %d holds, %d failed calls"
             .formatted(
@@ -213,6 +358,45 @@ class YearTest {
   }
 
   // ---- Parts of events
+
+  private YearJournal verify() throws IOException {
+    YearJournal journal = journalOf(fleet.all());
+    Map<String, Long> stored = new HashMap<>();
+    try (BalsaStore store = BalsaStore.connect(fleet.running().get(0).port().base().toString());
+        Stream<Item> items = store.scan("year/")) {
+      items.forEach(item -> stored.put(item.key(), item.modRevision()));
+    }
+    journal.verify(stored, givenUp);
+    return journal;
+  }
+
+  /** The writes so far that have a higher revision may be lost. */
+  private void giveUpAfter(long revision) {
+    long nowNanos = System.nanoTime();
+    givenUp = givenUp.or(put -> put.number() > revision && put.endNanos() < nowNanos);
+  }
+
+  private String newSecret() {
+    byte[] secret = new byte[32];
+    random.nextBytes(secret);
+    return Base64.getEncoder().encodeToString(secret);
+  }
+
+  private Path backups() {
+    return servers.directory().resolve("backups").toAbsolutePath();
+  }
+
+  private BackupName newestBackup() {
+    try {
+      return Collections.max(BackupName.list(backups()), BackupName.OLDEST_FIRST);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static boolean hasDraft(Path backups) {
+    return Stream.of(backups.toFile().list()).anyMatch(name -> name.endsWith(".tmp"));
+  }
 
   private interface Vandal {
     void harm(Instance instance) throws IOException;
@@ -267,6 +451,7 @@ class YearTest {
   }
 
   private void awaitVoters(List<Instance> living) {
+    int target = Math.min(votersMax, living.size() - 1 + living.size() % 2);
     until(
         "the votes are with " + living,
         Fleet.LIMIT,
@@ -276,7 +461,7 @@ class YearTest {
           long alive = voters.stream().filter(ids::contains).count();
           return ids.size() == living.size()
               && (living.size() >= 3
-                  ? alive == 3 && voters.size() == 3
+                  ? alive == target && voters.size() == target
                   : 2 * alive > voters.size());
         });
   }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Endpoint;
+import io.balsa.engine.RecoveryOrder;
 import io.balsa.engine.membership.ManagedSettings;
+import io.balsa.raft.message.EntryId;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -73,6 +75,30 @@ class ManagedConfigTest {
 
   private static ManagedSettings settings(MemberConfig config) {
     return config.managed().orElseThrow().settings();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/b/x.db@2027-01-04, /b/x.db, true, false",
+    "/b@20270103, /b, false, false",
+    "/ann@example/b@always, /ann@example/b, true, true",
+    "/ann@example/b@2, /ann@example/b@2, true, true"
+  })
+  void restoresFromAPathUntilItsDate(String value, String path, boolean today, boolean tomorrow)
+      throws BadSettingException {
+    MemberConfig config = managed("restore-from=" + value);
+
+    assertThat(config.managed().orElseThrow().restoreFrom()).contains(Path.of(path));
+    assertThat(settings(config).restores(NOW.toEpochMilli())).isEqualTo(today);
+    assertThat(settings(config).restores(NOW.plusSeconds(3_600).toEpochMilli()))
+        .isEqualTo(tomorrow);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"f0a1b2c3d4e5f607-1b-7-1234", "recover=F0A1B2C3D4E5F607-1B-7-1234,"})
+  void takesAnOrderAsItIsCopiedFromAWarning(String value) throws BadSettingException {
+    assertThat(settings(managed("recover=" + value)).recovery())
+        .contains(new RecoveryOrder(0xf0a1b2c3d4e5f607L, 0x1b, new EntryId(7, 1234)));
   }
 
   private static List<String> seeds(MemberConfig config) {
@@ -292,6 +318,10 @@ class ManagedConfigTest {
           found=01/05/2027                  | year-month-day
           found=2026-02-30                  | year-month-day
           voter-timeout=30                  | must be at least 3 times --election-timeout "1000", which is 3000ms
+          restore-from=@2027-01-05          | must begin with the path of a backup
+          restore-from=/b@2027-01-12        | at most 7 days ahead, so that it cannot found a second cluster later; use restore-from=/b@2027-01-05
+          restore-from=/b@05.01.2027        | year-month-day, such as restore-from=/b@2027-01-05
+          recover=true                      | recover "true": must be the value that the warning no-quorum gives
           upgrade-delay=-1                  | upgradeDelay "-1": must be a duration
           """)
   void refuses(String line, String message) {

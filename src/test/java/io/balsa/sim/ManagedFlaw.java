@@ -48,7 +48,11 @@ enum ManagedFlaw {
       Map<String, PeerAnswer> taken = new LinkedHashMap<>(given);
       taken
           .values()
-          .removeIf(its -> its instanceof ClusterDescription cluster && !cluster.pulse().isLed());
+          .removeIf(
+              its ->
+                  its instanceof ClusterDescription cluster
+                      && !cluster.pulse().isLed()
+                      && cluster.pulse().appliedIndex() > 1);
       return taken;
     }
   },

@@ -1,0 +1,194 @@
+package io.balsa.member;
+
+import static io.balsa.kit.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.engine.replica.SampleBackup;
+import io.balsa.engine.replica.state.ClusterState;
+import io.balsa.jdk.BalsaMember;
+import io.balsa.jdk.Hold;
+import io.balsa.jdk.MemberSettings;
+import io.balsa.jdk.Mirror;
+import io.balsa.kit.Http;
+import io.balsa.kit.Ports;
+import io.balsa.restore.BackupName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The settings {@code recover} and {@code restore-from}, with real members in this JVM. */
+@Tag("extended")
+class RescueTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Pattern ORDER = Pattern.compile("recover=([^,]+),");
+  private static final String TOMORROW = LocalDate.now(ZoneOffset.UTC).plusDays(1).toString();
+
+  private static final int KEYS = 30;
+
+  @TempDir Path directory;
+  private final List<String> peerUrls = Stream.generate(Ports::freeUrl).limit(3).toList();
+  private final List<BalsaMember> started = new CopyOnWriteArrayList<>();
+
+  @AfterEach
+  void closeAll() {
+    close(started);
+  }
+
+  private static void close(List<BalsaMember> members) {
+    members.stream()
+        .map(member -> member.closeAsync().toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  private MemberSettings alone(String name) {
+    return new MemberSettings()
+        .managed()
+        .name(name)
+        .dataDir(directory.resolve(name))
+        .listenPeerUrl("none")
+        .listenClientUrls("http://127.0.0.1:0")
+        .set("voterTimeoutMillis", 1_500)
+        .set("heartbeatIntervalMillis", 50)
+        .set("electionTimeoutMillis", 500);
+  }
+
+  private MemberSettings settings(String name, int address) {
+    return alone(name).set("seeds", peerUrls).listenPeerUrl(peerUrls.get(address));
+  }
+
+  private BalsaMember start(MemberSettings settings) {
+    return start(Stream.of(settings)).get(0);
+  }
+
+  private List<BalsaMember> start(Stream<MemberSettings> all) {
+    List<BalsaMember> members =
+        all
+            .map(settings -> BalsaMember.startAsync(settings).toCompletableFuture())
+            .toList()
+            .stream()
+            .map(CompletableFuture::join)
+            .toList();
+    started.addAll(members);
+    return members;
+  }
+
+  private List<BalsaMember> startThree(String prefix, UnaryOperator<MemberSettings> more) {
+    return start(IntStream.range(0, 3).mapToObj(i -> more.apply(settings(prefix + i, i))));
+  }
+
+  private static void awaitReady(List<BalsaMember> all) {
+    until(
+        "all are ready",
+        LIMIT,
+        () ->
+            all.stream()
+                .allMatch(
+                    member ->
+                        Http.get(member.clientPorts().get(0), "/readyz").statusCode() == 200));
+  }
+
+  private static String warnings(BalsaMember member) {
+    return member.status().warnings().toString();
+  }
+
+  @Test
+  void aRunningSurvivorTakesTheOrderFromANewInstanceAndALostVoterFollows() {
+    List<BalsaMember> old = startThree("a", settings -> settings.set("found", TOMORROW));
+    awaitReady(old);
+    BalsaMember survivor = old.get(0);
+    String large = "v".repeat(100_000);
+    survivor.put("large", large);
+    Hold hold =
+        survivor.lock("job", Duration.ofSeconds(2)).lockAsync().toCompletableFuture().join();
+    Mirror mirror = survivor.mirror("after");
+    close(old.subList(1, 3));
+    until("the warning has the order", LIMIT, () -> ORDER.matcher(warnings(survivor)).find());
+    String order = ORDER.matcher(warnings(survivor)).results().findFirst().orElseThrow().group(1);
+
+    BalsaMember fresh = start(settings("b", 1).set("recover", order));
+    awaitReady(List.of(survivor, fresh));
+    BalsaMember returned = start(settings("a2", 2).set("recover", order));
+    awaitReady(List.of(survivor, fresh, returned));
+
+    assertThat(hold.isHeld()).isFalse();
+    assertThat(returned.get("large").orElseThrow().text()).isEqualTo(large);
+    try (Hold next = fresh.lock("job").lockAsync().toCompletableFuture().join()) {
+      assertThat(next.fencingToken()).isGreaterThan(hold.fencingToken());
+    }
+    returned.put("after", "v");
+    until("the survivor's mirror follows", LIMIT, () -> mirror.get("after").isPresent());
+    assertThat(directory.resolve("a0/member.replaced/identity")).exists();
+    assertThat(directory.resolve("a2/member.replaced/identity")).exists();
+    assertThat(survivor.ended().toCompletableFuture()).isNotDone();
+  }
+
+  @Test
+  void emptyInstancesWaitForTheBackupAndRestoreItOnce() throws IOException {
+    Path backups = directory.resolve("backups");
+    Path draft = directory.resolve("draft.db");
+    SampleBackup.write(draft, KEYS, 20, 1_000);
+    UnaryOperator<MemberSettings> restoring =
+        settings -> settings.set("found", "always").set("restore-from", backups + "@" + TOMORROW);
+    long lastRevision =
+        ClusterState.revisionAt(System.currentTimeMillis()); // That the lost one gave.
+    Files.createDirectories(directory.resolve("b0/recovering.tmp/member")); // Left by a kill.
+
+    List<BalsaMember> all = startThree("b", restoring);
+    until(
+        "it says why it waits",
+        LIMIT,
+        () -> warnings(all.get(0)).contains(backups + " does not exist"));
+    Files.move(
+        draft,
+        Files.createDirectories(backups).resolve(new BackupName(1, Instant.EPOCH, 2).fileName()));
+    awaitReady(all);
+
+    assertThat(all.get(1).list("")).hasSize(KEYS);
+    assertThat(all.get(2).put("k", "newer")).isGreaterThan(lastRevision);
+    assertThat(all).allMatch(member -> member.get("k").isPresent());
+    assertThat(directory.resolve("b0/recovering.tmp")).doesNotExist();
+
+    close(all);
+    List<BalsaMember> again = startThree("b", restoring);
+    awaitReady(again);
+    assertThat(again.get(0).get("k").orElseThrow().text()).isEqualTo("newer");
+  }
+
+  @Test
+  void aSingleMemberRefusesADamagedBackupAndRestoresASoundOne() throws IOException {
+    Path file = directory.resolve("team@example/balsa.db");
+    Files.createDirectories(file.getParent());
+    SampleBackup.write(file, KEYS, 20, 1_000);
+    byte[] sound = Files.readAllBytes(file);
+    byte[] damaged = sound.clone();
+    damaged[damaged.length / 2] ^= 1;
+    MemberSettings settings = alone("copy").set("restore-from", file.toString());
+
+    Files.write(file, damaged);
+    assertThatThrownBy(
+            () -> start(settings).ended().toCompletableFuture().get(30, TimeUnit.SECONDS))
+        .hasMessageContaining("checksum mismatch in " + file);
+    assertThat(directory.resolve("copy/member")).doesNotExist();
+
+    Files.write(file, sound);
+    assertThat(start(settings).list("")).hasSize(KEYS);
+  }
+}
