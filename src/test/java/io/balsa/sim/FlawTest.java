@@ -51,23 +51,25 @@ class FlawTest {
   /** The seeds before it find nothing and take seconds each. */
   private static long firstSeed(Flaw flaw) {
     return switch (flaw) {
-      case VALUE_SEGMENTS_ARE_FORCED_ONCE -> 3;
+      case ACKNOWLEDGES_BEFORE_STORING -> 2;
       case EMPTIED_MEMBER_KEEPS_ITS_ID,
-          SNAPSHOT_DOES_NOT_WAIT_FOR_VALUES,
+          VALUE_SEGMENTS_ARE_FORCED_ONCE,
           ANSWERS_READERS_BEFORE_ITS_FIRST_COMMIT ->
           4;
       case DOES_NOT_CHECK_THE_PREVIOUS_ENTRY,
           VOTES_FOR_SHORTER_LOGS,
           NEVER_HEARS_THE_END_OF_A_SNAPSHOT ->
           5;
-      case VOTES_TWICE, DISK_STAYS_FULL, SPARED_MEMBERS_COUNT_AS_ASKED -> 9;
+      case SNAPSHOT_DOES_NOT_WAIT_FOR_VALUES -> 6;
+      case VOTES_TWICE, DISK_STAYS_FULL -> 9;
       case RESPONSES_DO_NOT_WAIT -> 10;
       case FORGETS_WHEN_LEASES_WERE_RENEWED -> 12;
       case LEADER_READS_WITHOUT_ASKING, SERVES_ROTTEN_VALUES -> 19;
       case TWO_CHANGES_AT_A_TIME -> 22;
-      case DELETES_VALUES_THAT_A_SNAPSHOT_NAMES -> 24;
       case ANY_READER_MAKES_A_QUORUM -> 28;
       case FAILED_SYNC_IS_TRIED_AGAIN -> 33;
+      case SPARED_MEMBERS_COUNT_AS_ASKED -> 35;
+      case DELETES_VALUES_THAT_A_SNAPSHOT_NAMES -> 38;
       case COUNTS_PRE_VOTES_AS_VOTES -> 39;
       case TRUNCATES_ON_EVERY_APPEND -> 113;
       default -> 1;
