@@ -54,9 +54,12 @@ class HeavyRequestsTest {
   private static final int TXN_OPS_MAX = 128;
   private static final int LEASE_KEYS = 50_000;
 
-  /** With the optimizing compiler, which other tests do without: gigabytes are encoded here. */
+  /** Only timed runs use the C2 compiler: in the short form it costs more CPU than it saves. */
   private static final List<String> JVM_OPTIONS =
-      List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=4");
+      List.of(
+          "-Xmx128m",
+          "-XX:+ExitOnOutOfMemoryError",
+          "-XX:TieredStopAtLevel=" + (TimeLimits.APPLY ? 4 : 1));
 
   private static final int LARGE_VALUES = 72; // Of 1 MiB: more than a write may read.
   private static final int SMALL_BYTES = 16 << 10;

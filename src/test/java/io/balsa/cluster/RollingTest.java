@@ -53,6 +53,12 @@ class RollingTest {
   static void start() {
     cluster = servers.cluster(3);
     cluster.awaitQuiet();
+    if (TimeLimits.APPLY) {
+      warmUp();
+    }
+  }
+
+  private static void warmUp() {
     BackgroundWriter first = servers.closeLater(new BackgroundWriter(cluster));
     first.start();
     for (int i = 0; i < 5; i++) {
