@@ -15,8 +15,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Real members on small disks that fill up while clients write: the others go on, the full one says
@@ -73,9 +71,17 @@ class DiskFillsTest {
     return found;
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {0, BELOW_THE_RESERVE})
-  void aFollowerLagsWithAFullDiskAndCatchesUpByItself(long leftBytes) {
+  @Test
+  void aFollowerLagsWithAFullDiskAndCatchesUpByItself() {
+    fillFollower(BELOW_THE_RESERVE);
+  }
+
+  @Test
+  void theSameHoldsForAFollowerWithoutAFreeByte() {
+    fillFollower(0);
+  }
+
+  private void fillFollower(long leftBytes) {
     ServerProcess full = cluster.followers().get(0);
     fill(full, leftBytes);
 
@@ -87,9 +93,17 @@ class DiskFillsTest {
     servesAndRecovers(full);
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {0, BELOW_THE_RESERVE})
-  void leadershipMovesFromAFullDiskAndWritesGoOn(long leftBytes) {
+  @Test
+  void leadershipMovesFromAFullDiskAndWritesGoOn() {
+    fillLeader(0);
+  }
+
+  @Test
+  void theSameHoldsForALeaderBelowTheReserve() {
+    fillLeader(BELOW_THE_RESERVE);
+  }
+
+  private void fillLeader(long leftBytes) {
     ServerProcess full = cluster.leader();
     fill(full, leftBytes);
 

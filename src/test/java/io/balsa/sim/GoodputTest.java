@@ -41,9 +41,10 @@ class GoodputTest {
     return Bursts.judge(seed, scenario(seed, workload, 0), GoodputFlaw.NONE);
   }
 
+  /** The tenfold load runs at the longest distance, and in {@link #freshSeeds} at any. */
   static Stream<Arguments> loads() {
     return Stream.of(Workload.values())
-        .flatMap(workload -> LOADS.stream().map(load -> Arguments.of(workload, load)));
+        .flatMap(workload -> Stream.of(0.5, 2.0).map(load -> Arguments.of(workload, load)));
   }
 
   @ParameterizedTest
