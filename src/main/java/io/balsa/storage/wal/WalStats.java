@@ -3,6 +3,7 @@ package io.balsa.storage.wal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SingleWriterRecorder;
 
@@ -17,6 +18,7 @@ public final class WalStats {
   private final AtomicLong bytes = new AtomicLong();
   private final SingleWriterRecorder recorder = new SingleWriterRecorder(LATENCY_NANOS_MAX, 2);
   private final Histogram total = new Histogram(LATENCY_NANOS_MAX, 2);
+  private final AtomicLongArray buckets = new AtomicLongArray(LIMITS);
   private long newSyncNanos; // Confined to the thread of the log.
 
   /**
@@ -44,6 +46,7 @@ public final class WalStats {
   /** The counts as they are now. */
   public synchronized Values values() {
     total.add(recorder.getIntervalHistogram());
+    List<Long> within = syncsWithin(); // Before the count, which no bucket may exceed.
     return new Values(
         syncs.get(),
         entries.get(),
@@ -52,15 +55,17 @@ public final class WalStats {
         total.getValueAtPercentile(99),
         total.getMaxValue(),
         Math.round(total.getMean() * total.getTotalCount()),
-        syncsWithin());
+        within);
   }
 
   private List<Long> syncsWithin() {
-    List<Long> within = new ArrayList<>(LIMITS);
+    List<Long> counts = new ArrayList<>(LIMITS);
+    long sum = 0;
     for (int i = 0; i < LIMITS; i++) {
-      within.add(total.getCountBetweenValues(0, LIMIT_NANOS_MIN << i));
+      sum += buckets.get(i);
+      counts.add(sum);
     }
-    return within;
+    return counts;
   }
 
   /** What the syncs took since the last call. For the thread that writes the log. */
@@ -73,6 +78,13 @@ public final class WalStats {
   void synced(long nanos) {
     newSyncNanos += nanos;
     syncs.incrementAndGet();
+    int bucket = 0;
+    while (bucket < LIMITS && nanos > LIMIT_NANOS_MIN << bucket) {
+      bucket++;
+    }
+    if (bucket < LIMITS) {
+      buckets.incrementAndGet(bucket);
+    }
     recorder.recordValue(Math.max(0, Math.min(nanos, LATENCY_NANOS_MAX)));
   }
 
