@@ -1,10 +1,12 @@
 package io.balsa.jdk;
 
 import io.balsa.client.MemberStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** The status of one member. IDs are in lower-case hexadecimal. Immutable. */
 public final class Status {
@@ -152,6 +154,27 @@ public final class Status {
    */
   public Map<String, Long> stepCounts() {
     return status.stepCounts();
+  }
+
+  /**
+   * Returns the time of the cluster's last good scheduled backup. Empty if the member knows none,
+   * or has no {@code backup-dir}.
+   */
+  public Optional<Instant> lastBackup() {
+    return backups("lastMillis").filter(millis -> millis != 0).map(Instant::ofEpochMilli);
+  }
+
+  /**
+   * Returns how often the member has failed to write a scheduled backup since its start. Empty if
+   * it has no {@code backup-dir}.
+   */
+  public OptionalLong backupFailures() {
+    return backups("failures").map(OptionalLong::of).orElse(OptionalLong.empty());
+  }
+
+  private Optional<Long> backups(String field) {
+    return Optional.ofNullable(status.toJson().getJsonObject("backups"))
+        .map(backups -> backups.getLong(field));
   }
 
   /** Returns problems that need an operator. The member may still serve. */

@@ -130,7 +130,8 @@ final class Incarnation {
         verticles.peers()::stats,
         () -> gate.foreign(System.nanoTime()),
         member::discoveryTrouble,
-        member.warnings());
+        member.warnings(),
+        member.backups());
   }
 
   /** Completes when the member knows a leader, or after a short time without one. */

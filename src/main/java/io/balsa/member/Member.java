@@ -176,7 +176,7 @@ public final class Member {
               tls = opened;
               MemberContext member =
                   new MemberContext(
-                      vertx, context, config, tls, bookings, startDiscovery(), tls::warnings);
+                      vertx, context, config, tls, bookings, startDiscovery(), tls::warnings, java.util.Optional::empty);
               life =
                   config.managed().isPresent()
                       ? new ManagedLife(member, new Ending())

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
  * @param config with the ports that were taken
  * @param discovery null if the configuration lists the members, or the member is alone
  * @param warnings of the parts that run beside the engine; any thread
+ * @param backups empty if none are scheduled; any thread
  */
 record MemberContext(
     Vertx vertx,
@@ -33,7 +34,8 @@ record MemberContext(
     MemberTls tls,
     Bookings bookings,
     Discovery discovery,
-    Supplier<List<Reply.Warning>> warnings) {
+    Supplier<List<Reply.Warning>> warnings,
+    Supplier<Optional<Reply.BackupState>> backups) {
   MemberOptions options(Identity identity) {
     return new MemberOptions(config, identity, bookings);
   }

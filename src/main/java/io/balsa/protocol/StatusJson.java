@@ -69,6 +69,7 @@ public final class StatusJson {
     json.number("requestsFailed", status.counters().requestsFailed());
     ReplyJson.machines(json, status.machines());
     surroundings(json, status.surroundings());
+    status.surroundings().backups().ifPresent(backups -> backups(json, backups));
     json.array("warnings");
     for (Reply.Warning warning : status.warnings()) {
       json.object();
@@ -202,6 +203,17 @@ public final class StatusJson {
       json.endObject();
     }
     json.endArray();
+  }
+
+  private static void backups(JsonWriter json, Reply.BackupState backups) {
+    json.object("backups");
+    json.text("last", backups.last());
+    json.number("lastMillis", backups.lastMillis());
+    json.text("newestInDirectory", backups.newestInDirectory());
+    json.text("place", backups.place().label());
+    json.text("overdue", backups.overdue());
+    json.number("failures", backups.failures());
+    json.endObject();
   }
 
   private static void wal(JsonWriter json, Reply.Wal wal) {

@@ -34,6 +34,7 @@ public final class SurroundingsVerticle extends VerticleBase {
   private final Supplier<List<Reply.Foreign>> foreign;
   private final Supplier<Optional<String>> discoveryTrouble;
   private final Supplier<List<Reply.Warning>> warnings;
+  private final Supplier<Optional<Reply.BackupState>> backups;
   private final long startedMillis =
       ProcessHandle.current().info().startInstant().orElseGet(Instant::now).toEpochMilli();
   private final long firstClocksMillis;
@@ -48,7 +49,8 @@ public final class SurroundingsVerticle extends VerticleBase {
       Supplier<List<PeerStats>> peers,
       Supplier<List<Reply.Foreign>> foreign,
       Supplier<Optional<String>> discoveryTrouble,
-      Supplier<List<Reply.Warning>> warnings) {
+      Supplier<List<Reply.Warning>> warnings,
+      Supplier<Optional<Reply.BackupState>> backups) {
     this(
         addresses,
         dataDir,
@@ -58,6 +60,7 @@ public final class SurroundingsVerticle extends VerticleBase {
         foreign,
         discoveryTrouble,
         warnings,
+        backups,
         FIRST_CLOCKS_MILLIS);
   }
 
@@ -71,6 +74,7 @@ public final class SurroundingsVerticle extends VerticleBase {
       Supplier<List<Reply.Foreign>> foreign,
       Supplier<Optional<String>> discoveryTrouble,
       Supplier<List<Reply.Warning>> warnings,
+      Supplier<Optional<Reply.BackupState>> backups,
       long firstClocksMillis) {
     this.addresses = addresses;
     this.dataDir = dataDir;
@@ -80,6 +84,7 @@ public final class SurroundingsVerticle extends VerticleBase {
     this.foreign = foreign;
     this.discoveryTrouble = discoveryTrouble;
     this.warnings = warnings;
+    this.backups = backups;
     this.firstClocksMillis = firstClocksMillis;
   }
 
@@ -119,7 +124,8 @@ public final class SurroundingsVerticle extends VerticleBase {
                 links,
                 foreignMembers(),
                 discoveryTrouble.get().orElse(""),
-                warnings.get())));
+                warnings.get(),
+                backups.get())));
   }
 
   /** Sorted, so that all members word their warning alike. */

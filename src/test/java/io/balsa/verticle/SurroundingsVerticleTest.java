@@ -59,6 +59,7 @@ class SurroundingsVerticleTest {
                 () -> List.of(new Reply.Foreign(2, "y\n\033[2J"), new Reply.Foreign(3, "x")),
                 Optional::empty,
                 List::of,
+                Optional::empty,
                 1))
         .await();
 

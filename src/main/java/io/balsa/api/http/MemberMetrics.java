@@ -2,6 +2,7 @@ package io.balsa.api.http;
 
 import io.balsa.api.EtcdVersion;
 import io.balsa.engine.request.Reply.Agreement;
+import io.balsa.engine.request.Reply.BackupState;
 import io.balsa.engine.request.Reply.Certificate;
 import io.balsa.engine.request.Reply.Counters;
 import io.balsa.engine.request.Reply.Link;
@@ -60,6 +61,7 @@ final class MemberMetrics {
       page.counters(status.counters());
       page.machines(status.machines());
       page.surroundings(status);
+      status.surroundings().backups().ifPresent(page::backups);
     }
     options.moreMetrics().accept(page.metrics);
     String text = page.metrics + options.registry().scrape();
@@ -280,6 +282,17 @@ final class MemberMetrics {
         buckets,
         wal.fsyncs(),
         wal.fsyncMicrosSum() / MICROS_PER_SECOND);
+  }
+
+  private void backups(BackupState backups) {
+    gauge(
+        "balsa_backup_last_timestamp_seconds",
+        "Time of the cluster's last good scheduled backup; 0 if none is known",
+        backups.lastMillis() / 1_000);
+    counter(
+        "balsa_backup_failures_total",
+        "Failed attempts of this member to write a scheduled backup",
+        backups.failures());
   }
 
   private void counters(Counters counters) {

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -606,6 +607,7 @@ public sealed interface Reply {
    * @param foreign with names that are safe to print
    * @param discoveryTrouble why discovery is down; empty if it works or is not used
    * @param warnings of the parts that run beside the engine
+   * @param backups empty if this member has no backup directory
    */
   record Surroundings(
       long clockMillis,
@@ -617,7 +619,8 @@ public sealed interface Reply {
       List<Link> links,
       List<Foreign> foreign,
       String discoveryTrouble,
-      List<Warning> warnings) {
+      List<Warning> warnings,
+      Optional<BackupState> backups) {
     /** Before the first look. */
     public static final Surroundings UNKNOWN =
         new Surroundings(0, 0, 0, "", "", List.of(), List.of(), List.of(), "");
@@ -629,7 +632,7 @@ public sealed interface Reply {
       warnings = List.copyOf(warnings);
     }
 
-    /** Without warnings. */
+    /** Without warnings and backups. */
     public Surroundings(
         long clockMillis,
         long startedMillis,
@@ -650,7 +653,8 @@ public sealed interface Reply {
           links,
           foreign,
           discoveryTrouble,
-          List.of());
+          List.of(),
+          Optional.empty());
     }
 
     /** The same with only some of the links. */
@@ -665,7 +669,42 @@ public sealed interface Reply {
           links.stream().filter(kept).toList(),
           foreign,
           discoveryTrouble,
-          warnings);
+          warnings,
+          backups);
+    }
+  }
+
+  /**
+   * What a member knows of its cluster's scheduled backups. Other members read it too.
+   *
+   * @param last the file name of the last good one, in any member's directory; empty for none
+   * @param lastMillis its time, by its writer's clock; 0 for none
+   * @param newestInDirectory a file name in this member's own directory; empty for none
+   * @param overdue empty, or why the next one is overdue
+   * @param failures of this member's attempts as leader, since its start
+   */
+  record BackupState(
+      String last,
+      long lastMillis,
+      String newestInDirectory,
+      Place place,
+      String overdue,
+      long failures) {
+    /** Before the member has looked. */
+    public static final BackupState UNKNOWN = new BackupState("", 0, "", Place.UNKNOWN, "", 0);
+
+    /** Where the backups lie. */
+    public enum Place {
+      UNKNOWN,
+      /** Only on their writer's own disk. */
+      LOCAL,
+      /** Other members see them; for a single member, they are on another file system. */
+      ELSEWHERE;
+
+      /** For documents. */
+      public String label() {
+        return name().toLowerCase(Locale.ROOT);
+      }
     }
   }
 
