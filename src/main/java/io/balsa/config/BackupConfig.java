@@ -2,23 +2,45 @@ package io.balsa.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The schedule of backups.
  *
+ * @param directory need not exist or work: a file server that hangs must not hold up the start
  * @param kept how many backups of one cluster stay in the directory
  */
 public record BackupConfig(Path directory, long intervalMillis, int kept) {
   static Optional<BackupConfig> of(Settings settings) throws BadSettingException {
     Optional<Setting> directory = settings.find(Flag.BACKUP_DIR);
     if (directory.isEmpty()) {
+      for (Flag flag : List.of(Flag.BACKUP_INTERVAL, Flag.BACKUP_KEEP)) {
+        if (settings.given(flag).isPresent()) {
+          throw settings.get(flag).refused("needs " + Flag.BACKUP_DIR.option());
+        }
+      }
       return Optional.empty();
     }
+    refuseAmongData(directory.get(), settings.get(Flag.DATA_DIR));
     return Optional.of(
         new BackupConfig(
-            directory.get().directory(),
+            directory.get().path(),
             settings.get(Flag.BACKUP_INTERVAL).millis(Duration.ofSeconds(1), Duration.ofDays(30)),
             (int) settings.get(Flag.BACKUP_KEEP).number(1, 10_000, "backups")));
+  }
+
+  /** A member renames and deletes the folder {@code member}, and its variants. */
+  private static void refuseAmongData(Setting directory, Setting dataDir)
+      throws BadSettingException {
+    Path data = dataDir.path().toAbsolutePath().normalize();
+    for (Path each = directory.path().toAbsolutePath().normalize();
+        each.getParent() != null;
+        each = each.getParent()) {
+      if (each.getParent().equals(data)
+          && each.getFileName().toString().matches("member(\\..*)?")) {
+        throw directory.refused("must be outside " + each + ", which holds the member's data");
+      }
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.member;
 
+import io.balsa.backup.ScheduledBackups;
 import io.balsa.bus.Addresses;
 import io.balsa.bus.PassThroughCodec;
 import io.balsa.config.ManagedConfig;
@@ -13,6 +14,7 @@ import io.balsa.discovery.HazelcastDiscovery;
 import io.balsa.discovery.SeedDiscovery;
 import io.balsa.discovery.Sighting;
 import io.balsa.engine.machine.MachineCode;
+import io.balsa.engine.request.Reply;
 import io.balsa.net.ListenAddresses;
 import io.balsa.port.ApiOptions;
 import io.balsa.storage.file.StorageException;
@@ -30,6 +32,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +58,7 @@ public final class Member {
   private MemberTls tls;
   private SeedDiscovery seeds; // Null without seeds.
   private final Bookings bookings = new Bookings();
+  private final ScheduledBackups backups;
   private volatile Life life; // Null until the certificates are read.
   private volatile ClientVerticles clients; // Null until the life has started.
   private Future<Void> stopped;
@@ -64,6 +68,7 @@ public final class Member {
     this.config = config;
     this.discovery = discovery;
     this.context = vertx.getOrCreateContext();
+    this.backups = new ScheduledBackups(vertx, config.backups(), config.dataDir());
   }
 
   /**
@@ -176,16 +181,28 @@ public final class Member {
               tls = opened;
               MemberContext member =
                   new MemberContext(
-                      vertx, context, config, tls, bookings, startDiscovery(), tls::warnings, java.util.Optional::empty);
+                      vertx,
+                      context,
+                      config,
+                      tls,
+                      bookings,
+                      startDiscovery(),
+                      this::warnings,
+                      backups::state);
               life =
                   config.managed().isPresent()
                       ? new ManagedLife(member, new Ending())
                       : new ConfiguredLife(member, aborted.future(), new Ending());
               return failingOnThrow(life::start)
+                  .compose(done -> backups.start(life.addresses()))
                   .compose(done -> deployClients(member.options()))
                   .recover(failure -> stopAtOnce().transform(done -> Future.failedFuture(failure)));
             })
         .onFailure(failure -> leaveAddresses());
+  }
+
+  private List<Reply.Warning> warnings() {
+    return Stream.concat(tls.warnings().stream(), backups.warnings().stream()).toList();
   }
 
   /** Null if there is none. */
@@ -275,6 +292,7 @@ public final class Member {
       life.beginStop();
       stopped =
           (clients == null ? Future.<Void>succeededFuture() : clients.undeploy())
+              .eventually(backups::stop)
               .eventually(life::stop)
               .eventually(() -> seeds == null ? Future.succeededFuture() : seeds.close())
               .onComplete(done -> leaveAddresses());

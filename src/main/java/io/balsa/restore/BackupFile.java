@@ -1,7 +1,9 @@
 package io.balsa.restore;
 
+import io.balsa.data.MalformedException;
 import io.balsa.data.Sha256;
 import io.balsa.data.Text;
+import io.balsa.engine.backup.EtcdBackupCheck;
 import io.balsa.engine.backup.Progress;
 import io.balsa.storage.file.LocalFileSystem;
 import io.balsa.storage.file.StorageException;
@@ -16,7 +18,7 @@ import java.util.HexFormat;
 /**
  * An open backup, with the SHA-256 of its contents behind them. A copy of etcd's own file has none.
  */
-final class BackupFile implements AutoCloseable {
+public final class BackupFile implements AutoCloseable {
   private static final int BLOCK_BYTES = 512; // The contents are a multiple of it.
   private static final int PART_BYTES = 256 * 1024;
 
@@ -38,6 +40,23 @@ final class BackupFile implements AutoCloseable {
               "snapshot: %s has no checksum at its end, or is truncated; for a copy of etcd's"
                   + " member/snap/db use --skip-hash-check",
               path));
+    }
+  }
+
+  /**
+   * Verifies the checksum and the structure of a backup that Balsa wrote. Needs no heap for its
+   * keys, so a running member can afford it.
+   *
+   * @throws StorageException if it is corrupt
+   */
+  public static EtcdBackupCheck.Found verify(Path path, Progress progress)
+      throws IOException, StorageException {
+    try (BackupFile backup = new BackupFile(path, false)) {
+      backup.sha256(true, progress);
+      return EtcdBackupCheck.check(backup.file, backup.contentBytes, progress);
+    } catch (MalformedException e) {
+      throw new StorageException(
+          Text.format("snapshot: %s cannot be read: %s", path, e.getMessage()));
     }
   }
 

@@ -45,10 +45,11 @@ public record BackupName(long clusterId, Instant taken, long revision) {
     }
     try {
       return Optional.of(
-          new BackupName(
-              Long.parseUnsignedLong(parts.group(1), 16),
-              TIME.parse(parts.group(2), Instant::from),
-              Long.parseLong(parts.group(3))));
+              new BackupName(
+                  Long.parseUnsignedLong(parts.group(1), 16),
+                  TIME.parse(parts.group(2), Instant::from),
+                  Long.parseLong(parts.group(3))))
+          .filter(name -> name.fileName().equals(fileName)); // Not 30 February, nor r007.
     } catch (DateTimeException e) {
       return Optional.empty();
     }

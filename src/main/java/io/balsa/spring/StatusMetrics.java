@@ -67,6 +67,16 @@ final class StatusMetrics implements MeterBinder, AutoCloseable {
         "balsa.foreign.members",
         "Members of other clusters that were recently in contact with the member",
         s -> count(s, s.foreignMembers()));
+    gauge(
+        registry,
+        "balsa.backup.last.timestamp",
+        "Time of the last good scheduled backup, in seconds since 1970",
+        s -> s.lastBackup().map(time -> (double) time.getEpochSecond()).orElse(Double.NaN));
+    gauge(
+        registry,
+        "balsa.backup.failures",
+        "Failed attempts of the member to write a scheduled backup",
+        s -> s.backupFailures().stream().asDoubleStream().findFirst().orElse(Double.NaN));
     gauge(registry, "balsa.warnings", "Problems that need an operator", s -> s.warnings().size());
     if (!isSampling.getAndSet(true)) { // An application may have several registries, or none.
       long interval = isMember ? MEMBER_INTERVAL_SECONDS : CLIENT_INTERVAL_SECONDS;

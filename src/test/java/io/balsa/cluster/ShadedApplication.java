@@ -15,6 +15,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * An application of {@link ShadedJarTest}. It uses each bundled library, because the jar has only
@@ -46,6 +47,7 @@ final class ShadedApplication {
       n1.put("k", "v");
       lock.unlock();
       System.out.println("replicated " + n2.get("k").orElseThrow().text());
+      awaitBackup(n1);
       serve(url);
       Thread.getAllStackTraces().keySet().forEach(t -> System.out.println("thread " + t.getName()));
     }
@@ -58,10 +60,22 @@ final class ShadedApplication {
         .dataDir(Path.of(name))
         .listenClientUrls("http://127.0.0.1:" + clientPort)
         .listenPeerUrl("https://127.0.0.1:" + peerPort)
+        .set("backup-dir", "backups")
+        .set("backup-interval", "2s")
         .set("peer-cert-file", "peer.pem")
         .set("peer-key-file", "peer.key")
         .set("peer-trusted-ca-file", "ca.pem")
         .set("auth-token", "jwt,sign-method=HS256,priv-key=peer.key");
+  }
+
+  private static void awaitBackup(BalsaMember member) {
+    long began = System.nanoTime();
+    while (member.status().lastBackup().isEmpty()) {
+      if (System.nanoTime() - began > 30_000_000_000L) {
+        throw new IllegalStateException("no backup: " + member.status().warnings());
+      }
+      LockSupport.parkNanos(20_000_000);
+    }
   }
 
   private static void serve(String url) throws IOException, InterruptedException {

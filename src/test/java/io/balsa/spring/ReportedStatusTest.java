@@ -39,6 +39,17 @@ class ReportedStatusTest {
   }
 
   @Test
+  void scheduledBackupsAreInTwoGauges() {
+    status.put("backups", JsonObject.of("lastMillis", 1_800_000_000_000L, "failures", 3));
+
+    afterASample(
+        details -> {
+          assertThat(gauge("balsa.backup.last.timestamp")).isEqualTo(1_800_000_000);
+          assertThat(gauge("balsa.backup.failures")).isEqualTo(3);
+        });
+  }
+
+  @Test
   void anEarlierReleaseHasNoFigures() {
     afterASample(
         details -> {
@@ -46,6 +57,8 @@ class ReportedStatusTest {
           assertThat(gauge("balsa.failures.tolerated")).isNaN();
           assertThat(gauge("balsa.silent.members")).isNaN();
           assertThat(gauge("balsa.foreign.members")).isNaN();
+          assertThat(gauge("balsa.backup.last.timestamp")).isNaN();
+          assertThat(gauge("balsa.backup.failures")).isNaN();
         });
   }
 

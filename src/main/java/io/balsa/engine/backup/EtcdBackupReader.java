@@ -130,18 +130,14 @@ public final class EtcdBackupReader {
     if (items == null) {
       begin(revision);
     }
-    KeyValue item = EtcdRecords.keyValue(message);
+    KeyValue item = EtcdRecords.change(revisionKey, message);
     if (item.key().isEmpty()) {
       return; // What "etcdutl snapshot restore --bump-revision" writes.
     }
     if (EtcdSchema.isDeletion(revisionKey)) {
       items.delete(item.key());
-    } else if (item.modRevision() == revision) {
-      items.put(item);
     } else {
-      throw new MalformedException(
-          Text.format(
-              "an item modified at %d stands at revision %d", item.modRevision(), revision));
+      items.put(item);
     }
     if (database.pagesRead() >= pagesTold + PROGRESS_PAGES) {
       pagesTold = database.pagesRead();

@@ -74,6 +74,19 @@ final class EtcdRecords {
     return Bytes.wrap(message.text(1, name).toArray());
   }
 
+  /** Reads the change under this key. One with an empty key only stands for its revision. */
+  static KeyValue change(Bytes revisionKey, Bytes message) throws MalformedException {
+    long revision = EtcdSchema.revision(revisionKey);
+    KeyValue item = keyValue(message);
+    boolean isPut = !item.key().isEmpty() && !EtcdSchema.isDeletion(revisionKey);
+    if (isPut && item.modRevision() != revision) {
+      throw new MalformedException(
+          Text.format(
+              "an item modified at %d stands at revision %d", item.modRevision(), revision));
+    }
+    return item;
+  }
+
   /** Reads a {@code mvccpb.KeyValue}. */
   static KeyValue keyValue(Bytes message) throws MalformedException {
     ProtoReader reader = new ProtoReader(message);

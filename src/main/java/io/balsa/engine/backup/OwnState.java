@@ -7,6 +7,7 @@ import io.balsa.data.MalformedException;
 import io.balsa.data.OtherVersionException;
 import io.balsa.data.Text;
 import io.balsa.mvcc.ItemLoader;
+import io.balsa.mvcc.NoValues;
 import io.balsa.mvcc.StoreLoader;
 import io.balsa.mvcc.Values;
 import io.balsa.mvcc.auth.Auth;
@@ -53,6 +54,22 @@ final class OwnState {
       throw new MalformedException(Text.format("bucket %s is not whole", BUCKET));
     }
     return state;
+  }
+
+  /** Reads the cluster's ID, and keeps neither leases nor users. */
+  static long clusterIdOf(BoltReader database) throws IOException, MalformedException {
+    OwnState state = new OwnState(new NoValues());
+    database.read(
+        BUCKET,
+        (key, value) -> {
+          if (key.equals(ORIGIN)) {
+            state.accept(key, value);
+          }
+        });
+    if (database.transaction() != TRANSACTION || state.applied == null) {
+      throw new MalformedException("Balsa did not write this database last");
+    }
+    return state.clusterId;
   }
 
   private void accept(Bytes key, Bytes value) throws MalformedException {

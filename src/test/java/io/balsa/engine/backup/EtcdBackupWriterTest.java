@@ -1,6 +1,8 @@
 package io.balsa.engine.backup;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.data.Bytes;
 import io.balsa.kit.Seed;
@@ -97,6 +99,10 @@ class EtcdBackupWriterTest {
         new MemoryFile(file), file.length(), new HeapValues(), Progress.NONE);
   }
 
+  private static EtcdBackupCheck.Found check(Bytes file) throws Exception {
+    return EtcdBackupCheck.check(new MemoryFile(file), file.length(), Progress.NONE);
+  }
+
   private static List<KeyValue> items(Store store, long revision) {
     Result all = Whole.read(store, Op.Range.of(KeyRange.ALL, revision, 0, false));
     return ((OpResult.Ranged) ((Result.Written) all).result()).items();
@@ -114,8 +120,10 @@ class EtcdBackupWriterTest {
       List<KeyValue> items = items(store, revision);
       List<Bytes> leased = store.leaseKeys(SESSION);
 
-      EtcdBackupReader.Contents found = read(write(new Auth(), true));
+      Bytes file = write(new Auth(), true);
+      EtcdBackupReader.Contents found = read(file);
 
+      assertThat(check(file)).as("seed %d", seed).isEqualTo(new EtcdBackupCheck.Found(7, revision));
       assertThat(found.clusterId()).isEqualTo(7);
       assertThat(found.applied()).isEqualTo(APPLIED);
       assertThat(found.keys().revision()).as("seed %d", seed).isEqualTo(revision);
@@ -124,6 +132,19 @@ class EtcdBackupWriterTest {
       assertThat(found.keys().leaseKeys(SESSION)).as("seed %d", seed).isEqualTo(leased);
       assertThat(found.keys().leases()).hasSize(2);
     }
+  }
+
+  @Test
+  void theCheckKnowsTheRevisionWithoutAChangeAndFindsAChangeInTheWrongPlace() throws Exception {
+    assertThat(check(write(new Auth(), false)).revision()).isEqualTo(1);
+    store.apply(new Command.Write(Op.Put.of(Bytes.utf8("k"), Bytes.utf8("v"), 0)));
+    String file = new String(write(new Auth(), false).toArray(), ISO_8859_1);
+    String key = new String(EtcdSchema.revisionKey(2, 0, false).toArray(), ISO_8859_1);
+
+    Bytes moved = Bytes.wrap(file.replace(key, key.replace('\2', '\3')).getBytes(ISO_8859_1));
+
+    assertThatThrownBy(() -> check(moved))
+        .hasMessageContaining("modified at 2 stands at revision 3");
   }
 
   /** An etcd that begins with it can show the past, and tell watches of it. */

@@ -1,0 +1,213 @@
+package io.balsa.backup;
+
+import io.balsa.data.Bytes;
+import io.balsa.data.Sha256;
+import io.balsa.data.Text;
+import io.balsa.engine.backup.EtcdBackupCheck;
+import io.balsa.engine.backup.Progress;
+import io.balsa.engine.request.Reply;
+import io.balsa.restore.BackupFile;
+import io.balsa.restore.BackupName;
+import io.balsa.storage.file.FileSystem;
+import io.balsa.storage.file.SpaceReserve;
+import io.balsa.storage.file.StorageException;
+import io.balsa.storage.file.StoreFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/** The files in a backup directory, which other members may use too. Every call may hang. */
+final class BackupDirectory {
+  /** A writer gives up after this time, so a temporary file that is older has none. */
+  static final long WRITE_MILLIS_MAX = 4 * 3_600_000;
+
+  private static final Pattern TEMPORARY =
+      Pattern.compile("balsa-[0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]{16}\\.tmp");
+  // On the data disk, the log's fsync may have to wait for them.
+  private static final long UNSYNCED_BYTES_MAX = 8 << 20;
+
+  /** Gives the parts of one backup. */
+  interface Source {
+    Reply.BackupPart next() throws StorageException;
+  }
+
+  /**
+   * Who writes a backup.
+   *
+   * @param taken the time for its name
+   * @param reserveBytes must stay free if the directory is on the data disk
+   */
+  record Order(long clusterId, long memberId, Instant taken, long reserveBytes) {}
+
+  private final FileSystem files;
+  private final Path directory;
+  private final Path dataDir;
+
+  BackupDirectory(FileSystem files, Path directory, Path dataDir) {
+    this.files = files;
+    this.directory = directory.toAbsolutePath();
+    this.dataDir = dataDir;
+  }
+
+  Listing list(long clusterId) throws IOException {
+    try {
+      return Listing.of(files.list(directory), clusterId);
+    } catch (NoSuchFileException e) { // The first backup creates it.
+      return Listing.EMPTY;
+    }
+  }
+
+  /** Whether it exists on the file system of the data directory. */
+  boolean isOnDataDisk() throws IOException {
+    return files.exists(directory) && device(directory).equals(device(dataDir));
+  }
+
+  private static Object device(Path path) throws IOException {
+    // A file store needs the mount point, which is not to be found in a chroot.
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+        ? Files.getAttribute(path, "unix:dev")
+        : Files.getFileStore(path);
+  }
+
+  /** A container's layer and its volumes are separate file systems, which may share one disk. */
+  private boolean sharesSpaceWithData() throws IOException {
+    return isOnDataDisk() || directory.toFile().getTotalSpace() == dataDir.toFile().getTotalSpace();
+  }
+
+  /** The newest comes last: after a crash it still shows that the others must be pinned. */
+  void pin(Listing listing, Progress progress) throws IOException, StorageException {
+    for (BackupName backup : listing.backups()) {
+      progress.reached(0, 0);
+      try {
+        files.create(directory.resolve(backup.fileName() + Listing.PIN)).close();
+      } catch (FileAlreadyExistsException e) {
+        // Another member was faster.
+      }
+    }
+    files.syncDirectory(directory);
+  }
+
+  /** Writes a backup, which gets its name once it is durable and has been read back. */
+  BackupName write(Order order, Source source, Progress progress)
+      throws IOException, StorageException {
+    create(directory);
+    Path member = dataDir.toRealPath().resolve("member");
+    if (directory.toRealPath().startsWith(member)) {
+      throw new StorageException("a symbolic link leads into " + member);
+    }
+    String writer = Text.format("balsa-%016x-%016x-", order.clusterId(), order.memberId());
+    for (String name : temporaryFiles()) {
+      if (name.startsWith(writer)) { // One process runs a member, and it writes one at a time.
+        delete(name);
+      }
+    }
+    String name = Text.format("%s%016x.tmp", writer, UUID.randomUUID().getLeastSignificantBits());
+    Path temporary = directory.resolve(name);
+    try {
+      try (StoreFile file = files.create(temporary)) {
+        deleteAbandoned(temporary);
+        fill(file, source, order.reserveBytes(), progress);
+      }
+      EtcdBackupCheck.Found found = BackupFile.verify(temporary, progress);
+      BackupName backup = new BackupName(found.clusterId(), order.taken(), found.revision());
+      progress.reached(0, 0);
+      files.renameDurably(temporary, directory.resolve(backup.fileName()));
+      return backup;
+    } catch (IOException | StorageException | RuntimeException | Error e) {
+      try {
+        delete(name);
+      } catch (IOException left) {
+        e.addSuppressed(left);
+      }
+      throw e;
+    }
+  }
+
+  private void create(Path missing) throws IOException {
+    Path parent = missing.getParent();
+    if (parent != null && !files.exists(missing)) {
+      create(parent);
+      files.createDirectories(missing);
+      files.syncDirectory(parent);
+    }
+  }
+
+  private List<String> temporaryFiles() throws IOException {
+    return files.list(directory).stream().filter(TEMPORARY.asMatchPredicate()).toList();
+  }
+
+  /**
+   * @param fresh tells the time by the file server's clock, which has dated the others too
+   */
+  private void deleteAbandoned(Path fresh) throws IOException {
+    long nowMillis = Files.getLastModifiedTime(fresh).toMillis();
+    for (String name : temporaryFiles()) {
+      try {
+        long writtenMillis = Files.getLastModifiedTime(directory.resolve(name)).toMillis();
+        if (nowMillis - writtenMillis > WRITE_MILLIS_MAX) {
+          delete(name);
+        }
+      } catch (IOException e) {
+        // Its writer has finished, or it belongs to another user. Neither may cost this backup.
+      }
+    }
+  }
+
+  private void fill(StoreFile file, Source source, long reserveBytes, Progress progress)
+      throws IOException, StorageException {
+    boolean isBesideData = sharesSpaceWithData();
+    SpaceReserve reserve = new SpaceReserve(files, directory, reserveBytes);
+    MessageDigest digest = Sha256.digest();
+    long written = 0;
+    long synced = 0;
+    Reply.BackupPart part;
+    do {
+      part = source.next();
+      Bytes data = part.data();
+      if (isBesideData && !data.isEmpty()) { // Before the first bytes, the rest is an estimate.
+        reserve.need(data.length() + part.remainingBytes());
+      }
+      digest.update(data.unsafeBuffer());
+      file.write(data.unsafeBuffer(), written);
+      written += data.length();
+      if (isBesideData && written - synced >= UNSYNCED_BYTES_MAX) {
+        file.force(false);
+        synced = written;
+      }
+      progress.reached(written, written + part.remainingBytes());
+    } while (!part.last());
+    file.write(ByteBuffer.wrap(digest.digest()), written);
+    file.force(true);
+  }
+
+  /** Deletes the {@link Listing#surplus}, and returns what is left. */
+  Listing prune(BackupName verified, int kept, Progress progress)
+      throws IOException, StorageException {
+    for (BackupName old : list(verified.clusterId()).surplus(verified, kept)) {
+      progress.reached(0, 0);
+      delete(old.fileName());
+    }
+    return list(verified.clusterId());
+  }
+
+  private void delete(String name) throws IOException {
+    try {
+      files.delete(directory.resolve(name));
+    } catch (NoSuchFileException e) {
+      // Another member was faster.
+    }
+  }
+
+  @Override
+  public String toString() {
+    return directory.toString();
+  }
+}

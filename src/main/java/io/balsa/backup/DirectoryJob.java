@@ -1,0 +1,97 @@
+package io.balsa.backup;
+
+import io.balsa.engine.backup.Progress;
+import io.balsa.storage.file.StorageException;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Work on the backup directory, on a daemon thread of its own. Any thread.
+ *
+ * <p>The thread is never interrupted: that would close its file channel, and so make the caller
+ * wait for the file system too. It ends at its next {@link #reached}.
+ */
+final class DirectoryJob<T> implements Progress {
+  /** Blocks, and calls {@link #reached} between its steps. */
+  interface Work<T> {
+    T run(DirectoryJob<?> job) throws IOException, StorageException;
+  }
+
+  private final Supplier<Moment> clock;
+  private final Moment began;
+  private final CompletableFuture<T> result = new CompletableFuture<>();
+  private volatile Moment progressed;
+  private volatile CompletableFuture<?> awaited = new CompletableFuture<>();
+  private volatile boolean isCancelled;
+
+  private DirectoryJob(Supplier<Moment> clock) {
+    this.clock = clock;
+    this.began = clock.get();
+    this.progressed = began;
+  }
+
+  static <T> DirectoryJob<T> start(Supplier<Moment> clock, Work<T> work) {
+    DirectoryJob<T> job = new DirectoryJob<>(clock);
+    Thread thread = new Thread(null, () -> job.run(work), "balsa-backup", 0, false);
+    thread.setDaemon(true);
+    thread.start();
+    return job;
+  }
+
+  private void run(Work<T> work) {
+    try {
+      result.complete(work.run(this));
+    } catch (IOException | StorageException | RuntimeException | Error e) {
+      result.completeExceptionally(e);
+    }
+  }
+
+  CompletionStage<T> result() {
+    return result;
+  }
+
+  /** For how long it has made no progress; 0 once it has ended. */
+  long stalledMillis(Moment now) {
+    return result.isDone() ? 0 : now.millisSince(progressed);
+  }
+
+  void cancel() {
+    isCancelled = true;
+    awaited.cancel(false);
+  }
+
+  @Override
+  public void reached(long doneBytes, long totalBytes) throws StorageException {
+    progressed = clock.get();
+    if (isCancelled) {
+      throw new StorageException("the member is stopping");
+    }
+    if (progressed.millisSince(began) > BackupDirectory.WRITE_MILLIS_MAX) {
+      throw new StorageException(
+          "gave up after "
+              + TimeUnit.MILLISECONDS.toHours(BackupDirectory.WRITE_MILLIS_MAX)
+              + " h");
+    }
+  }
+
+  /** On the job's thread: waits for another thread, unless the job is cancelled. */
+  <R> R await(CompletableFuture<R> answer, long timeoutMillis) throws StorageException {
+    awaited = answer;
+    reached(0, 0);
+    try {
+      return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StorageException("interrupted");
+    } catch (ExecutionException e) {
+      throw new StorageException(e.getCause().getMessage());
+    } catch (TimeoutException e) {
+      throw new StorageException("the member has not answered within " + timeoutMillis + " ms");
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.balsa.backup;
+
+import io.balsa.bus.ReplicaClient;
+import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Request;
+import io.balsa.storage.file.StorageException;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Hands the replica's backup to a job, one part at a time. If the job hangs, the replica closes the
+ * idle backup by itself, and so releases its history.
+ */
+final class ReplicaSource implements BackupDirectory.Source, AutoCloseable {
+  private static final long TIMEOUT_MILLIS = 30_000;
+
+  private final Context context;
+  private final ReplicaClient replica;
+  private final DirectoryJob<?> job;
+  private Reply.BackupPart previous; // Null before the first.
+
+  /**
+   * @param context of {@code replica}
+   */
+  ReplicaSource(Context context, ReplicaClient replica, DirectoryJob<?> job) {
+    this.context = context;
+    this.replica = replica;
+    this.job = job;
+  }
+
+  /** Fails with the reason if the replica refuses. On the context of {@code replica}. */
+  static <R extends Reply> Future<R> ask(ReplicaClient replica, Request request, Class<R> type) {
+    return replica
+        .call(request, TIMEOUT_MILLIS)
+        .compose(
+            reply ->
+                reply instanceof Reply.Refused refused
+                    ? Future.failedFuture(new StorageException(refused.detail()))
+                    : Future.succeededFuture(type.cast(reply)));
+  }
+
+  @Override
+  public Reply.BackupPart next() throws StorageException {
+    Request request =
+        previous == null ? new Request.BackupOpen() : new Request.BackupNext(previous.backup());
+    CompletableFuture<Reply.BackupPart> part = new CompletableFuture<>();
+    job.reached(0, 0); // A closed client must not open a backup.
+    context.runOnContext(
+        none ->
+            ask(replica, request, Reply.BackupPart.class)
+                .onComplete(part::complete, part::completeExceptionally));
+    previous = job.await(part, 2 * TIMEOUT_MILLIS);
+    return previous;
+  }
+
+  @Override
+  public void close() {
+    if (previous != null && !previous.last()) {
+      Request request = new Request.BackupClose(previous.backup());
+      context.runOnContext(none -> replica.call(request, TIMEOUT_MILLIS));
+    }
+  }
+}

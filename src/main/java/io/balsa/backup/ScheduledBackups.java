@@ -1,0 +1,77 @@
+package io.balsa.backup;
+
+import io.balsa.bus.Addresses;
+import io.balsa.config.BackupConfig;
+import io.balsa.engine.request.Reply.BackupState;
+import io.balsa.engine.request.Reply.Warning;
+import io.balsa.storage.file.LocalFileSystem;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The scheduled backups of one member, from its start to its stop. Any thread. */
+public final class ScheduledBackups {
+  private final Vertx vertx;
+  private final Optional<BackupConfig> config;
+  private final Path dataDir;
+  private volatile BackupState state = BackupState.UNKNOWN;
+  private volatile String deployment; // Null unless it runs.
+
+  /**
+   * @param config empty for a member without backups
+   */
+  public ScheduledBackups(Vertx vertx, Optional<BackupConfig> config, Path dataDir) {
+    this.vertx = vertx;
+    this.config = config;
+    this.dataDir = dataDir;
+  }
+
+  /** Does not wait for the backup directory. */
+  public Future<Void> start(Addresses addresses) {
+    if (config.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    BackupDirectory directory =
+        new BackupDirectory(new LocalFileSystem(), config.get().directory(), dataDir);
+    return vertx
+        .deployVerticle(
+            new BackupVerticle(
+                config.get(), directory, addresses, ScheduledBackups::now, fresh -> state = fresh))
+        .andThen(deployed -> deployment = deployed.result())
+        .mapEmpty();
+  }
+
+  private static Moment now() {
+    return new Moment(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+  }
+
+  /** Gives up a backup in progress. Waits for the backup directory for at most a second. */
+  public Future<Void> stop() {
+    return deployment == null ? Future.succeededFuture() : vertx.undeploy(deployment);
+  }
+
+  /** For the member's status; empty for a member without backups. */
+  public Optional<BackupState> state() {
+    return config.map(given -> state);
+  }
+
+  public List<Warning> warnings() {
+    BackupState known = state;
+    List<Warning> warnings = new ArrayList<>();
+    if (!known.overdue().isEmpty()) {
+      warnings.add(new Warning(Warning.BACKUP_OVERDUE, known.overdue()));
+    }
+    if (known.place() == BackupState.Place.LOCAL) {
+      warnings.add(
+          new Warning(
+              Warning.BACKUP_LOCAL,
+              "the newest backup lies only on its writer's own disk, and would be lost with it:"
+                  + " set backup-dir to a separate volume that all members share"));
+    }
+    return warnings;
+  }
+}
