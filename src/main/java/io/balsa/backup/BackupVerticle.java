@@ -44,14 +44,14 @@ final class BackupVerticle extends VerticleBase {
   private ReplicaClient replica;
   private MemberStatus status; // The newest one with a cluster; null before the first.
   private Schedule schedule; // Of that cluster.
-  private Placement placement; // Too.
+  private Placement placement; // Of that cluster.
   private boolean isOnDataDisk;
   private long failures;
   private Future<?> tick = Future.succeededFuture();
   private Future<?> attempt = Future.succeededFuture();
   private DirectoryJob<?> job; // The newest one; null before the first.
   private DirectoryJob<?> stalled; // The last one that was counted as a failure.
-  private Moment asked; // When the peers were; null if they should be at once.
+  private Moment asked; // When the peers were last asked; null to ask them at once.
   private boolean isStopped;
 
   BackupVerticle(
@@ -232,6 +232,7 @@ final class BackupVerticle extends VerticleBase {
   private final class Attempt {
     private final long clusterId = status.clusterId();
     private final Schedule own = schedule;
+    private boolean isPostponed;
 
     Future<Void> run() {
       return Future.succeededFuture()
@@ -259,14 +260,9 @@ final class BackupVerticle extends VerticleBase {
           .compose(members -> askStatus())
           .transform(
               read -> {
-                if (read.failed()) {
-                  return leads(status)
-                      ? Future.failedFuture(read.cause())
-                      : Future.succeededFuture();
-                }
-                return read.result().clusterId() == clusterId
-                    ? act(found, read.result())
-                    : Future.succeededFuture();
+                // Ordinary during a start or an election, and no fault of the directory.
+                isPostponed = read.failed() || read.result().clusterId() != clusterId;
+                return isPostponed ? Future.succeededFuture() : act(found, read.result());
               });
     }
 
@@ -275,9 +271,8 @@ final class BackupVerticle extends VerticleBase {
         return pin(found, current).compose(done -> act(Listing.EMPTY, current));
       }
       own.looked(found, clock.get());
-      return leads(current) && own.isDue(found, clock.get())
-          ? write(current)
-          : Future.succeededFuture();
+      boolean mustWrite = leads(current) && own.isDue(found, clock.get());
+      return mustWrite ? write(current) : Future.succeededFuture();
     }
 
     private Future<Void> pin(Listing found, MemberStatus current) {
@@ -335,7 +330,7 @@ final class BackupVerticle extends VerticleBase {
      * @param failure null for none
      */
     private void end(Throwable failure) {
-      if (isStopped) {
+      if (isStopped || isPostponed) {
         return;
       }
       if (failure != null) {

@@ -15,7 +15,7 @@ final class Schedule {
   private Listing listing = Listing.EMPTY;
   private Moment looked; // Null before the first look.
   private Moment began; // Of this member's last good backup; null before the first.
-  private long tookMillis; // That backup.
+  private long tookMillis; // How long that backup took.
   private BackupName last; // The last good one in any member's directory; null for none known.
   private Moment learned; // When that became known.
   private Moment dueSince; // Null unless the next one is due.
