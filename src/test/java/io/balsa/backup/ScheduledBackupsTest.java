@@ -173,6 +173,7 @@ class ScheduledBackupsTest {
   }
 
   @Test
+  @Tag("slow")
   void allMembersWarnOfABackupThatOnlyItsWriterSeesAlsoWithUsers() throws IOException {
     List<TestMember> members = three(1_000, data -> data.resolve("backups"));
     new TestUsers(members.get(0).url()).enable();
@@ -201,6 +202,7 @@ class ScheduledBackupsTest {
   }
 
   @Test
+  @Tag("slow")
   void allMembersGiveTheLeadersReasonUntilTheDirectoryWorks() throws IOException {
     Path obstacle = Files.createFile(backups.getParent());
     List<TestMember> members = three(2_000, data -> backups);
