@@ -77,30 +77,6 @@ class ManagedConfigTest {
     return config.managed().orElseThrow().settings();
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "/b/x.db@2027-01-04, /b/x.db, true, false",
-    "/b@20270103, /b, false, false",
-    "/ann@example/b@always, /ann@example/b, true, true",
-    "/ann@example/b@2, /ann@example/b@2, true, true"
-  })
-  void restoresFromAPathUntilItsDate(String value, String path, boolean today, boolean tomorrow)
-      throws BadSettingException {
-    MemberConfig config = managed("restore-from=" + value);
-
-    assertThat(config.managed().orElseThrow().restoreFrom()).contains(Path.of(path));
-    assertThat(settings(config).restores(NOW.toEpochMilli())).isEqualTo(today);
-    assertThat(settings(config).restores(NOW.plusSeconds(3_600).toEpochMilli()))
-        .isEqualTo(tomorrow);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"f0a1b2c3d4e5f607-1b-7-1234", "recover=F0A1B2C3D4E5F607-1B-7-1234,"})
-  void takesAnOrderAsItIsCopiedFromAWarning(String value) throws BadSettingException {
-    assertThat(settings(managed("recover=" + value)).recovery())
-        .contains(new RecoveryOrder(0xf0a1b2c3d4e5f607L, 0x1b, new EntryId(7, 1234)));
-  }
-
   private static List<String> seeds(MemberConfig config) {
     return config.managed().orElseThrow().seeds().stream().map(Endpoint::toString).toList();
   }
@@ -142,6 +118,40 @@ class ManagedConfigTest {
     assertThat(config.advertisePeerUrls()).containsExactly("http://10.1.0.7:2380");
     assertThat(config.managed().orElseThrow().settings().foundsUntilMillis())
         .isEqualTo(Instant.parse("2027-01-06T00:00:00Z").toEpochMilli());
+  }
+
+  @Test
+  void theLinesOfTheManualRestoreAndRecover() throws Exception {
+    Path file = Path.of("src/test/resources/io/balsa/examples/rescue.properties");
+
+    ManagedSettings settings = settings(managed(String.join(" ", Files.readAllLines(file))));
+
+    assertThat(settings.restores(NOW.toEpochMilli())).isTrue();
+    assertThat(settings.recovery().map(RecoveryOrder::last)).contains(new EntryId(7, 48_211));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/b/x.db@2027-01-04, /b/x.db, true, false",
+    "/b@20270103, /b, false, false",
+    "/ann@example/b@always, /ann@example/b, true, true",
+    "/ann@example/b@2, /ann@example/b@2, true, true"
+  })
+  void restoresFromAPathUntilItsDate(String value, String path, boolean today, boolean tomorrow)
+      throws BadSettingException {
+    MemberConfig config = managed("restore-from=" + value);
+
+    assertThat(config.managed().orElseThrow().restoreFrom()).contains(Path.of(path));
+    assertThat(settings(config).restores(NOW.toEpochMilli())).isEqualTo(today);
+    assertThat(settings(config).restores(NOW.plusSeconds(3_600).toEpochMilli()))
+        .isEqualTo(tomorrow);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"f0a1b2c3d4e5f607-1b-7-1234", "recover=F0A1B2C3D4E5F607-1B-7-1234,"})
+  void takesAnOrderAsItIsCopiedFromAWarning(String value) throws BadSettingException {
+    assertThat(settings(managed("recover=" + value)).recovery())
+        .contains(new RecoveryOrder(0xf0a1b2c3d4e5f607L, 0x1b, new EntryId(7, 1234)));
   }
 
   @Test
