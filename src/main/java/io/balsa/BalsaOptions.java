@@ -3,10 +3,12 @@ package io.balsa;
 import io.balsa.config.Flag;
 import io.balsa.config.Settings;
 import io.balsa.machine.Machine;
+import io.balsa.net.TlsSource;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.codegen.annotations.GenIgnore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -62,6 +65,7 @@ public class BalsaOptions {
 
   private final JsonObject values;
   private final List<Machine<?, ?>> machines = new ArrayList<>();
+  private final Map<Flag, TlsSource> supplied = new EnumMap<>(Flag.class);
 
   /**
    * Creates the default options: a single-member cluster in {@code ./balsa-data}, on ports 2379 and
@@ -75,6 +79,7 @@ public class BalsaOptions {
   public BalsaOptions(BalsaOptions other) {
     values = other.values.copy();
     machines.addAll(other.machines);
+    supplied.putAll(other.supplied);
   }
 
   /**
@@ -349,7 +354,7 @@ public class BalsaOptions {
     return put(Flag.LEADER_PRIORITY, leaderPriority);
   }
 
-  /** Sets the PEM file with the certificate for {@code https} client URLs. */
+  /** Sets the certificate for {@code https} client URLs: PEM, or a key store with its key. */
   public BalsaOptions setCertFile(String certFile) {
     return put(Flag.CERT_FILE, certFile);
   }
@@ -359,7 +364,7 @@ public class BalsaOptions {
     return put(Flag.KEY_FILE, keyFile);
   }
 
-  /** Sets the PEM file with the CAs for clients, which must then present a certificate. */
+  /** Sets the file with the CAs for clients, which must then present a certificate. */
   public BalsaOptions setTrustedCaFile(String trustedCaFile) {
     return put(Flag.TRUSTED_CA_FILE, trustedCaFile);
   }
@@ -372,6 +377,45 @@ public class BalsaOptions {
   /** Sets the password of the trusted CA file, if that is a key store. */
   public BalsaOptions setTruststorePassword(String truststorePassword) {
     return put(Flag.TRUSTSTORE_PASSWORD, truststorePassword);
+  }
+
+  /**
+   * Takes the client port's certificate and CAs from the application, in place of files. The
+   * suppliers are called on worker threads every second, and new connections use what they return.
+   * They are not part of the JSON form.
+   *
+   * @param certificate the private key with its chain
+   * @param trustStore the CAs of client certificates, which enable mutual TLS; null for none
+   * @throws NullPointerException if {@code certificate} is null
+   */
+  @GenIgnore
+  public BalsaOptions supplyTls(
+      Supplier<KeyStore.PrivateKeyEntry> certificate, Supplier<KeyStore> trustStore) {
+    return supply("the supplied", Flag.CERT_FILE, certificate, Flag.TRUSTED_CA_FILE, trustStore);
+  }
+
+  /** As {@link #supplyTls}, for the connections between members. */
+  @GenIgnore
+  public BalsaOptions supplyPeerTls(
+      Supplier<KeyStore.PrivateKeyEntry> certificate, Supplier<KeyStore> trustStore) {
+    return supply(
+        "the supplied peer",
+        Flag.PEER_CERT_FILE,
+        certificate,
+        Flag.PEER_TRUSTED_CA_FILE,
+        trustStore);
+  }
+
+  private BalsaOptions supply(
+      String name,
+      Flag certFlag,
+      Supplier<KeyStore.PrivateKeyEntry> certificate,
+      Flag caFlag,
+      Supplier<KeyStore> trustStore) {
+    Objects.requireNonNull(certificate, "certificate");
+    supplied.put(certFlag, TlsSource.key(name + " certificate", certificate));
+    supplied.put(caFlag, TlsSource.trustStore(name + " trust store", trustStore));
+    return this;
   }
 
   /**
@@ -391,7 +435,7 @@ public class BalsaOptions {
     return put(Flag.INSECURE_PEERS, insecurePeers);
   }
 
-  /** Sets the PEM file with the certificate for {@code https} peer URLs. */
+  /** Sets the certificate for {@code https} peer URLs: PEM, or a key store with its key. */
   public BalsaOptions setPeerCertFile(String peerCertFile) {
     return put(Flag.PEER_CERT_FILE, peerCertFile);
   }
@@ -401,7 +445,7 @@ public class BalsaOptions {
     return put(Flag.PEER_KEY_FILE, peerKeyFile);
   }
 
-  /** Sets the PEM file with the CAs for peers, which must then present a certificate. */
+  /** Sets the file with the CAs for peers, which must then present a certificate. */
   public BalsaOptions setPeerTrustedCaFile(String peerTrustedCaFile) {
     return put(Flag.PEER_TRUSTED_CA_FILE, peerTrustedCaFile);
   }
@@ -581,7 +625,9 @@ public class BalsaOptions {
             settings.put(flag(value.getKey()).orElseThrow(), text(value.getValue()));
           }
         });
-    return Settings.embedded(settings).withMachines(machines);
+    Settings all = Settings.embedded(settings).withMachines(machines);
+    supplied.forEach(all::withSupplied);
+    return all;
   }
 
   private BalsaOptions put(Flag flag, List<String> list) {

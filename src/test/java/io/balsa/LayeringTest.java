@@ -62,7 +62,7 @@ class LayeringTest {
               "StartedMember",
               List.of("bus.MachineThreads", "client..", "config", "discovery", "member")),
           entry("Balsa", List.of("client", "data.Libraries")),
-          entry("BalsaOptions", List.of("config", "machine")),
+          entry("BalsaOptions", List.of("config", "machine", "net.TlsSource")),
           entry("machine", List.of("data", "mvcc.command.MachineKeys")),
           entry("rxjava3..", List.of("machine", "client..", "rxjava3..", "Balsa", "BalsaOptions")),
           entry(

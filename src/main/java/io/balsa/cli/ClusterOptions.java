@@ -40,6 +40,7 @@ record ClusterOptions(
       Set.of("BALSA_ENDPOINTS", "BALSA_CACERT", "BALSA_CERT", "BALSA_KEY", "BALSA_USER");
 
   private static final String FILE = "FILE";
+  private static final String PASSWORD = "PASSWORD";
   private static final String DEFAULT_URL = "http://127.0.0.1:2379";
 
   private static ClusterOptions of(Map<String, String> environment) {
@@ -86,9 +87,25 @@ record ClusterOptions(
         spec,
         prefix + "cacert",
         FILE,
-        "CA certificates (PEM) for verifying https URLs. Default: the Java trust store.");
-    add(spec, prefix + "cert", FILE, "Client certificate (PEM), if the cluster requires one.");
+        "CA certificates (PEM or PKCS12) for verifying https URLs. Default: the Java trust store.");
+    add(
+        spec,
+        prefix + "cert",
+        FILE,
+        "Client certificate (PEM, or a PKCS12 key store with its key). Without "
+            + prefix
+            + "user, its common name is the user.");
     add(spec, prefix + "key", FILE, "Private key of " + prefix + "cert (PEM).");
+    add(
+        spec,
+        prefix + "keystore-password",
+        PASSWORD,
+        "Password of " + prefix + "cert, if that is a key store.");
+    add(
+        spec,
+        prefix + "truststore-password",
+        PASSWORD,
+        "Password of " + prefix + "cacert, if that is a key store.");
     add(
         spec,
         prefix + "user",
@@ -107,9 +124,7 @@ record ClusterOptions(
 
   /** Reads the options of a command line, and the password from the terminal if it is missing. */
   Connection read(CommandSpec spec) throws BadSettingException {
-    ClientTls tls =
-        ClientTls.of(
-            find(spec, prefix + "cacert"), find(spec, prefix + "cert"), find(spec, prefix + "key"));
+    ClientTls tls = ClientTls.of(prefix, option -> find(spec, option));
     List<Endpoint> endpoints =
         find(spec, urls).orElse(new Setting(urls, DEFAULT_URL, false)).servers(tls.isGiven());
     Setting user = find(spec, prefix + "user").orElse(new Setting(prefix + "user", "", false));
@@ -147,8 +162,8 @@ record ClusterOptions(
   }
 
   /**
-   * The options of a command line but for the URLs, to stand in another one. A password is left out
-   * and asked for. Variables hold for other commands too.
+   * The options of a command line but for the URLs, to stand in another one. Passwords are left
+   * out. Variables hold for other commands too.
    */
   List<String> access(CommandSpec spec) {
     List<String> words = new ArrayList<>();
@@ -165,7 +180,7 @@ record ClusterOptions(
     return Settings.ofCommand(
         option,
         FlagOptions.value(spec, option, false),
-        "BALSA_" + option.substring(2).toUpperCase(Locale.ROOT),
+        "BALSA_" + option.substring(2).toUpperCase(Locale.ROOT).replace('-', '_'),
         environment);
   }
 }

@@ -1,9 +1,12 @@
 package io.balsa.client;
 
 import io.vertx.codegen.annotations.DataObject;
+import io.vertx.codegen.annotations.GenIgnore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.security.KeyStore;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The options of an HTTP client: endpoints, request timeout, TLS and credentials. They are
@@ -22,6 +25,10 @@ public class BalsaClientOptions {
   private String trustedCaFile;
   private String certFile;
   private String keyFile;
+  private String keystorePassword;
+  private String truststorePassword;
+  private Supplier<KeyStore.PrivateKeyEntry> suppliedCertificate;
+  private Supplier<KeyStore> suppliedTrustStore;
   private String user;
   private String password;
 
@@ -35,6 +42,10 @@ public class BalsaClientOptions {
     trustedCaFile = other.trustedCaFile;
     certFile = other.certFile;
     keyFile = other.keyFile;
+    keystorePassword = other.keystorePassword;
+    truststorePassword = other.truststorePassword;
+    suppliedCertificate = other.suppliedCertificate;
+    suppliedTrustStore = other.suppliedTrustStore;
     user = other.user;
     password = other.password;
   }
@@ -47,6 +58,8 @@ public class BalsaClientOptions {
     trustedCaFile = json.getString("trustedCaFile");
     certFile = json.getString("certFile");
     keyFile = json.getString("keyFile");
+    keystorePassword = json.getString("keystorePassword");
+    truststorePassword = json.getString("truststorePassword");
     user = json.getString("user");
     password = json.getString("password");
   }
@@ -78,26 +91,30 @@ public class BalsaClientOptions {
     return this;
   }
 
-  /** Returns the PEM file with the trusted CAs; null for the JVM's default trust store. */
+  /** Returns the file with the trusted CAs; null for the JVM's default trust store. */
   public String getTrustedCaFile() {
     return trustedCaFile;
   }
 
   /**
-   * Sets the PEM file with the CAs that verify the members' certificates; null for the JVM's
-   * default trust store.
+   * Sets the file (PEM, PKCS12 or JKS) with the CAs that verify the members' certificates; null for
+   * the JVM's default trust store.
    */
   public BalsaClientOptions setTrustedCaFile(String trustedCaFile) {
     this.trustedCaFile = trustedCaFile;
     return this;
   }
 
-  /** Returns the PEM file with the client certificate; null for none. */
+  /** Returns the file with the client certificate; null for none. */
   public String getCertFile() {
     return certFile;
   }
 
-  /** Sets the PEM file with the client certificate, which requires a key file; null for none. */
+  /**
+   * Sets the file with the client certificate: PEM, or a key store (PKCS12 or JKS) with one private
+   * key; null for none. Without a {@linkplain #setUser user}, requests run as the user in the
+   * certificate's common name.
+   */
   public BalsaClientOptions setCertFile(String certFile) {
     this.certFile = certFile;
     return this;
@@ -112,6 +129,56 @@ public class BalsaClientOptions {
   public BalsaClientOptions setKeyFile(String keyFile) {
     this.keyFile = keyFile;
     return this;
+  }
+
+  /** Returns the password of the certificate file; null if it is not set. */
+  public String getKeystorePassword() {
+    return keystorePassword;
+  }
+
+  /** Sets the password of the certificate file, if that is a key store. */
+  public BalsaClientOptions setKeystorePassword(String keystorePassword) {
+    this.keystorePassword = keystorePassword;
+    return this;
+  }
+
+  /** Returns the password of the trusted CA file; null if it is not set. */
+  public String getTruststorePassword() {
+    return truststorePassword;
+  }
+
+  /** Sets the password of the trusted CA file, if that is a key store. */
+  public BalsaClientOptions setTruststorePassword(String truststorePassword) {
+    this.truststorePassword = truststorePassword;
+    return this;
+  }
+
+  /**
+   * Takes the certificate and the CAs from the application, in place of files. The suppliers are
+   * called on worker threads every second, and new connections use what they return. They are not
+   * part of the JSON form.
+   *
+   * @param certificate the private key with its chain; null for none
+   * @param trustStore the CAs that verify the members' certificates; null for none
+   */
+  @GenIgnore
+  public BalsaClientOptions supplyTls(
+      Supplier<KeyStore.PrivateKeyEntry> certificate, Supplier<KeyStore> trustStore) {
+    suppliedCertificate = certificate;
+    suppliedTrustStore = trustStore;
+    return this;
+  }
+
+  /** Returns the certificate of {@link #supplyTls}; null for none. */
+  @GenIgnore
+  public Supplier<KeyStore.PrivateKeyEntry> suppliedCertificate() {
+    return suppliedCertificate;
+  }
+
+  /** Returns the trust store of {@link #supplyTls}; null for none. */
+  @GenIgnore
+  public Supplier<KeyStore> suppliedTrustStore() {
+    return suppliedTrustStore;
   }
 
   /** Returns the user name; null for anonymous access. */
@@ -140,7 +207,7 @@ public class BalsaClientOptions {
     return this;
   }
 
-  /** Returns the JSON form of the options that are set, including the password. */
+  /** Returns the JSON form of the options that are set, including the passwords. */
   public JsonObject toJson() {
     JsonObject json =
         new JsonObject()
@@ -154,6 +221,12 @@ public class BalsaClientOptions {
     }
     if (keyFile != null) {
       json.put("keyFile", keyFile);
+    }
+    if (keystorePassword != null) {
+      json.put("keystorePassword", keystorePassword);
+    }
+    if (truststorePassword != null) {
+      json.put("truststorePassword", truststorePassword);
     }
     if (user != null) {
       json.put("user", user);

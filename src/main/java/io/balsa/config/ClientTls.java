@@ -1,11 +1,6 @@
 package io.balsa.config;
 
-import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
-import java.util.List;
+import io.balsa.net.TlsMaterial;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
@@ -17,70 +12,39 @@ import javax.net.ssl.TrustManagerFactory;
  * @param trust checks the certificates of servers; null for the authorities of Java
  */
 public record ClientTls(KeyManagerFactory keys, TrustManagerFactory trust) {
-  private static final char[] NO_PASSWORD = {};
+  /** Finds the value of a command's option, by its name with dashes. */
+  public interface Options {
+    Optional<Setting> find(String option);
+  }
 
   /**
-   * Reads files of PEM.
+   * Reads the files that a command's options name.
    *
-   * @param caFile the certificates that servers' certificates must be signed by
-   * @param certFile the certificate to show, with {@code keyFile}
+   * @param prefix of those options, such as {@code --}
    */
-  public static ClientTls of(
-      Optional<Setting> caFile, Optional<Setting> certFile, Optional<Setting> keyFile)
-      throws BadSettingException {
-    if (certFile.isPresent() != keyFile.isPresent()) {
-      throw certFile.isPresent()
-          ? certFile.get().refused("also requires a private key")
-          : keyFile.get().refused("also requires a certificate");
+  public static ClientTls of(String prefix, Options options) throws BadSettingException {
+    TlsInput certificate = input(options, prefix + "cert", prefix + "keystore-password");
+    TlsInput key = input(options, prefix + "key", null);
+    if (key.isGiven() && !certificate.isGiven()) {
+      throw key.refused("needs " + certificate.option());
     }
-    return new ClientTls(
-        certFile.isPresent() ? keys(certFile.get(), keyFile.get()) : null,
-        caFile.isPresent() ? trust(caFile.get().certificates()) : null);
+    TlsMaterial material =
+        TlsInput.read(
+            certificate, key, input(options, prefix + "cacert", prefix + "truststore-password"));
+    return new ClientTls(material.keyManagers(), material.trustManagers());
+  }
+
+  private static TlsInput input(Options options, String option, String passwordOption) {
+    return new TlsInput(
+        option,
+        options.find(option).orElse(null),
+        passwordOption,
+        Optional.ofNullable(passwordOption).flatMap(options::find).orElse(null),
+        null);
   }
 
   /** Whether any file was given. */
   public boolean isGiven() {
     return keys != null || trust != null;
-  }
-
-  private static KeyManagerFactory keys(Setting certFile, Setting keyFile)
-      throws BadSettingException {
-    List<X509Certificate> chain = certFile.certificates();
-    PrivateKey key = keyFile.privateKeyOf(certFile, "RSA", "EC", "EdDSA");
-    try {
-      KeyStore store = empty();
-      store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(new X509Certificate[0]));
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, NO_PASSWORD);
-      return keys;
-    } catch (GeneralSecurityException e) {
-      throw certFile.refused("cannot be used: " + e.getMessage());
-    }
-  }
-
-  private static TrustManagerFactory trust(List<X509Certificate> authorities) {
-    try {
-      KeyStore store = empty();
-      for (int i = 0; i < authorities.size(); i++) {
-        store.setCertificateEntry("ca" + i, authorities.get(i));
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
-      return trust;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform can check certificates", e);
-    }
-  }
-
-  private static KeyStore empty() throws GeneralSecurityException {
-    try {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      return store;
-    } catch (IOException e) {
-      throw new IllegalStateException("nothing is read", e);
-    }
   }
 }

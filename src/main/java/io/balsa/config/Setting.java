@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.security.InvalidKeyException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -433,11 +432,6 @@ public record Setting(String origin, String value, boolean given) {
     return file;
   }
 
-  /** The certificates of a PEM file. */
-  List<X509Certificate> certificates() throws BadSettingException {
-    return pem("a certificate", PemKeys::certificates);
-  }
-
   /** The public key of a PEM file, or of the first certificate in it. */
   PublicKey publicKey() throws BadSettingException {
     return pem("a public key or a certificate", PemKeys::publicKey);
@@ -450,16 +444,6 @@ public record Setting(String origin, String value, boolean given) {
       throw refused(
           Text.format(
               "must be a key for %s, not %s", String.join(" or ", algorithms), key.getAlgorithm()));
-    }
-    return key;
-  }
-
-  /** The private key of the first certificate in {@code cert}. */
-  PrivateKey privateKeyOf(Setting cert, String... algorithms) throws BadSettingException {
-    PublicKey publicKey = cert.certificates().get(0).getPublicKey();
-    PrivateKey key = privateKey(algorithms);
-    if (!PemKeys.isPair(publicKey, key)) {
-      throw refused("must be the key of the first certificate in " + cert.mention());
     }
     return key;
   }

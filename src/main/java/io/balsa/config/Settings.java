@@ -1,6 +1,7 @@
 package io.balsa.config;
 
 import io.balsa.machine.Machine;
+import io.balsa.net.TlsSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class Settings {
   private static final int EMBEDDED_HEAP_PARTS = 4;
 
   private final Map<Flag, Setting> given = new EnumMap<>(Flag.class);
+  private final Map<Flag, TlsSource> supplied = new EnumMap<>(Flag.class);
   private final Set<String> unknownVariables = new TreeSet<>();
   private final List<String> ignoredKeys = new ArrayList<>();
   private final List<String> etcdVariables = new ArrayList<>();
@@ -144,6 +146,22 @@ public final class Settings {
     return machines;
   }
 
+  /**
+   * Takes a certificate or CAs from the application, in place of the file of {@code flag}. The flag
+   * then counts as given. Null supplies nothing.
+   */
+  public Settings withSupplied(Flag flag, TlsSource source) {
+    if (source != null) {
+      supplied.put(flag, source);
+      given.putIfAbsent(flag, new Setting(source.toString(), "in memory", true));
+    }
+    return this;
+  }
+
+  Optional<TlsSource> supplied(Flag flag) {
+    return Optional.ofNullable(supplied.get(flag));
+  }
+
   /** Replaces one setting. */
   public Settings with(Flag flag, Setting setting) {
     given.put(flag, setting);
@@ -154,6 +172,7 @@ public final class Settings {
   Settings copy() {
     Settings copy = new Settings().withMachines(machines).sharingHeap(heapParts);
     copy.given.putAll(given);
+    copy.supplied.putAll(supplied);
     copy.isEmbedded = isEmbedded;
     return copy;
   }

@@ -2,6 +2,7 @@ package io.balsa.config;
 
 import io.balsa.data.Endpoint;
 import io.balsa.net.PemFiles;
+import io.balsa.net.TlsSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,24 +11,24 @@ final class TlsSettings {
   private TlsSettings() {}
 
   static Optional<PemFiles> ofClients(Settings settings) throws BadSettingException {
+    TlsInput ca = input(settings, Flag.TRUSTED_CA_FILE, Flag.TRUSTSTORE_PASSWORD);
+    Setting auth = settings.get(Flag.CLIENT_CERT_AUTH);
+    // An SSL bundle that also serves other purposes cannot leave out its trust store.
+    if (ca.supplied() != null && auth.given() && !auth.bool()) {
+      ca = new TlsInput(ca.option(), null, null, null, null);
+    }
     return tls(
         settings,
         Flag.LISTEN_CLIENT_URLS,
-        Flag.CERT_FILE,
-        Flag.KEY_FILE,
-        Flag.TRUSTED_CA_FILE,
-        Flag.CLIENT_CERT_AUTH);
+        input(settings, Flag.CERT_FILE, Flag.KEYSTORE_PASSWORD),
+        input(settings, Flag.KEY_FILE, null),
+        ca,
+        auth);
   }
 
   /** Also beside an http URL, so that a member can dial those that already use https. */
   static Optional<PemFiles> ofPeers(Settings settings) throws BadSettingException {
-    return tls(
-        settings,
-        Flag.LISTEN_PEER_URLS,
-        Flag.PEER_CERT_FILE,
-        Flag.PEER_KEY_FILE,
-        Flag.PEER_TRUSTED_CA_FILE,
-        Flag.PEER_CLIENT_CERT_AUTH);
+    return ofPeers(settings, Flag.PEER_CERT_FILE, Flag.PEER_KEY_FILE);
   }
 
   /** The separate certificate for dialling other members, with the peers' authorities. */
@@ -36,51 +37,61 @@ final class TlsSettings {
         && settings.find(Flag.PEER_CLIENT_KEY_FILE).isEmpty()) {
       return Optional.empty();
     }
+    return ofPeers(settings, Flag.PEER_CLIENT_CERT_FILE, Flag.PEER_CLIENT_KEY_FILE);
+  }
+
+  private static Optional<PemFiles> ofPeers(Settings settings, Flag cert, Flag key)
+      throws BadSettingException {
     return tls(
         settings,
         Flag.LISTEN_PEER_URLS,
-        Flag.PEER_CLIENT_CERT_FILE,
-        Flag.PEER_CLIENT_KEY_FILE,
-        Flag.PEER_TRUSTED_CA_FILE,
-        Flag.PEER_CLIENT_CERT_AUTH);
+        input(settings, cert, Flag.PEER_KEYSTORE_PASSWORD),
+        input(settings, key, null),
+        input(settings, Flag.PEER_TRUSTED_CA_FILE, Flag.PEER_TRUSTSTORE_PASSWORD),
+        settings.get(Flag.PEER_CLIENT_CERT_AUTH));
+  }
+
+  private static TlsInput input(Settings settings, Flag flag, Flag passwordFlag)
+      throws BadSettingException {
+    Setting setting = settings.find(flag).orElse(null);
+    TlsSource supplied = settings.supplied(flag).orElse(null);
+    if (supplied != null && !setting.origin().equals(supplied.toString())) {
+      throw setting.refused("cannot be combined with " + supplied);
+    }
+    if (passwordFlag == null) {
+      return new TlsInput(flag.option(), setting, null, null, supplied);
+    }
+    Setting password = settings.find(passwordFlag).orElse(null);
+    return new TlsInput(flag.option(), setting, passwordFlag.option(), password, supplied);
   }
 
   private static Optional<PemFiles> tls(
-      Settings settings, Flag listening, Flag certFlag, Flag keyFlag, Flag caFlag, Flag authFlag)
+      Settings settings, Flag listening, TlsInput cert, TlsInput key, TlsInput ca, Setting auth)
       throws BadSettingException {
     Setting urls = settings.get(listening);
     boolean isUsed = ListenUrls.of(settings, listening).stream().anyMatch(Endpoint::tls);
-    Optional<Setting> cert = settings.find(certFlag);
-    Optional<Setting> key = settings.find(keyFlag);
-    Optional<Setting> ca = settings.find(caFlag);
-    Setting auth = settings.get(authFlag);
-    if (isUsed && cert.isEmpty()) {
-      throw urls.refused("needs " + certFlag.option() + " and " + keyFlag.option() + " for https");
+    if (isUsed && !cert.isGiven()) {
+      throw urls.refused("needs " + cert.option() + " and " + key.option() + " for https");
     }
     // The operator of a certificate without an https URL believes that TLS is on.
-    for (Optional<Setting> file : List.of(cert, key, ca)) {
-      if (file.isPresent() && !isUsed && listening == Flag.LISTEN_CLIENT_URLS) {
-        throw file.get().refused("needs an https URL in " + listening.option());
-      } else if (file.isPresent() && cert.isEmpty()) {
-        throw file.get().refused("needs " + certFlag.option());
+    for (TlsInput file : List.of(cert, key, ca)) {
+      if (file.isGiven() && !isUsed && listening == Flag.LISTEN_CLIENT_URLS) {
+        throw file.refused("needs an https URL in " + listening.option());
+      } else if (file.isGiven() && !cert.isGiven()) {
+        throw file.refused("needs " + cert.option());
       }
     }
-    if (auth.given() && auth.bool() != ca.isPresent()) {
+    if (auth.given() && auth.bool() != ca.isGiven()) {
       throw auth.refused(
-          ca.isPresent() ? "must be true with " + ca.get().origin() : "needs " + caFlag.option());
+          ca.isGiven() ? "must be true with " + ca.setting().origin() : "needs " + ca.option());
     }
-    if (cert.isEmpty()) {
+    if (!cert.isGiven()) {
       return Optional.empty();
     }
-    if (key.isEmpty()) {
-      throw cert.get().refused("needs " + keyFlag.option());
+    if (cert.supplied() != null && key.isGiven()) {
+      throw key.refused("cannot be combined with " + cert.supplied());
     }
-    key.get()
-        .privateKeyOf(cert.get(), "RSA", "EC"); // Report a wrong key now, not to the first client.
-    if (ca.isPresent()) {
-      ca.get().certificates();
-    }
-    return Optional.of(
-        new PemFiles(cert.get().file(), key.get().file(), ca.isPresent() ? ca.get().file() : null));
+    TlsInput.read(cert, key, ca); // Report a wrong key now, not to the first client.
+    return Optional.of(TlsInput.sources(cert, key, ca));
   }
 }

@@ -10,7 +10,6 @@ import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -67,6 +66,11 @@ public final class PemKeys {
       blocks.add(new Block(block.group(1), block.group(2)));
     }
     return blocks;
+  }
+
+  /** Whether there is a private key, usable or not. */
+  public static boolean hasPrivateKey(byte[] pem) {
+    return blocks(pem).stream().anyMatch(block -> block.label().endsWith("PRIVATE KEY"));
   }
 
   /** The first private key. */
@@ -131,20 +135,8 @@ public final class PemKeys {
       return false;
     }
     try {
-      Signature signature =
-          Signature.getInstance(
-              switch (privateKey.getAlgorithm()) {
-                case "RSA" -> "SHA256withRSA";
-                case "EC" -> "SHA256withECDSA";
-                default -> privateKey.getAlgorithm();
-              });
-      signature.initSign(privateKey);
-      signature.update(VERSION_0);
-      byte[] signed = signature.sign();
-      signature.initVerify(publicKey);
-      signature.update(VERSION_0);
-      return signature.verify(signed);
-    } catch (GeneralSecurityException e) { // Of different lengths or curves.
+      return KeyProof.isValid(KeyProof.of(privateKey), publicKey);
+    } catch (GeneralSecurityException e) { // The key cannot sign.
       return false;
     }
   }
@@ -155,7 +147,8 @@ public final class PemKeys {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(block.der()));
     } catch (CertificateException e) {
-      throw new InvalidKeyException("a CERTIFICATE in it is corrupt", e);
+      // Java also refuses some that openssl accepts, such as one without an issuer name.
+      throw new InvalidKeyException("Java cannot read a CERTIFICATE in it: " + e.getMessage(), e);
     }
   }
 

@@ -3,9 +3,11 @@ package io.balsa.jdk;
 import io.balsa.client.BalsaClientOptions;
 import io.balsa.data.Libraries;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * The settings of a remote client. Values are validated by {@link
@@ -43,9 +45,40 @@ public final class ClientSettings {
     return this;
   }
 
-  /** Sets the client certificate and its private key (PEM), for mutual TLS. */
+  /** The same for a trust store in PKCS12 or JKS that needs a password. */
+  public ClientSettings trustStore(Path file, String password) {
+    options.setTruststorePassword(Objects.requireNonNull(password, "password"));
+    return trustedCaFile(file);
+  }
+
+  /**
+   * Sets the client certificate and its private key (PEM), for mutual TLS. Without {@link #user},
+   * requests run as the user in the certificate's common name.
+   */
   public ClientSettings certificate(Path certFile, Path keyFile) {
     options.setCertFile(certFile.toString()).setKeyFile(keyFile.toString());
+    return this;
+  }
+
+  /** The same for a key store in PKCS12 or JKS, which must have exactly one private key. */
+  public ClientSettings keyStore(Path file, String password) {
+    options
+        .setCertFile(file.toString())
+        .setKeyFile(null)
+        .setKeystorePassword(Objects.requireNonNull(password, "password"));
+    return this;
+  }
+
+  /**
+   * Takes the certificate and the CAs from the application, in place of files. The suppliers are
+   * called on Balsa's threads every second, and new connections use what they return.
+   *
+   * @param certificate the private key with its chain; null for none
+   * @param trustStore the CAs for verifying members; null for none
+   */
+  public ClientSettings supplyTls(
+      Supplier<KeyStore.PrivateKeyEntry> certificate, Supplier<KeyStore> trustStore) {
+    options.supplyTls(certificate, trustStore);
     return this;
   }
 

@@ -6,12 +6,15 @@ import io.balsa.data.Libraries;
 import io.balsa.machine.Machine;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -25,6 +28,8 @@ public final class MemberSettings {
 
   private final JsonObject values;
   private final List<Machine<?, ?>> machines = new ArrayList<>();
+  private Consumer<BalsaOptions> tls = options -> {};
+  private Consumer<BalsaOptions> peerTls = options -> {};
 
   /**
    * Creates the default settings: a single-member cluster in {@code ./balsa-data}, on ports 2379
@@ -85,6 +90,28 @@ public final class MemberSettings {
     return seeds.length == 0 ? this : set("seeds", List.of(seeds));
   }
 
+  /**
+   * Takes the client port's certificate and CAs from the application, in place of files. The
+   * suppliers are called on Balsa's threads every second, and new connections use what they return.
+   *
+   * @param certificate the private key with its chain
+   * @param trustStore the CAs of client certificates, which enable mutual TLS; null for none
+   */
+  public MemberSettings supplyTls(
+      Supplier<KeyStore.PrivateKeyEntry> certificate, Supplier<KeyStore> trustStore) {
+    Objects.requireNonNull(certificate, "certificate");
+    tls = options -> options.supplyTls(certificate, trustStore);
+    return this;
+  }
+
+  /** As {@link #supplyTls}, for the connections between members. */
+  public MemberSettings supplyPeerTls(
+      Supplier<KeyStore.PrivateKeyEntry> certificate, Supplier<KeyStore> trustStore) {
+    Objects.requireNonNull(certificate, "certificate");
+    peerTls = options -> options.supplyPeerTls(certificate, trustStore);
+    return this;
+  }
+
   /** Installs a state machine, or one more version of it. Every member needs the same machines. */
   public MemberSettings addMachine(Machine<?, ?> machine) {
     machines.add(Objects.requireNonNull(machine, "machine"));
@@ -137,6 +164,7 @@ public final class MemberSettings {
   private BalsaOptions options(JsonObject json) {
     BalsaOptions options = new BalsaOptions(json);
     machines.forEach(options::addMachine);
+    tls.andThen(peerTls).accept(options);
     return options;
   }
 }

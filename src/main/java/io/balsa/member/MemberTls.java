@@ -3,6 +3,7 @@ package io.balsa.member;
 import io.balsa.config.MemberConfig;
 import io.balsa.engine.request.Reply;
 import io.balsa.net.Certificates;
+import io.balsa.net.Expiries;
 import io.balsa.net.PemFiles;
 import io.balsa.net.TlsMaterial;
 import io.balsa.verticle.peer.AllowedNames;
@@ -11,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.ServerSSLOptions;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -93,17 +95,29 @@ final class MemberTls {
     return List.of();
   }
 
-  /** When the certificates end that this member shows. */
+  /** For each port with TLS, the certificate that expires first. */
   List<Reply.Certificate> ends() {
     return Stream.of(ends("client", clients), ends("peer", peers))
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private static Optional<Reply.Certificate> ends(String port, Certificates certificates) {
-    return Optional.ofNullable(certificates)
-        .flatMap(Certificates::ends)
-        .map(end -> new Reply.Certificate(port, end.toEpochMilli()));
+  private static Optional<Reply.Certificate> ends(String port, Certificates... used) {
+    return Stream.of(used)
+        .flatMap(Stream::ofNullable)
+        .flatMap(each -> each.firstExpiry().stream())
+        .min(Comparator.comparing(Expiries.Expiry::ends))
+        .map(
+            first ->
+                new Reply.Certificate(
+                    port,
+                    first.ends().toEpochMilli(),
+                    switch (first.kind()) {
+                      case LEAF -> Reply.Certificate.Kind.LEAF;
+                      case ISSUER -> Reply.Certificate.Kind.ISSUER;
+                      case TRUSTED -> Reply.Certificate.Kind.TRUSTED;
+                    },
+                    first.subject()));
   }
 
   void close() {

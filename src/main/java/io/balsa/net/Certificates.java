@@ -1,9 +1,10 @@
 package io.balsa.net;
 
+import io.balsa.net.Expiries.Expiry;
+import io.balsa.net.Expiries.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.security.InvalidKeyException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Certificate, key and authorities of one end of TLS connections, which are read again when their
- * files change. Any thread.
+ * sources change. Any thread.
  *
  * <p>Looks at the content, not at time stamps: Kubernetes swaps a link far above the files. What
  * has changed counts once two looks have found the same, for files are replaced one after the other
@@ -34,9 +35,8 @@ public final class Certificates {
   private final AtomicBoolean looking = new AtomicBoolean();
   private final List<Function<TlsMaterial, Future<?>>> users = new CopyOnWriteArrayList<>();
   private volatile TlsMaterial current;
-  private volatile Instant ends; // Of the current certificate; null without one.
   // Of the looks, one at a time.
-  private Object lastSeen; // A TlsMaterial, or why there was none.
+  private Object lastSeen; // A TlsMaterial.Reading, or why there was none.
   private Object refused;
 
   private Certificates(Vertx vertx, String user, PemFiles files, TlsMaterial first) {
@@ -44,7 +44,6 @@ public final class Certificates {
     this.user = user;
     this.files = files;
     this.current = first;
-    this.ends = ends(first);
     this.timer = vertx.setPeriodic(LOOK_MILLIS, id -> look());
   }
 
@@ -55,15 +54,15 @@ public final class Certificates {
    * @return fails with a message that names the file which cannot be used
    */
   public static Future<Certificates> open(Vertx vertx, String user, PemFiles files) {
-    return vertx
-        .executeBlocking(
-            () -> {
-              TlsMaterial first = TlsMaterial.read(files);
-              first.check(vertx, files);
-              tell(user, first);
-              return first;
-            })
-        .map(first -> new Certificates(vertx, user, files, first));
+    return vertx.executeBlocking(() -> read(vertx, user, files));
+  }
+
+  /** As {@link #open}, on a thread that may block. */
+  public static Certificates read(Vertx vertx, String user, PemFiles files)
+      throws UnusableTlsException {
+    TlsMaterial first = TlsMaterial.read(files);
+    tell(user, first);
+    return new Certificates(vertx, user, files, first);
   }
 
   /** What counts now. */
@@ -71,17 +70,9 @@ public final class Certificates {
     return current;
   }
 
-  /** When the certificate ends that counts now; empty where none is shown. */
-  public Optional<Instant> ends() {
-    return Optional.ofNullable(ends);
-  }
-
-  private static Instant ends(TlsMaterial pem) {
-    try {
-      return pem.certificate() == null ? null : pem.leaf().getNotAfter().toInstant();
-    } catch (InvalidKeyException e) {
-      throw new IllegalStateException("a certificate that was checked", e);
-    }
+  /** The certificate that expires first, by the rules of {@link Expiries}; empty without any. */
+  public Optional<Expiry> firstExpiry() {
+    return current.expiries().first(Instant.now());
   }
 
   /**
@@ -121,13 +112,13 @@ public final class Certificates {
   private void lookOnce() {
     Object found;
     try {
-      found = TlsMaterial.read(files);
-    } catch (IOException e) {
+      found = TlsMaterial.Reading.of(files);
+    } catch (UnusableTlsException e) {
       found = ForeignText.of(e);
     }
     boolean settled = found.equals(lastSeen);
     lastSeen = found;
-    if (found.equals(current)) {
+    if (found.equals(current.reading())) {
       refused = null;
     } else if (settled && !found.equals(refused)) {
       take(found);
@@ -136,15 +127,14 @@ public final class Certificates {
 
   private void take(Object found) {
     try {
-      if (!(found instanceof TlsMaterial renewed)) {
+      if (!(found instanceof TlsMaterial.Reading reading)) {
         throw new IOException((String) found);
       }
-      renewed.check(vertx, files);
+      TlsMaterial renewed = new TlsMaterial(files, reading);
       tell(user, renewed);
       refused = null;
       synchronized (this) { // Nobody is handed the older one last.
         current = renewed;
-        ends = ends(renewed);
         users.forEach(each -> hand(each, renewed));
       }
     } catch (IOException e) {
@@ -166,28 +156,36 @@ public final class Certificates {
                     ForeignText.of(failure)));
   }
 
-  private static void tell(String user, TlsMaterial pem) {
-    if (pem.certificate() == null) {
-      return;
-    }
-    try {
-      X509Certificate leaf = pem.leaf();
-      Instant from = leaf.getNotBefore().toInstant();
-      Instant until = leaf.getNotAfter().toInstant();
-      String subject = ForeignText.of(leaf.getSubjectX500Principal().getName());
-      Instant now = Instant.now();
-      if (now.isBefore(from) || now.isAfter(until)) {
+  private static void tell(String user, TlsMaterial material) {
+    Instant now = Instant.now();
+    if (!material.chain().isEmpty()) {
+      X509Certificate certificate = material.chain().get(0);
+      Expiry leaf = Expiry.of(Kind.LEAF, certificate);
+      if (Chains.isValid(certificate, now)) {
+        LOG.info(
+            "certificate in use for=\"{}\" subject=\"{}\" until={}",
+            user,
+            leaf.subject(),
+            leaf.ends());
+      } else {
         LOG.warn(
             "certificate in use is not valid now for=\"{}\" subject=\"{}\" from={} until={}",
             user,
-            subject,
-            from,
-            until);
-      } else {
-        LOG.info("certificate in use for=\"{}\" subject=\"{}\" until={}", user, subject, until);
+            leaf.subject(),
+            certificate.getNotBefore().toInstant(),
+            leaf.ends());
       }
-    } catch (InvalidKeyException e) {
-      throw new IllegalStateException("a certificate that was checked", e);
     }
+    material
+        .expiries()
+        .first(now)
+        .filter(first -> first.kind() != Kind.LEAF && first.ends().isBefore(now))
+        .ifPresent(
+            ca ->
+                LOG.warn(
+                    "CA certificate has expired for=\"{}\" subject=\"{}\" until={}",
+                    user,
+                    ca.subject(),
+                    ca.ends()));
   }
 }

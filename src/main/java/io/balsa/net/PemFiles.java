@@ -3,10 +3,18 @@ package io.balsa.net;
 import java.nio.file.Path;
 
 /**
- * The files in PEM for one end of TLS connections.
+ * The sources of the certificates for one end of TLS connections.
  *
- * @param certificate what this end shows, its chain behind it; null, like {@code key}, for nothing
- * @param key of the certificate
- * @param authorities who signs the certificates of the other end; null where that is not said
+ * @param certificate what this end presents, with its chain; null for nothing
+ * @param key of the certificate; null if the certificate's source has it
+ * @param authorities the CAs that sign the other end's certificates; null if none are configured
  */
-public record PemFiles(Path certificate, Path key, Path authorities) {}
+public record PemFiles(TlsSource certificate, TlsSource key, TlsSource authorities) {
+  /** Files without passwords. Each may be null. */
+  public PemFiles(Path certificate, Path key, Path authorities) {
+    this(
+        TlsSource.file(certificate, null),
+        TlsSource.file(key, null),
+        TlsSource.file(authorities, null));
+  }
+}

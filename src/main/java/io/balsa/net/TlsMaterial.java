@@ -1,52 +1,141 @@
 package io.balsa.net;
 
-import io.balsa.data.PemKeys;
-import io.balsa.data.Text;
-import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
+import io.balsa.net.TlsSource.Content;
+import io.balsa.net.TlsSource.Identity;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.security.InvalidKeyException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.util.concurrent.Callable;
+import java.time.Instant;
+import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
 
-/**
- * What {@link PemFiles} held when they were read: equal to another one where all the bytes are.
- *
- * @param certificate null where there is no such file, as for the others
- */
-public record TlsMaterial(Buffer certificate, Buffer key, Buffer authorities) {
-  /** Reads the files as they are, whether they make sense or not. */
-  static TlsMaterial read(PemFiles files) throws IOException {
-    return new TlsMaterial(read(files.certificate()), read(files.key()), read(files.authorities()));
-  }
+/** What {@link PemFiles} held when they were read, checked and ready for use. Immutable. */
+public final class TlsMaterial {
+  private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
+  private static final char[] NO_PASSWORD = {};
 
-  private static Buffer read(Path file) throws IOException {
-    try {
-      return file == null ? null : Buffer.buffer(Files.readAllBytes(file));
-    } catch (NoSuchFileException e) {
-      throw new IOException(file + " does not exist", e);
+  /** The unparsed content of all sources, with null for those that are not set. */
+  record Reading(Content certificate, Content key, Content authorities) {
+    static Reading of(PemFiles files) throws UnusableTlsException {
+      return new Reading(read(files.certificate()), read(files.key()), read(files.authorities()));
+    }
+
+    private static Content read(TlsSource source) throws UnusableTlsException {
+      return source == null ? null : source.read();
     }
   }
 
-  /** What to show to the other end; null for nothing. */
-  public KeyCertOptions keyCert() {
-    return certificate == null
-        ? null
-        : new PemKeyCertOptions().setCertValue(certificate).setKeyValue(key);
+  private final Reading reading;
+  private final List<X509Certificate> chain; // Empty without a certificate.
+  private final KeyManagerFactory keys;
+  private final List<X509Certificate> authorities;
+  private final TrustManagerFactory trust;
+  private final Expiries expiries;
+
+  /** Refuses what could not be used, such as a truncated file or the key of another certificate. */
+  TlsMaterial(PemFiles files, Reading reading) throws UnusableTlsException {
+    this.reading = reading;
+    if (reading.certificate() == null) {
+      chain = List.of();
+      keys = null;
+    } else {
+      Identity identity = reading.certificate().identity(reading.key());
+      chain = chain(files, identity);
+      keys = keys(files.certificate(), identity.key(), chain);
+    }
+    authorities = reading.authorities() == null ? null : reading.authorities().authorities();
+    trust = authorities == null ? null : trust(files.authorities(), authorities);
+    expiries = new Expiries(chain, authorities == null ? List.of() : authorities);
   }
 
-  /** Whom to trust; null for whom this machine trusts. */
+  /** Reads and checks the sources once. Blocks. */
+  public static TlsMaterial read(PemFiles files) throws UnusableTlsException {
+    return new TlsMaterial(files, Reading.of(files));
+  }
+
+  private static List<X509Certificate> chain(PemFiles files, Identity identity)
+      throws UnusableTlsException {
+    TlsSource keySource = files.key() == null ? files.certificate() : files.key();
+    String algorithm = identity.key().getAlgorithm();
+    if (!ALGORITHMS.contains(algorithm)) {
+      throw new UnusableTlsException(
+          keySource, "must have an RSA, EC or EdDSA key, not " + algorithm);
+    }
+    List<X509Certificate> chain;
+    try {
+      chain = Chains.of(identity.key(), identity.certificates(), Instant.now());
+    } catch (GeneralSecurityException e) {
+      throw UnusableTlsException.of(keySource, e);
+    }
+    if (chain.isEmpty()) {
+      throw new UnusableTlsException(
+          keySource,
+          files.key() == null
+              ? "has no certificate for its key"
+              : "is not the key of the certificate " + files.certificate());
+    }
+    return chain;
+  }
+
+  private static KeyManagerFactory keys(
+      TlsSource source, PrivateKey key, List<X509Certificate> chain) throws UnusableTlsException {
+    try {
+      KeyStore store = KeyStores.empty();
+      store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+      KeyManagerFactory keys =
+          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+      keys.init(store, NO_PASSWORD);
+      return keys;
+    } catch (IOException | GeneralSecurityException e) {
+      throw UnusableTlsException.of(source, e);
+    }
+  }
+
+  private static TrustManagerFactory trust(TlsSource source, List<X509Certificate> authorities)
+      throws UnusableTlsException {
+    try {
+      KeyStore store = KeyStores.empty();
+      for (int i = 0; i < authorities.size(); i++) {
+        store.setCertificateEntry("ca" + i, authorities.get(i));
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      return trust;
+    } catch (IOException | GeneralSecurityException e) {
+      throw UnusableTlsException.of(source, e);
+    }
+  }
+
+  /** What to present to the other end; null for nothing. */
+  public KeyCertOptions keyCert() {
+    return keys == null ? null : KeyCertOptions.wrap(keys);
+  }
+
+  /** The same as a type of Java's. */
+  public KeyManagerFactory keyManagers() {
+    return keys;
+  }
+
+  /** Whom to trust; null for Java's default trust store. */
   public TrustOptions trust() {
-    return authorities == null ? null : new PemTrustOptions().addCertValue(authorities);
+    return trust == null ? null : TrustOptions.wrap(trust);
+  }
+
+  /** The same as a type of Java's. */
+  public TrustManagerFactory trustManagers() {
+    return trust;
+  }
+
+  /** The trusted CAs; null if none are configured. */
+  public List<X509Certificate> authorities() {
+    return authorities;
   }
 
   /** For a client that uses HTTP/2 and checks the name of whom it calls. */
@@ -58,44 +147,16 @@ public record TlsMaterial(Buffer certificate, Buffer key, Buffer authorities) {
         .setTrustOptions(trust);
   }
 
-  /** The certificate itself, without its chain. */
-  X509Certificate leaf() throws InvalidKeyException {
-    return PemKeys.certificates(certificate.getBytes()).get(0);
+  Reading reading() {
+    return reading;
   }
 
-  /**
-   * Refuses what could not be used: a file that is cut off, a certificate beside the key of
-   * another.
-   *
-   * @param files where it was read, for the message
-   */
-  void check(Vertx vertx, PemFiles files) throws IOException {
-    if (certificate != null) {
-      X509Certificate leaf = read(files.certificate(), this::leaf);
-      PrivateKey own = read(files.key(), () -> PemKeys.privateKey(key.getBytes()));
-      if (!PemKeys.isPair(leaf.getPublicKey(), own)) {
-        throw new IOException(
-            Text.format(
-                "%s is not the key of the certificate %s", files.key(), files.certificate()));
-      }
-      read(files.key(), () -> keyCert().getKeyManagerFactory(vertx));
-    }
-    if (authorities != null) {
-      read(files.authorities(), () -> PemKeys.certificates(authorities.getBytes()));
-      read(files.authorities(), () -> trust().getTrustManagerFactory(vertx));
-    }
+  /** The presented certificates, beginning with the leaf. */
+  List<X509Certificate> chain() {
+    return chain;
   }
 
-  private static <T> T read(Path file, Callable<T> reader) throws IOException {
-    try {
-      return reader.call();
-    } catch (Exception e) { // Vert.x throws anything for what is no key.
-      throw new IOException(Text.format("%s cannot be used: %s", file, ForeignText.of(e)), e);
-    }
-  }
-
-  @Override
-  public String toString() {
-    return "TlsMaterial"; // Never the key.
+  Expiries expiries() {
+    return expiries;
   }
 }

@@ -1,10 +1,13 @@
 package io.balsa.port;
 
+import io.balsa.data.KeyProof;
 import io.balsa.mvcc.auth.Credentials;
 import io.balsa.port.netty.WriteBacklog;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import javax.naming.InvalidNameException;
@@ -29,6 +32,8 @@ public final class ClientConnection {
   private long pingedNanos;
   private WriteBacklog backlog; // Null until the first write over HTTP/2.
   private Credentials certified; // Null until first asked for.
+  private byte[] validProof; // The last one; null for none.
+  private boolean hadWrongProof;
 
   ClientConnection(HttpConnection connection, long number) {
     this.connection = connection;
@@ -85,11 +90,40 @@ public final class ClientConnection {
    * The user of the client certificate: its common name, as in etcd where clients must have
    * certificates. Nobody if there is no such certificate or name.
    */
-  public Credentials certified() {
+  Credentials certified() {
     if (certified == null) {
       certified = readCertificate();
     }
     return certified;
+  }
+
+  /**
+   * Whether {@code proof} was made with the key of the client certificate. After a wrong one, no
+   * further signature is checked: a proxy may pass on one of its clients' with every request.
+   *
+   * @param proof null if the request has none
+   */
+  boolean isProvenBy(String proof) {
+    if (proof == null) {
+      return false;
+    }
+    byte[] text = proof.getBytes(StandardCharsets.ISO_8859_1);
+    if (MessageDigest.isEqual(text, validProof)) {
+      return true;
+    }
+    hadWrongProof = hadWrongProof || !isValid(proof);
+    if (!hadWrongProof) {
+      validProof = text;
+    }
+    return !hadWrongProof;
+  }
+
+  private boolean isValid(String proof) {
+    try {
+      return KeyProof.isValid(proof, connection.peerCertificates().get(0).getPublicKey());
+    } catch (SSLPeerUnverifiedException e) {
+      return false;
+    }
   }
 
   private Credentials readCertificate() {

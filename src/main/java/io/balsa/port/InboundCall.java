@@ -2,6 +2,7 @@ package io.balsa.port;
 
 import static io.balsa.port.netty.OpenStreams.STREAM_BYTES;
 
+import io.balsa.data.KeyProof;
 import io.balsa.engine.request.Reply;
 import io.balsa.engine.request.Request;
 import io.balsa.mvcc.auth.Credentials;
@@ -12,6 +13,7 @@ import io.balsa.protocol.ProblemException;
 import io.balsa.protocol.Requests;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
@@ -76,6 +78,23 @@ public abstract class InboundCall {
   /** The connection of the client. */
   public final ClientConnection client() {
     return client;
+  }
+
+  /**
+   * The user of a token, or else of the client certificate if clients must have one. As in etcd,
+   * the certificate alone is enough for gRPC. Other requests need a {@link KeyProof}.
+   *
+   * @param token null if the request has none
+   */
+  protected final Credentials identify(String token, boolean isGrpc) {
+    if (token != null
+        || !request.isSSL()
+        || loop.options().tls().getClientAuth() != ClientAuth.REQUIRED) {
+      return loop.options().credentials(token);
+    }
+    return isGrpc || client.isProvenBy(request.getHeader(KeyProof.HEADER))
+        ? client.certified()
+        : Credentials.NOBODY;
   }
 
   /** What the call shares with the others on its event loop. */

@@ -35,6 +35,8 @@ import org.jose4j.lang.JoseException;
  * exp}. Every member with the key can check them, and none has to store them. Any thread.
  */
 public final class SignedTokens {
+  private static final String BEARER = "Bearer ";
+
   private final String method;
   private final Key verificationKey;
   private final Key signingKey; // Null if tokens are only read.
@@ -144,12 +146,14 @@ public final class SignedTokens {
    * The credentials of a request with this token.
    *
    * @param signed null if tokens are not signed
-   * @param token null if the request has none
+   * @param header the token, alone or after {@code Bearer}; null if the request has none
    */
-  public static Credentials credentials(SignedTokens signed, String token) {
-    if (token == null) {
+  public static Credentials credentials(SignedTokens signed, String header) {
+    if (header == null) {
       return Credentials.NOBODY;
     }
+    boolean hasScheme = header.regionMatches(/* ignoreCase= */ true, 0, BEARER, 0, BEARER.length());
+    String token = hasScheme ? header.substring(BEARER.length()).strip() : header;
     Credentials claim = signed == null ? null : signed.read(token);
     return claim == null ? Credentials.token(token) : claim;
   }

@@ -180,6 +180,8 @@ public final class StatusJson {
       json.object();
       json.text("port", certificate.port());
       json.number("endsMillis", certificate.endsMillis());
+      json.text("kind", certificate.kind().label());
+      json.text("subject", certificate.subject());
       json.endObject();
     }
     json.endArray();

@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
@@ -58,14 +59,18 @@ public final class BalsaAutoConfiguration {
   BalsaMember balsaMember(
       Environment environment,
       ConfigurableListableBeanFactory beans,
-      ObjectProvider<Machine<?, ?>> machines) {
+      ObjectProvider<Machine<?, ?>> machines,
+      ObjectProvider<SslBundles> bundles) {
     if (isTrainingRun()) {
       LOG.info("starting no member, because {}={}", EXIT, ON_REFRESH);
       return new BalsaMember() {};
     }
     BalsaProperties properties = new BalsaProperties(environment);
     boolean isTemporary = BalsaProperties.role(environment) == Role.TEMPORARY;
-    MemberSettings settings = isTemporary ? properties.temporaryMember() : properties.member();
+    MemberSettings settings =
+        isTemporary
+            ? properties.temporaryMember()
+            : properties.withBundles(properties.member(), bundles::getIfAvailable);
     machines.forEach(settings::addMachine);
     outliveExecutors(MEMBER, beans);
     if (isTemporary) {
@@ -96,8 +101,12 @@ public final class BalsaAutoConfiguration {
 
   @Bean(STORE)
   @ConditionalOnMissingBean
-  BalsaStore balsaStore(Environment environment, ConfigurableListableBeanFactory beans) {
-    ClientSettings settings = new BalsaProperties(environment).client();
+  BalsaStore balsaStore(
+      Environment environment,
+      ConfigurableListableBeanFactory beans,
+      ObjectProvider<SslBundles> bundles) {
+    BalsaProperties properties = new BalsaProperties(environment);
+    ClientSettings settings = properties.withBundle(properties.client(), bundles::getIfAvailable);
     outliveExecutors(STORE, beans);
     return naming("balsa.client", () -> BalsaStore.connect(settings));
   }

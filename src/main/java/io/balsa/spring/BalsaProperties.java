@@ -9,9 +9,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.Environment;
 import org.springframework.util.unit.DataSize;
 
@@ -43,6 +45,12 @@ final class BalsaProperties {
           """
               .split("\\s+"));
 
+  private static final String BUNDLE = "ssl.bundle";
+  private static final String PEER_BUNDLE = "peer-ssl.bundle";
+
+  /** The member properties that are no flags. */
+  static final List<String> BUNDLE_NAMES = List.of(BUNDLE, PEER_BUNDLE);
+
   static final List<String> CLIENT_NAMES =
       List.of(
           "endpoints",
@@ -50,6 +58,9 @@ final class BalsaProperties {
           "trusted-ca-file",
           "cert-file",
           "key-file",
+          "keystore-password",
+          "truststore-password",
+          BUNDLE,
           "user",
           "password");
 
@@ -71,7 +82,11 @@ final class BalsaProperties {
 
   BalsaProperties(Environment environment) {
     this.environment = environment;
-    member = new PropertyGroup(environment, "balsa.member", MEMBER_NAMES);
+    member =
+        new PropertyGroup(
+            environment,
+            "balsa.member",
+            Stream.concat(MEMBER_NAMES.stream(), BUNDLE_NAMES.stream()).toList());
     client = new PropertyGroup(environment, "balsa.client", CLIENT_NAMES);
   }
 
@@ -108,9 +123,35 @@ final class BalsaProperties {
     }
   }
 
+  /** The settings of a member, without its SSL bundles. */
   MemberSettings member() {
     refuseAny(client, "member");
     return member(name -> true);
+  }
+
+  /** Adds the SSL bundles. Asks for {@code bundles} only if a property names one. */
+  MemberSettings withBundles(MemberSettings settings, Supplier<SslBundles> bundles) {
+    member.get(
+        BUNDLE,
+        name -> {
+          BundleKeys keys = BundleKeys.of(bundles.get(), name.strip());
+          return settings.supplyTls(keys.requiredCertificate(), keys.trustStore());
+        });
+    member.get(
+        PEER_BUNDLE,
+        name -> {
+          BundleKeys keys = BundleKeys.of(bundles.get(), name.strip());
+          return settings.supplyPeerTls(keys.requiredCertificate(), keys.trustStore());
+        });
+    return settings;
+  }
+
+  /** The same for a client. */
+  ClientSettings withBundle(ClientSettings settings, Supplier<SslBundles> bundles) {
+    client
+        .get(BUNDLE, name -> BundleKeys.of(bundles.get(), name.strip()))
+        .ifPresent(keys -> settings.supplyTls(keys.certificate(), keys.trustStore()));
+    return settings;
   }
 
   /**
@@ -128,8 +169,9 @@ final class BalsaProperties {
   private MemberSettings member(Predicate<String> applies) {
     MemberSettings settings = new MemberSettings();
     for (String name : member.given()) {
-      if (applies.test(name)) {
-        member.get(name, value -> settings.set(name, flagValue(name, value)));
+      if (!BUNDLE_NAMES.contains(name) && applies.test(name)) {
+        boolean isVerbatim = name.endsWith("-password"); // It may have any character.
+        member.get(name, value -> settings.set(name, isVerbatim ? value : flagValue(name, value)));
       }
     }
     return settings;
@@ -147,7 +189,9 @@ final class BalsaProperties {
   /** Translates Spring's spellings. The member reads or refuses all others. */
   private static String flagValue(String name, String value) {
     if (value.contains("${")) { // Or every instance would be named ${HOSTNAME}.
-      throw new IllegalArgumentException("found an unresolved placeholder in '" + value + "'");
+      throw new IllegalArgumentException(
+          "found an unresolved placeholder"
+              + (name.matches(".*-(secret|password)") ? "" : " in '" + value + "'"));
     }
     String text = value.strip();
     if (name.equals("event-bus") && text.equals("false")) { // What YAML makes of off.
@@ -168,6 +212,7 @@ final class BalsaProperties {
     }
   }
 
+  /** The settings of a client, without its SSL bundle. */
   ClientSettings client() {
     refuseAny(member, "client");
     client.withoutUnknown();
@@ -175,10 +220,28 @@ final class BalsaProperties {
     client.get("endpoints", urls -> urls.strip().split("\\s*,\\s*")).ifPresent(settings::endpoints);
     client.get("request-timeout", BalsaProperties::duration).ifPresent(settings::requestTimeout);
     client.get("trusted-ca-file", Path::of).ifPresent(settings::trustedCaFile);
-    pair("cert-file", "key-file")
-        .ifPresent(files -> settings.certificate(Path.of(files.get(0)), Path.of(files.get(1))));
+    client
+        .get("truststore-password", Function.identity())
+        .ifPresent(
+            password ->
+                settings.trustStore(fileOf("truststore-password", "trusted-ca-file"), password));
+    Optional<String> password = client.get("keystore-password", Function.identity());
+    Optional<Path> key = client.get("key-file", Path::of);
+    if (password.isPresent()) {
+      settings.keyStore(fileOf("keystore-password", "cert-file"), password.get());
+    } else if (key.isEmpty()) {
+      client.get("cert-file", Path::of).ifPresent(file -> settings.keyStore(file, ""));
+    }
+    key.ifPresent(file -> settings.certificate(fileOf("key-file", "cert-file"), file));
     pair("user", "password").ifPresent(login -> settings.user(login.get(0), login.get(1)));
     return settings;
+  }
+
+  /** The client's file that another property belongs to. */
+  private Path fileOf(String property, String file) {
+    return client
+        .get(file, Path::of)
+        .orElseThrow(() -> client.refused(property, "needs balsa.client." + file));
   }
 
   /** The values of two client properties that need each other. */

@@ -88,7 +88,7 @@ final class PropertyGroup {
   }
 
   private static String letters(String name) {
-    return name.replace("-", "");
+    return name.replace("-", "").replace(".", "");
   }
 
   /** The names of the properties that are set, known or not, without the prefix. */

@@ -13,9 +13,11 @@
  *   <li>{@code balsa.autoconfigure}: {@code member}, {@code client} or {@code temporary}. Without
  *       it, Balsa adds no bean and reads no property.
  *   <li>{@code balsa.member.*}: every flag of {@code balsa server}, except {@code config-file} and
- *       those for logging and tracing.
+ *       those for logging and tracing. {@code ssl.bundle} and {@code peer-ssl.bundle} name the SSL
+ *       bundles of the client port and the peer port.
  *   <li>{@code balsa.client.*}: {@code endpoints}, {@code request-timeout} (7 s by default), {@code
- *       trusted-ca-file}, {@code cert-file}, {@code key-file}, {@code user} and {@code password}.
+ *       trusted-ca-file}, {@code cert-file}, {@code key-file}, {@code keystore-password}, {@code
+ *       truststore-password}, {@code ssl.bundle}, {@code user} and {@code password}.
  *   <li>{@code balsa.lock.ttl}: the TTL of the lock registry's locks; 10 s by default.
  *   <li>{@code balsa.health.timeout}: how long the health indicator waits for a quorum; 2 s by
  *       default.

@@ -64,7 +64,7 @@ class BalsaCommandTest {
         "import --from|--from: needs a value",
         "snapshot status /no/such|FILE \"/no/such\": there is no such file",
         "status --cacert /no/such|--cacert \"/no/such\": there is no such file",
-        "snapshot save x --cert /no/such|--cert \"/no/such\": also requires a private key",
+        "snapshot save x --key /no/such|--key \"/no/such\": needs --cert",
       })
   void aWrongCommandLineEndsWithOneLineAndExitCode2(String line, String complaint) {
     Console console = Console.run(line.split(" "));

@@ -484,8 +484,7 @@ class MemberConfigTest {
         .hasMessageEndingWith("needs --cert-file and --key-file for https");
     assertThatThrownBy(() -> config("listen-client-urls", https, "cert-file", key, "key-file", key))
         .hasMessageStartingWith("--cert-file \"" + key)
-        .hasMessageEndingWith(
-            "must be a PEM file with a certificate: there is no CERTIFICATE in it");
+        .hasMessageEndingWith("cannot be used: there is no CERTIFICATE in it");
     assertThatThrownBy(
             () ->
                 config("listen-client-urls", https, "cert-file", cert, "key-file", "/no/such.pem"))
@@ -514,26 +513,18 @@ class MemberConfigTest {
     String cert = keys.resolve("n1.pem").toString();
     Path key = directory.resolve("bad.key");
 
-    assertKeyRefused(
-        cert,
-        keys.resolve("n2.key"),
-        "must be the key of the first certificate in --cert-file \"" + cert + "\"");
+    assertKeyRefused(cert, keys.resolve("n2.key"), "is not the key of the certificate " + cert);
     Files.writeString(key, pem("ENCRYPTED PRIVATE KEY", new byte[9]));
-    assertKeyRefused(
-        cert,
-        key,
-        "must be a PEM file with a private key: the key in it is encrypted with a password");
+    assertKeyRefused(cert, key, "cannot be used: the key in it is encrypted with a password");
     Files.writeString(key, pem("PRIVATE KEY", new byte[9]));
     assertKeyRefused(
-        cert,
-        key,
-        "must be a PEM file with a private key: the PRIVATE KEY in it is corrupt or of an unknown kind");
+        cert, key, "cannot be used: the PRIVATE KEY in it is corrupt or of an unknown kind");
     Files.writeString(
         key,
         pem(
             "PRIVATE KEY",
             KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPrivate().getEncoded()));
-    assertKeyRefused(cert, key, "must be a key for RSA or EC, not EdDSA");
+    assertKeyRefused(cert, key, "is not the key of the certificate " + cert);
   }
 
   private static void assertKeyRefused(String cert, Path key, String rule) {

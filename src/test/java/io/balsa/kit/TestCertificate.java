@@ -56,7 +56,12 @@ record TestCertificate(String name, KeyPair keys, Certificate certificate) {
 
   /** A new key, with a certificate that this one has signed. */
   TestCertificate issue(String subject, Use use) throws GeneralSecurityException, IOException {
-    KeyPair issued = newKeys();
+    return issue(subject, use, newKeys());
+  }
+
+  /** The same for a given key. */
+  TestCertificate issue(String subject, Use use, KeyPair issued)
+      throws GeneralSecurityException, IOException {
     return new TestCertificate(
         subject, issued, sign(subject, issued, use, name, keys.getPrivate()));
   }

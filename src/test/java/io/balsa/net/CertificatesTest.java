@@ -1,11 +1,14 @@
 package io.balsa.net;
 
 import static io.balsa.kit.Await.await;
+import static io.balsa.kit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kit.LogLines;
 import io.balsa.kit.TempVertx;
 import io.balsa.kit.TestAuthority;
+import io.balsa.kit.TestIdentity;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
@@ -16,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +60,26 @@ class CertificatesTest {
   }
 
   @Test
+  @Tag("extended")
+  void aKeyStoreIsReloadedUnlessItsPasswordHasChanged() throws Exception {
+    TestIdentity ca = TestIdentity.root("ca", 90);
+    Path store = ca.leaf("old", 30).writeStore(dir.resolve("store"), "one");
+    PemFiles files = new PemFiles(TlsSource.file(store, "one"), null, null);
+    Certificates certificates = await(Certificates.open(vertx, "test", files));
+    BlockingQueue<String> used = used(certificates);
+    assertThat(used.take()).isEqualTo("CN=old");
+
+    try (LogLines log = LogLines.of(Certificates.class.getPackage())) {
+      ca.leaf("locked", 30).writeStore(store, "two");
+      until(() -> log.count("WARN", "keeping the previous", "the password is wrong") == 1);
+    }
+    ca.leaf("new", 30).writeStore(store, "one");
+
+    assertThat(used.poll(20, TimeUnit.SECONDS)).isEqualTo("CN=new");
+    certificates.close();
+  }
+
+  @Test
   void aStartNamesTheFileThatCannotBeUsed() throws Exception {
     assertRefused("tls.crt does not exist");
     install("old.pem", "tls.crt");
@@ -74,12 +98,8 @@ class CertificatesTest {
     BlockingQueue<String> used = new LinkedBlockingQueue<>();
     certificates.use(
         material -> {
-          try {
-            used.add(material.leaf().getSubjectX500Principal().getName());
-            return Future.succeededFuture();
-          } catch (Exception e) {
-            return Future.failedFuture(e);
-          }
+          used.add(material.chain().get(0).getSubjectX500Principal().getName());
+          return Future.succeededFuture();
         });
     return used;
   }

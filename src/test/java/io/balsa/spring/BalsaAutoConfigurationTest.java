@@ -91,6 +91,7 @@ class BalsaAutoConfigurationTest {
             "balsa.member.name=${NO_SUCH_VARIABLE}",
             "balsa.member.data-dir=" + directory,
             "balsa.member.listen-client-urls=https://0.0.0.0:2379",
+            "balsa.member.peer-ssl.bundle=peers",
             "balsa.member.cert-file=/run/secrets/balsa.pem",
             "balsa.member.initial-cluster=app-1=http://app-1:2380",
             "balsa.member.machines=" + Stock.class.getName(),
@@ -248,6 +249,8 @@ class BalsaAutoConfigurationTest {
           """
           balsa.client.pasword=secret     | balsa.client.pasword: unknown property, expected one of
           balsa.client.password=secret    | must be set together with balsa.client.password
+          balsa.client.key-file=ann.key   | balsa.client.key-file: needs balsa.client.cert-file
+          balsa.client.ssl.bundle=web     | balsa.client.ssl.bundle: found 'web', but there is no SslBundles
           balsa.client.request-timeout=0s | balsa.client.request-timeout: found '0s', expected a positive
           balsa.client.endpoints=ftp://x  | balsa.client: endpoint
           balsa.lock.ttl=soon             | balsa.lock.ttl: found 'soon'

@@ -2,6 +2,7 @@ package io.balsa.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.BalsaOptions;
 import io.balsa.BalsaOptionsAccess;
@@ -164,6 +165,38 @@ class BalsaPropertiesTest {
                  "requestTimeoutMillis": 3000, "trustedCaFile": "ca.pem", "certFile": "ann.pem",
                  "keyFile": "ann.key", "user": "ann", "password": "a, ${b} "}
                 """));
+  }
+
+  @Test
+  void passesPasswordsOnUnchangedAndQuotesNoSecret() {
+    PropertySource<?> client =
+        variables(
+            Map.of(
+                "BALSA_CLIENT_CERT_FILE", "ann.p12",
+                "BALSA_CLIENT_KEYSTORE_PASSWORD", " ${a}",
+                "BALSA_CLIENT_TRUSTED_CA_FILE", "ca.p12",
+                "BALSA_CLIENT_TRUSTSTORE_PASSWORD", "b"));
+
+    assertThat(SettingsAccess.options(of(client).client()).toJson().getMap())
+        .containsAllEntriesOf(
+            Map.of(
+                "certFile", "ann.p12",
+                "keystorePassword", " ${a}",
+                "trustedCaFile", "ca.p12",
+                "truststorePassword", "b"));
+    assertThat(member(properties(Map.of("balsa.member.keystore-password", " ${a}"))))
+        .containsEntry("keystorePassword", " ${a}");
+    assertThatThrownBy(
+            () -> member(properties(Map.of("balsa.member.cluster-secret", "old,${NEW}"))))
+        .hasMessage("balsa.member.cluster-secret: found an unresolved placeholder");
+  }
+
+  @Test
+  void aVariableNamesABundle() {
+    BalsaProperties properties = of(variables(Map.of("BALSA_MEMBER_PEER_SSL_BUNDLE", "peers")));
+
+    assertThatThrownBy(() -> properties.withBundles(properties.member(), () -> null))
+        .hasMessageStartingWith("balsa.member.peer-ssl.bundle: found 'peers'");
   }
 
   @Test

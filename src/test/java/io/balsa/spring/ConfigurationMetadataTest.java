@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,7 +26,12 @@ class ConfigurationMetadataTest {
   @Test
   void memberPropertiesAreTheFlags() throws IOException {
     List<JsonObject> expected = FLAGS.stream().map(ConfigurationMetadataTest::property).toList();
-    List<JsonObject> found = properties("balsa.member.");
+    List<JsonObject> found = new ArrayList<>(properties("balsa.member."));
+    for (String bundle : BalsaProperties.BUNDLE_NAMES) {
+      assertThat(found.removeIf(each -> each.getString("name").equals("balsa.member." + bundle)))
+          .as(bundle)
+          .isTrue();
+    }
 
     assertThat(BalsaProperties.MEMBER_NAMES)
         .containsExactlyInAnyOrderElementsOf(FLAGS.stream().map(Flag::key).toList());

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 class SurroundingsVerticleTest {
   private static final Addresses ADDRESSES = Addresses.of(0xa1);
-  private static final Reply.Certificate CERTIFICATE = new Reply.Certificate("client", 42);
+  private static final Reply.Certificate CERTIFICATE =
+      new Reply.Certificate("client", 42, Reply.Certificate.Kind.LEAF, "CN=n1");
   private static final List<PeerStats> PEERS =
       List.of(
           new PeerStats(0xa2, true, "http://n2:2380", "", 0, 0, 0, 0, 0, false),

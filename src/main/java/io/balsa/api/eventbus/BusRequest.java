@@ -44,7 +44,8 @@ record BusRequest(Message<Object> message) {
 
   /** The token of a user; null for none. */
   String token() {
-    return header(EventBusNames.TOKEN);
+    String token = header(EventBusNames.TOKEN);
+    return token == null ? header("Authorization") : token;
   }
 
   private String header(String name) {

@@ -199,9 +199,9 @@ final class Exchange extends InboundCall implements LongAnswer.Call {
     request.endHandler(none -> body.end());
   }
 
-  /** The user of the request. The token, if any, is the whole header {@code Authorization}. */
+  /** The user of the request. The token, if any, is in the header {@code Authorization}. */
   Credentials credentials() {
-    return loop.options().credentials(request.getHeader(HttpHeaders.AUTHORIZATION));
+    return identify(request.getHeader(HttpHeaders.AUTHORIZATION), /* isGrpc= */ false);
   }
 
   /** Asks the replica; a refusal becomes the answer, a reply goes to {@code then}. */

@@ -379,11 +379,18 @@ final class MemberMetrics {
     List<Sample> certificates = new ArrayList<>();
     for (Certificate certificate : status.surroundings().certificates()) {
       certificates.add(
-          Sample.of(certificate.endsMillis() / MILLIS_PER_SECOND, "port", certificate.port()));
+          Sample.of(
+              certificate.endsMillis() / MILLIS_PER_SECOND,
+              "port",
+              certificate.port(),
+              "kind",
+              certificate.kind().label(),
+              "subject",
+              certificate.subject()));
     }
     metrics.gauge(
         "balsa_certificate_expiry_seconds",
-        "Expiry of this port's certificate, in Unix time",
+        "Earliest expiry among this port's certificate, its chain and the trusted CAs, in Unix time",
         certificates);
     List<Sample> clocks = new ArrayList<>();
     List<Sample> connections = new ArrayList<>();

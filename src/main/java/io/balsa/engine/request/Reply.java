@@ -709,11 +709,24 @@ public sealed interface Reply {
   }
 
   /**
-   * A certificate that a member shows.
+   * The certificate that expires first among those that a port depends on.
    *
    * @param port {@code client} or {@code peer}
+   * @param subject safe to print
    */
-  record Certificate(String port, long endsMillis) {}
+  record Certificate(String port, long endsMillis, Kind kind, String subject) {
+    /** The port's own certificate, a CA in its chain, or a CA that it trusts. */
+    public enum Kind {
+      LEAF,
+      ISSUER,
+      TRUSTED;
+
+      /** As the status and the metric spell it. */
+      public String label() {
+        return name().toLowerCase(Locale.ROOT);
+      }
+    }
+  }
 
   /**
    * A running process of another cluster, which has lately called this member or answered at the

@@ -196,7 +196,8 @@ class HttpApiTest {
                 + "\"dueTimers\":7,\"parkedTimers\":6,\"stuckThreads\":2}],"
                 + "\"clockMillis\":1800000000000,\"startedMillis\":1700000000000,"
                 + "\"dataDir\":\"/data/n1\",\"listenPeerUrl\":\"http://0.0.0.0:2380\","
-                + "\"certificates\":[{\"port\":\"client\",\"endsMillis\":1900000000000}],"
+                + "\"certificates\":[{\"port\":\"client\",\"endsMillis\":1900000000000,"
+                + "\"kind\":\"leaf\",\"subject\":\"CN=n1\"}],"
                 + "\"links\":[{\"id\":\"a2\",\"url\":\"http://n2:2380\",\"connected\":false,"
                 + "\"trouble\":\"connect failed\",\"clockAheadMillis\":1500,"
                 + "\"downSinceMillis\":1750000000000}],"
@@ -382,7 +383,7 @@ class HttpApiTest {
             "balsa_disk_full 0.0\n",
             "balsa_warning{warning=\"disk-full\"} 0.0\n",
             "balsa_warning{warning=\"near-quota\"} 1.0\n",
-            "balsa_certificate_expiry_seconds{port=\"client\"} 1.9E9\n",
+            "balsa_certificate_expiry_seconds{port=\"client\",kind=\"leaf\",subject=\"CN=n1\"} 1.9E9\n",
             "balsa_clock_offset_seconds{member=\"a2\"} 1.5\n",
             "balsa_peer_connected{member=\"a2\"} 0.0\n",
             "balsa_failures_tolerated -1.0\n",

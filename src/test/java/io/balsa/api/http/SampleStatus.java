@@ -74,7 +74,9 @@ public final class SampleStatus {
                 4_000,
                 "/data/n1",
                 "http://0.0.0.0:2380",
-                List.of(new Reply.Certificate("client", 1_900_000_000_000L)),
+                List.of(
+                    new Reply.Certificate(
+                        "client", 1_900_000_000_000L, Reply.Certificate.Kind.LEAF, "CN=n1")),
                 List.of(
                     new Reply.Link(
                         0xa2,

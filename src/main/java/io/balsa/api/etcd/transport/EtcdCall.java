@@ -13,7 +13,6 @@ import io.balsa.port.EventLoopState;
 import io.balsa.port.InboundCall;
 import io.balsa.protocol.GrpcCode;
 import io.vertx.core.Future;
-import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -135,8 +134,7 @@ public abstract class EtcdCall extends InboundCall {
 
   /**
    * The user that calls, as of the first question: a signed token may expire while the call lasts.
-   * gRPC has the token in its metadata, JSON in {@code Authorization}. A gRPC client without a
-   * token is known by its certificate if clients must have one.
+   * gRPC has the token in its metadata, JSON in {@code Authorization}.
    */
   public final Credentials credentials() {
     if (credentials == null) {
@@ -144,16 +142,9 @@ public abstract class EtcdCall extends InboundCall {
       if (token == null) {
         token = request.getHeader(HttpHeaders.AUTHORIZATION);
       }
-      credentials =
-          token == null && request.isSSL() && GrpcCall.isGrpc(request) && mustHaveCertificate()
-              ? client().certified()
-              : loop.options().credentials(token);
+      credentials = identify(token, GrpcCall.isGrpc(request));
     }
     return credentials;
-  }
-
-  private boolean mustHaveCertificate() {
-    return loop.options().tls().getClientAuth() == ClientAuth.REQUIRED;
   }
 
   /** Asks the replica. A refusal is a reply like others. The reply is dropped if the call ended. */

@@ -49,6 +49,7 @@ public final class CommandLink extends HttpLink {
             .setUseAlpn(false)
             .setConnectTimeout(CONNECT_MILLIS_MAX),
         /* usesBatches= */ false);
+    connections.proveKey(keys);
   }
 
   /** A command may read large values over a slow link, so only silence counts as a timeout. */

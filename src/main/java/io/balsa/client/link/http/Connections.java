@@ -7,9 +7,7 @@ import io.balsa.client.link.ClientLimits;
 import io.balsa.client.link.ConnectionCheck;
 import io.balsa.client.link.Fault;
 import io.balsa.data.Endpoint;
-import io.balsa.net.Certificates;
 import io.balsa.net.HostLookup;
-import io.balsa.net.PemFiles;
 import io.balsa.net.RefusedHandshakes;
 import io.balsa.net.TlsFailure;
 import io.balsa.net.TlsMaterial;
@@ -29,16 +27,14 @@ import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.ClientSSLOptions;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.vertx.core.net.SocketAddress;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import javax.net.ssl.KeyManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +74,8 @@ final class Connections {
   private final Map<PoolKey, EndpointPool> pools = new ConcurrentHashMap<>();
   private final HttpClientAgent http1;
   private final Set<Endpoint> withoutHttp2 = ConcurrentHashMap.newKeySet();
-  private final Future<Certificates> certificates; // Null where there are no files.
+  private final ClientCertificates certificates; // Null if the options name none.
+  private final KeyProofs proofs; // Null if a user logs in.
   private final HostLookup hosts;
   private final EndpointAddresses addresses;
   private final int connectMillis;
@@ -118,13 +115,19 @@ final class Connections {
             .setHttp2KeepAliveTimeout(IDLE_SECONDS_MAX)
             .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
             .setInitialSettings(new Http2Settings().setInitialWindowSize(STREAM_WINDOW_BYTES));
-    trust(http, options);
+    proofs = options.getUser() == null ? new KeyProofs() : null;
+    certificates =
+        ClientCertificates.areNamedIn(options)
+            ? new ClientCertificates(owner, options, this::renew)
+            : null;
     http1 =
         client(
             new HttpClientOptions(http).setProtocolVersion(HttpVersion.HTTP_1_1).setUseAlpn(false),
             1,
             connection -> {});
-    certificates = certificates(options);
+    if (certificates != null) {
+      certificates.start();
+    }
     hosts = new HostLookup(vertx);
     addresses = new EndpointAddresses(hosts::find, System::nanoTime);
   }
@@ -211,59 +214,20 @@ final class Connections {
     LOG.debug("connection or stream failed reason=\"{}\"", Fault.reason(failure));
   }
 
-  private static void trust(HttpClientOptions http, BalsaClientOptions options) {
-    if (options.getTrustedCaFile() != null) {
-      String file = readable("trustedCaFile", options.getTrustedCaFile());
-      http.setTrustOptions(new PemTrustOptions().addCertPath(file));
-    }
-    if ((options.getCertFile() == null) != (options.getKeyFile() == null)) {
-      throw new IllegalArgumentException(
-          "certFile and keyFile: found "
-              + options.getCertFile()
-              + " and "
-              + options.getKeyFile()
-              + ", expected both or none");
-    }
-    if (options.getCertFile() != null) {
-      http.setKeyCertOptions(
-          new PemKeyCertOptions()
-              .setCertPath(readable("certFile", options.getCertFile()))
-              .setKeyPath(readable("keyFile", options.getKeyFile())));
-    }
-  }
-
-  /** A client may outlive its certificate, and that of whom it trusts. */
-  private Future<Certificates> certificates(BalsaClientOptions options) {
-    if (options.getCertFile() == null && options.getTrustedCaFile() == null) {
-      return null;
-    }
-    PemFiles files =
-        new PemFiles(
-            path(options.getCertFile()),
-            path(options.getKeyFile()),
-            path(options.getTrustedCaFile()));
-    return Certificates.open(vertx, "client library", files)
-        .onSuccess(opened -> opened.use(this::renew))
-        .onFailure(failure -> LOG.warn("TLS cannot be used reason=\"{}\"", failure.getMessage()));
-  }
-
-  private static Path path(String file) {
-    return file == null ? null : Path.of(file);
-  }
-
   private synchronized Future<?> renew(TlsMaterial pem) {
     ClientSSLOptions tls = TlsMaterial.client(pem.keyCert(), pem.trust());
+    proveKey(pem.keyManagers());
     renewedTls = tls;
     return Future.join(
         Future.join(pools.values().stream().map(pool -> pool.renew(tls)).toList()),
         http1.updateSSLOptions(tls.copy().setUseAlpn(false)));
   }
 
-  private static String readable(String name, String file) {
-    if (!Files.isReadable(Path.of(file))) {
-      throw new IllegalArgumentException(name + ": found '" + file + "', expected a readable file");
+  /** Lets requests run as the user of a certificate that the base options present. */
+  void proveKey(KeyManagerFactory keys) {
+    if (proofs != null) {
+      proofs.add(keys);
     }
-    return file;
   }
 
   /**
@@ -285,16 +249,23 @@ final class Connections {
             .setHeaders(ask.headers())
             .setConnectTimeout(timeoutMillis);
     try {
-      return addresses
-          .find(endpoint, timeoutMillis)
+      return find(endpoint, timeoutMillis)
           .compose(address -> connect(traffic, endpoint, request.setServer(address)))
           .map(connected -> connected.exceptionHandler(Connections::broke))
+          .map(connected -> endpoint.tls() && proofs != null ? proofs.addTo(connected) : connected)
           .recover(failure -> Future.failedFuture(TlsFailure.ofConnecting(endpoint.tls(), failure)))
           .onFailure(failure -> REFUSED.handle(endpoint, failure))
           .onFailure(unreachable -> addresses.forget(endpoint));
     } catch (IllegalStateException e) { // Closed.
       return Future.failedFuture(e);
     }
+  }
+
+  /** The address to connect to, once the certificates for it are in use. */
+  private Future<SocketAddress> find(Endpoint endpoint, long timeoutMillis) {
+    return certificates == null || !endpoint.tls()
+        ? addresses.find(endpoint, timeoutMillis)
+        : certificates.ready().compose(none -> addresses.find(endpoint, timeoutMillis));
   }
 
   private Future<HttpClientRequest> connect(
@@ -333,7 +304,7 @@ final class Connections {
       isClosed = true;
     }
     if (certificates != null) {
-      certificates.onSuccess(Certificates::close);
+      certificates.close();
     }
     // Vert.x 5.2.3 closes the sockets, but never says so if a pool is just opening a connection.
     return Future.join(

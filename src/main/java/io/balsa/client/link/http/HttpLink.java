@@ -77,9 +77,7 @@ public sealed class HttpLink extends FailoverLink<HttpConnection> permits Comman
         () -> VertxScheduler.current(vertx),
         options.getRequestTimeoutMillis(),
         limits,
-        Endpoints.of(
-            options.getEndpoints(),
-            options.getTrustedCaFile() != null || options.getCertFile() != null),
+        Endpoints.of(options.getEndpoints(), ClientCertificates.areNamedIn(options)),
         options.getUser() != null);
     this.vertx = vertx;
     if (requestTimeoutMillis < 1) {

@@ -161,8 +161,14 @@ final class SelfCheck {
               return warning(
                   leftMillis < CERTIFICATE_MILLIS_MIN,
                   leftMillis < 0 ? Warning.CERTIFICATE_ENDED : Warning.CERTIFICATE_ENDS,
-                  "the certificate of the %s port %s at %s",
+                  "the %s of the %s port (%s) %s at %s",
+                  switch (first.kind()) {
+                    case LEAF -> "certificate";
+                    case ISSUER -> "CA certificate in the chain";
+                    case TRUSTED -> "trusted CA certificate";
+                  },
                   first.port(),
+                  first.subject(),
                   leftMillis < 0 ? "expired" : "expires",
                   Instant.ofEpochMilli(first.endsMillis()).truncatedTo(ChronoUnit.SECONDS));
             });

@@ -271,7 +271,7 @@ class HttpLinkFaultsTest {
             () -> new HttpLink(vertx, new BalsaClientOptions().setTrustedCaFile("no-such.pem")))
         .hasMessage("trustedCaFile: found 'no-such.pem', expected a readable file");
     assertThatThrownBy(() -> new HttpLink(vertx, new BalsaClientOptions().setKeyFile("key.pem")))
-        .hasMessage("certFile and keyFile: found null and key.pem, expected both or none");
+        .hasMessage("keyFile: found 'key.pem', but no certFile");
   }
 
   private static Future<PutResult> put(HttpLink link, OnceKey once) {

@@ -3,6 +3,7 @@ package io.balsa.engine.replica.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.engine.request.Reply;
+import io.balsa.engine.request.Reply.Certificate.Kind;
 import io.balsa.engine.request.Reply.Surroundings;
 import io.balsa.engine.request.Reply.Warning;
 import java.time.Duration;
@@ -44,7 +45,9 @@ class SelfCheckTest {
   void aHealthyMemberHasNoWarning() {
     Surroundings surroundings =
         around(
-            List.of(ending("client", Duration.ofDays(15)), ending("peer", Duration.ofDays(300))),
+            List.of(
+                ending("client", Kind.LEAF, Duration.ofDays(15)),
+                ending("peer", Kind.LEAF, Duration.ofDays(300))),
             List.of(ahead(-4_000), ahead(4_000)));
 
     assertThat(
@@ -107,20 +110,23 @@ class SelfCheckTest {
   void warnsOfTheCertificateThatEndsFirst() {
     Surroundings soon =
         around(
-            List.of(ending("client", Duration.ofDays(13)), ending("peer", Duration.ofDays(3))),
+            List.of(
+                ending("client", Kind.LEAF, Duration.ofDays(13)),
+                ending("peer", Kind.TRUSTED, Duration.ofDays(3))),
             List.of());
-    Surroundings over = around(List.of(ending("client", Duration.ofHours(-1))), List.of());
+    Surroundings over =
+        around(List.of(ending("client", Kind.LEAF, Duration.ofHours(-1))), List.of());
 
     assertThat(SelfCheck.warnings(AGREED, store(1), DISK, MEMORY, 0, soon, id -> "n2"))
         .containsExactly(
             new Warning(
                 "certificate-ends",
-                "the certificate of the peer port expires at 2026-12-27T12:00:00Z"));
+                "the trusted CA certificate of the peer port (CN=x) expires at 2026-12-27T12:00:00Z"));
     assertThat(SelfCheck.warnings(AGREED, store(1), DISK, MEMORY, 0, over, id -> "n2"))
         .containsExactly(
             new Warning(
                 "certificate-ended",
-                "the certificate of the client port expired at 2026-12-24T11:00:00Z"));
+                "the certificate of the client port (CN=x) expired at 2026-12-24T11:00:00Z"));
   }
 
   @Test
@@ -165,8 +171,8 @@ class SelfCheckTest {
     return new Reply.StoreSize(1, 1, 0, 0, liveMib * MIB, 100 * MIB, 0);
   }
 
-  private static Reply.Certificate ending(String port, Duration in) {
-    return new Reply.Certificate(port, NOW.plus(in).toEpochMilli());
+  private static Reply.Certificate ending(String port, Kind kind, Duration in) {
+    return new Reply.Certificate(port, NOW.plus(in).toEpochMilli(), kind, "CN=x");
   }
 
   private static String foreign(Reply.Foreign... members) {

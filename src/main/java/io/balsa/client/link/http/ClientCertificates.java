@@ -1,0 +1,122 @@
+package io.balsa.client.link.http;
+
+import io.balsa.client.BalsaClientOptions;
+import io.balsa.net.Certificates;
+import io.balsa.net.PemFiles;
+import io.balsa.net.TlsMaterial;
+import io.balsa.net.TlsSource;
+import io.balsa.net.UnusableTlsException;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.internal.ContextInternal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Function;
+
+/** The certificate and the CAs that a client's options name, kept up to date. Any thread. */
+final class ClientCertificates {
+  private final ContextInternal owner;
+  private final PemFiles sources;
+  private final Function<TlsMaterial, Future<?>> renewed;
+  private volatile Future<Certificates> opened; // Null until the first attempt to read them.
+  private boolean isClosed;
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param renewed takes the first material and each later one
+   * @throws IllegalArgumentException naming the option that breaks a rule
+   */
+  ClientCertificates(
+      ContextInternal owner, BalsaClientOptions options, Function<TlsMaterial, Future<?>> renewed) {
+    this.owner = owner;
+    this.renewed = renewed;
+    if (options.getCertFile() == null && options.getKeyFile() != null) {
+      throw new IllegalArgumentException(
+          "keyFile: found '" + options.getKeyFile() + "', but no certFile");
+    }
+    sources =
+        new PemFiles(
+            source(
+                "certFile",
+                options.getCertFile(),
+                options.getKeystorePassword(),
+                TlsSource.key("the supplied certificate", options.suppliedCertificate())),
+            source("keyFile", options.getKeyFile(), null, null),
+            source(
+                "trustedCaFile",
+                options.getTrustedCaFile(),
+                options.getTruststorePassword(),
+                TlsSource.trustStore("the supplied trust store", options.suppliedTrustStore())));
+  }
+
+  static boolean areNamedIn(BalsaClientOptions options) {
+    return options.getCertFile() != null
+        || options.getKeyFile() != null
+        || options.getTrustedCaFile() != null
+        || options.suppliedCertificate() != null
+        || options.suppliedTrustStore() != null;
+  }
+
+  private static TlsSource source(String option, String file, String password, TlsSource supplied) {
+    if (file == null) {
+      return supplied;
+    }
+    if (supplied != null) {
+      throw new IllegalArgumentException(
+          option + ": found '" + file + "', which cannot be combined with " + supplied);
+    }
+    if (!Files.isReadable(Path.of(file))) {
+      throw new IllegalArgumentException(
+          option + ": found '" + file + "', expected a readable file");
+    }
+    return TlsSource.file(Path.of(file), password);
+  }
+
+  /**
+   * Begins to use them. A thread that may block reads them at once, to report a mistake early.
+   *
+   * @throws IllegalArgumentException if that thread finds them unusable
+   */
+  void start() {
+    if (Context.isOnEventLoopThread()) {
+      openAgain();
+      return;
+    }
+    try {
+      opened = Future.succeededFuture(open());
+    } catch (UnusableTlsException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private Certificates open() throws UnusableTlsException {
+    Certificates certificates = Certificates.read(owner.owner(), "client library", sources);
+    certificates.use(renewed);
+    return certificates;
+  }
+
+  private synchronized Future<Certificates> openAgain() {
+    if (opened == null || (opened.failed() && !isClosed)) {
+      // The application's workers may all be waiting for this client.
+      opened = owner.executeBlockingInternal(this::open);
+    }
+    return opened;
+  }
+
+  /** Completes on the caller's context when they are in use, or fails with the reason. */
+  Future<?> ready() {
+    if (opened.succeeded()) {
+      return Future.succeededFuture();
+    }
+    Promise<Certificates> here = owner.owner().getOrCreateContext().promise();
+    openAgain().onComplete(here);
+    return here.future();
+  }
+
+  synchronized void close() {
+    isClosed = true;
+    opened.onSuccess(Certificates::close);
+  }
+}

@@ -1,0 +1,52 @@
+package io.balsa.client.link.http;
+
+import io.balsa.data.KeyProof;
+import io.vertx.core.http.HttpClientRequest;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509KeyManager;
+
+/** Adds the {@link KeyProof} that lets a request run as the user of its certificate. Any thread. */
+final class KeyProofs {
+  private record Proof(Certificate certificate, String text) {}
+
+  // The latest, and the one before: a request that began before a renewal gets an old connection.
+  private volatile List<Proof> proofs = List.of();
+
+  /** Signs with a key that connections will use; does nothing for null. */
+  synchronized void add(KeyManagerFactory keys) {
+    if (keys == null) {
+      return;
+    }
+    X509KeyManager manager = (X509KeyManager) keys.getKeyManagers()[0];
+    for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
+      String[] aliases = manager.getClientAliases(algorithm, null);
+      if (aliases != null) {
+        try {
+          Proof latest =
+              new Proof(
+                  manager.getCertificateChain(aliases[0])[0],
+                  KeyProof.of(manager.getPrivateKey(aliases[0])));
+          proofs = proofs.isEmpty() ? List.of(latest) : List.of(latest, proofs.get(0));
+        } catch (GeneralSecurityException e) {
+          throw new IllegalStateException("a key that was checked cannot sign", e);
+        }
+      }
+    }
+  }
+
+  /** Adds the proof if the connection has presented a certificate. */
+  HttpClientRequest addTo(HttpClientRequest request) {
+    SSLSession session = request.connection().sslSession();
+    Certificate[] presented = session == null ? null : session.getLocalCertificates();
+    for (Proof proof : proofs) {
+      if (presented != null && proof.certificate().equals(presented[0])) {
+        return request.putHeader(KeyProof.HEADER, proof.text());
+      }
+    }
+    return request;
+  }
+}

@@ -1,0 +1,71 @@
+package io.balsa.net;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** Recognizes, opens and lists Java key stores. */
+final class KeyStores {
+  private static final int HEAD_BYTES = 9;
+  // A SEQUENCE with any form of length, which begins with the INTEGER 3 (RFC 7292 §4).
+  private static final String PKCS12_HEAD = "30([0-7].|80|81..|82.{4}|83.{6}|84.{8})020103.*";
+  private static final String JKS_HEAD = "feedfeed.*";
+
+  private KeyStores() {}
+
+  /** The type of key store that a file is; empty for any other content. */
+  static Optional<String> type(byte[] file) {
+    String head = HexFormat.of().formatHex(file, 0, Math.min(file.length, HEAD_BYTES));
+    if (head.matches(PKCS12_HEAD)) {
+      return Optional.of("PKCS12");
+    }
+    return head.matches(JKS_HEAD) ? Optional.of("JKS") : Optional.empty();
+  }
+
+  /** Opens a file that has a {@link #type}. A null password skips all that is encrypted. */
+  static KeyStore load(byte[] file, char[] password) throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance(type(file).orElseThrow());
+    store.load(new ByteArrayInputStream(file), password);
+    return store;
+  }
+
+  static KeyStore empty() throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    return store;
+  }
+
+  /** The aliases of the private keys. */
+  static List<String> keys(KeyStore store) throws KeyStoreException {
+    List<String> keys = new ArrayList<>();
+    for (String alias : aliases(store)) {
+      if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
+        keys.add(alias);
+      }
+    }
+    return keys;
+  }
+
+  /** What Java trusts in a store: its certificate entries, and the certificate of each key. */
+  static List<X509Certificate> trusted(KeyStore store) throws KeyStoreException {
+    List<X509Certificate> trusted = new ArrayList<>();
+    for (String alias : aliases(store)) {
+      if (store.getCertificate(alias) instanceof X509Certificate certificate) {
+        trusted.add(certificate);
+      }
+    }
+    return trusted;
+  }
+
+  private static List<String> aliases(KeyStore store) throws KeyStoreException {
+    return Collections.list(store.aliases()).stream().sorted().toList();
+  }
+}

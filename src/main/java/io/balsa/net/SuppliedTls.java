@@ -1,0 +1,68 @@
+package io.balsa.net;
+
+import io.balsa.storage.Identity;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** A key or a trust store that the application keeps in memory, and may replace. */
+final class SuppliedTls implements TlsSource {
+  private interface Reader {
+    Identity read() throws KeyStoreException;
+  }
+
+  private final String name;
+  private final Reader reader;
+
+  private SuppliedTls(String name, Reader reader) {
+    this.name = name;
+    this.reader = reader;
+  }
+
+  static SuppliedTls key(String name, Supplier<KeyStore.PrivateKeyEntry> entry) {
+    return new SuppliedTls(name, () -> Identity.of(present(entry)));
+  }
+
+  static SuppliedTls trustStore(String name, Supplier<KeyStore> store) {
+    return new SuppliedTls(name, () -> new Identity(null, KeyStores.trusted(present(store))));
+  }
+
+  private static <T> T present(Supplier<T> supplier) throws KeyStoreException {
+    T value = supplier.get();
+    if (value == null) {
+      throw new KeyStoreException("its supplier returned null");
+    }
+    return value;
+  }
+
+  @Override
+  public Content read() throws UnusableTlsException {
+    try {
+      return new Reading(this, reader.read());
+    } catch (KeyStoreException | RuntimeException e) { // A supplier may throw anything.
+      throw UnusableTlsException.of(this, e);
+    }
+  }
+
+  private record Reading(TlsSource source, Identity found) implements Content {
+    @Override
+    public Identity identity(Content key) {
+      return found;
+    }
+
+    @Override
+    public List<X509Certificate> authorities() throws UnusableTlsException {
+      if (found.certificates().isEmpty()) {
+        throw new UnusableTlsException(source, "has no trusted certificate");
+      }
+      return found.certificates();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

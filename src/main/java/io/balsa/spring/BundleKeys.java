@@ -1,0 +1,148 @@
+package io.balsa.spring;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.KeyStore.PrivateKeyEntry;
+import java.security.UnrecoverableEntryException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+
+/** The key and the trust store of one of Spring's SSL bundles, which follow its updates. */
+final class BundleKeys {
+  private static final Logger LOG = LoggerFactory.getLogger(BundleKeys.class);
+  private static final int CAUSES_MAX = 2; // Down to "keystore password was incorrect".
+
+  /** Either is null if the bundle lacks it. */
+  private record Stores(PrivateKeyEntry key, KeyStore trusted) {}
+
+  private final String name;
+  private volatile Stores current;
+
+  private BundleKeys(String name) {
+    this.name = name;
+  }
+
+  /**
+   * Reads a bundle.
+   *
+   * @param bundles null if the application has none
+   * @throws IllegalArgumentException if the bundle is missing or unusable
+   */
+  static BundleKeys of(SslBundles bundles, String name) {
+    if (bundles == null) {
+      throw new IllegalArgumentException("found '" + name + "', but there is no SslBundles bean");
+    }
+    SslBundle bundle;
+    try {
+      bundle = bundles.getBundle(name);
+    } catch (NoSuchSslBundleException e) {
+      throw new IllegalArgumentException(
+          "found '" + name + "', expected one of the SSL bundles " + bundles.getBundleNames(), e);
+    }
+    if (bundle.getOptions().isSpecified()) {
+      LOG.warn("ignoring the ciphers and protocols of an SSL bundle name={}", name);
+    }
+    BundleKeys keys = new BundleKeys(name);
+    keys.current = keys.read(bundle);
+    bundles.addBundleUpdateHandler(name, keys::update);
+    return keys;
+  }
+
+  /** The key with its chain; null if the bundle has no key store. */
+  Supplier<PrivateKeyEntry> certificate() {
+    return current.key() == null ? null : () -> current.key();
+  }
+
+  /** The same for a port, which cannot do without. */
+  Supplier<PrivateKeyEntry> requiredCertificate() {
+    if (current.key() == null) {
+      throw refused("has no key store");
+    }
+    return certificate();
+  }
+
+  /** Null if the bundle has none. */
+  Supplier<KeyStore> trustStore() {
+    return current.trusted() == null ? null : () -> current.trusted();
+  }
+
+  /** Must not throw: Spring would skip the bundle's other users, such as the web server. */
+  private void update(SslBundle bundle) {
+    try {
+      current = read(bundle);
+    } catch (IllegalArgumentException e) {
+      LOG.warn("keeping the previous certificate reason=\"{}\"", e.getMessage());
+    }
+  }
+
+  private Stores read(SslBundle bundle) {
+    KeyStore keys;
+    KeyStore trusted;
+    try {
+      keys = bundle.getStores().getKeyStore();
+      trusted = bundle.getStores().getTrustStore();
+    } catch (RuntimeException e) { // Spring loads them only now.
+      throw unusable(e);
+    }
+    if (keys == null && trusted == null) {
+      throw refused("has neither a key store nor a trust store");
+    }
+    try {
+      return new Stores(keys == null ? null : key(bundle, keys), trusted);
+    } catch (UnrecoverableEntryException e) {
+      throw refused("has a key whose password is wrong or missing");
+    } catch (GeneralSecurityException e) {
+      throw unusable(e);
+    }
+  }
+
+  private IllegalArgumentException unusable(Exception failure) {
+    StringBuilder reasons = new StringBuilder(String.valueOf(failure.getMessage()));
+    Throwable cause = failure.getCause();
+    for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+      if (cause.getMessage() != null && reasons.indexOf(cause.getMessage()) < 0) {
+        reasons.append(": ").append(cause.getMessage());
+      }
+      cause = cause.getCause();
+    }
+    return refused("cannot be loaded: " + reasons);
+  }
+
+  private PrivateKeyEntry key(SslBundle bundle, KeyStore store) throws GeneralSecurityException {
+    List<String> aliases = new ArrayList<>();
+    for (String alias : Collections.list(store.aliases())) {
+      if (store.entryInstanceOf(alias, PrivateKeyEntry.class)) {
+        aliases.add(alias);
+      }
+    }
+    Collections.sort(aliases);
+    String alias = bundle.getKey().getAlias();
+    if (aliases.isEmpty()) {
+      throw refused("has no private key in its key store");
+    } else if (alias == null && aliases.size() > 1) {
+      throw refused("needs key.alias to choose one of the keys " + aliases);
+    } else if (alias != null && !store.entryInstanceOf(alias, PrivateKeyEntry.class)) {
+      throw refused("has the key.alias '" + alias + "', expected one of " + aliases);
+    }
+    String password = bundle.getKey().getPassword();
+    if (password == null) {
+      password = Objects.requireNonNullElse(bundle.getStores().getKeyStorePassword(), "");
+    }
+    return (PrivateKeyEntry)
+        store.getEntry(
+            alias == null ? aliases.get(0) : alias,
+            new KeyStore.PasswordProtection(password.toCharArray()));
+  }
+
+  private IllegalArgumentException refused(String rule) {
+    return new IllegalArgumentException("the SSL bundle '" + name + "' " + rule);
+  }
+}
